@@ -1,0 +1,309 @@
+//! What no schedule ever takes is listed in every report, and a *proved* that rests on it says so.
+
+use std::fs;
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::process::{command, fencepost, stderr, stdout};
+
+/// A store that is never opened: no write is accepted, whatever happens. Nobody calls `steal`, and whoever
+/// gives the lock back has lost it, because the work takes as long as a lease.
+const SHUT: &str = r#"name    = "shut"
+summary = "A store that never accepts a write"
+source  = "A test"
+
+[service.lock]
+code = '''
+state
+  owner: grant
+
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for 3
+
+operation release
+  if owner is caller
+    owner = nobody
+
+operation steal
+  owner = nobody
+'''
+
+[service.store]
+code = '''
+state
+  value: data
+  open: yes/no = no
+
+operation read
+  read value
+
+operation write
+  refuse unless open
+  write value
+'''
+
+[client.worker]
+copies = 2
+code = '''
+loop
+  wait any
+  acquire: retry lock.acquire
+           hold
+  load:    store.read
+  save:    if store.write
+             again: store.write
+  done:    drop
+           lock.release
+'''
+
+[adversary]
+pauses = "any"
+"#;
+
+/// The properties that say something of accepted writes.
+const OF_WRITES: [&str; 3] = ["stale-overwrite", "lost-update", "unlocked-write"];
+
+const HOLLOW: &str = "no write is ever accepted in this model";
+
+fn home(model: &str) -> TempDir {
+    let home = tempfile::tempdir().unwrap();
+    fs::write(home.path().join("shut.toml"), model).unwrap();
+    home
+}
+
+fn check(model: &str, arguments: &[&str]) -> String {
+    let home = home(model);
+    let mut command = command(&[&["check", "shut.toml"], arguments].concat());
+    let output = command.current_dir(home.path()).output().unwrap();
+    assert_eq!(stderr(&output), "");
+    stdout(&output)
+}
+
+fn run(model: &str, arguments: &[&str]) -> Value {
+    let report = check(model, &[arguments, &["--format", "json"]].concat());
+    let report: Value = serde_json::from_str(&report).unwrap();
+    report["runs"][0].clone()
+}
+
+/// The model with an `[[variant]]` that expects what is so.
+fn with_expectations() -> String {
+    format!(
+        "{SHUT}\n[[variant]]\nname = \"shut\"\n[variant.expect]\ngrant-overlap = \"proved\"\n\
+         double-grant = \"proved\"\nbelief-overlap = \"violated\"\nstale-overwrite = \"proved\"\n\
+         lost-update = \"proved\"\nfalse-rejection = \"violated\"\nunlocked-write = \"proved\"\n\
+         belief-without-end = \"proved\"\n"
+    )
+}
+
+/// What was never taken, each at its line of the file.
+fn expected() -> Vec<String> {
+    let line = |code: &str| {
+        let mut lines = SHUT.lines();
+        let found = lines.position(|line| line.trim() == code);
+        found.unwrap_or_else(|| panic!("no {code}")) + 1
+    };
+    vec![
+        format!(
+            "shut.toml:{}: `if owner is caller` always goes the same way",
+            line("if owner is caller")
+        ),
+        format!(
+            "shut.toml:{}: `owner = nobody` is never reached",
+            line("if owner is caller") + 1
+        ),
+        format!(
+            "shut.toml:{}: `lock.steal` never happens",
+            line("operation steal") + 1
+        ),
+        format!(
+            "shut.toml:{}: `refuse unless open` always goes the same way",
+            line("refuse unless open")
+        ),
+        format!(
+            "shut.toml:{}: `write value` is never reached",
+            line("write value")
+        ),
+        format!(
+            "shut.toml:{}: `save:    if store.write` always goes the same way",
+            line("save:    if store.write")
+        ),
+        format!(
+            "shut.toml:{}: `again: store.write` is never reached",
+            line("again: store.write")
+        ),
+    ]
+}
+
+#[test]
+fn what_no_schedule_takes_is_listed_for_a_person() {
+    let text = check(SHUT, &[]);
+    let (_, list) = text
+        .split_once("Never taken in any schedule:\n")
+        .unwrap_or_else(|| panic!("no list in: {text}"));
+    let list: Vec<_> = list.lines().take_while(|line| !line.is_empty()).collect();
+    let expected: Vec<_> = expected().iter().map(|line| format!("  {line}")).collect();
+    assert_eq!(list, expected);
+}
+
+#[test]
+fn what_no_schedule_takes_is_listed_for_a_program() {
+    let found = run(SHUT, &[]);
+    assert_eq!(found["never_taken"], serde_json::json!(expected()));
+    for options in [
+        &["--engine", "plain"][..],
+        &["--no-reductions"],
+        &["--threads", "3"],
+    ] {
+        let other = run(SHUT, options);
+        assert_eq!(other["never_taken"], found["never_taken"], "{options:?}");
+    }
+    // stateright's search keeps no account of it, and then claims nothing.
+    let other = run(SHUT, &["--engine", "stateright"]);
+    assert_eq!(other["never_taken"], serde_json::json!([]));
+}
+
+#[test]
+fn what_no_schedule_takes_is_listed_in_the_page() {
+    let home = home(SHUT);
+    let mut command = command(&["check", "shut.toml", "--report", "report"]);
+    command.current_dir(home.path()).output().unwrap();
+    let page = fs::read_to_string(home.path().join("report/index.html")).unwrap();
+    assert!(page.contains("Never taken in any schedule:"), "{page}");
+    for line in expected() {
+        assert!(page.contains(&format!("<li>{line}</li>")), "no {line}");
+    }
+    assert_eq!(page.matches(HOLLOW).count(), OF_WRITES.len());
+}
+
+/// In the verdict itself, wherever it stands, and of no property that is about something else.
+#[test]
+fn a_proof_that_rests_on_no_write_says_so() {
+    let text = check(SHUT, &[]).replace(|c: char| c.is_whitespace(), " ");
+    let words: Vec<_> = text.split(' ').filter(|word| !word.is_empty()).collect();
+    let text = words.join(" ");
+    assert_eq!(text.matches(&format!(": {HOLLOW}")).count(), 3, "{text}");
+    let found = run(SHUT, &[]);
+    for row in found["properties"].as_array().unwrap() {
+        let name = row["name"].as_str().unwrap();
+        let expected = match OF_WRITES.contains(&name) {
+            true => Value::from(HOLLOW),
+            false => Value::Null,
+        };
+        assert_eq!(row["hollow"], expected, "{name}");
+        if OF_WRITES.contains(&name) {
+            assert_eq!(row["verdict"], "proved", "{name}");
+        }
+    }
+}
+
+/// Where the verdicts of a whole file are told briefly it is said as well.
+#[test]
+fn a_proof_that_rests_on_no_write_says_so_among_what_is_expected() {
+    let model = with_expectations();
+    let text = check(&model, &[]);
+    assert!(text.contains("shut: as expected"), "{text}");
+    assert!(
+        text.contains("    proved: grant-overlap, double-grant, belief-without-end\n"),
+        "{text}"
+    );
+    let hollow =
+        format!("    proved, but {HOLLOW}: stale-overwrite,\n      lost-update, unlocked-write\n");
+    assert!(text.contains(&hollow), "{text}");
+    let xml = check(&model, &["--format", "junit"]);
+    for property in OF_WRITES {
+        let said = format!("{property} is proved, but {HOLLOW}");
+        assert_eq!(xml.matches(&said).count(), 1, "{xml}");
+    }
+    assert_eq!(xml.matches(HOLLOW).count(), 3, "{xml}");
+}
+
+/// Once the store is open the same proofs are gone, and what was never taken is.
+#[test]
+fn where_writes_are_accepted_nothing_is_hollow() {
+    let open = SHUT.replace("yes/no = no", "yes/no = yes");
+    let found = run(&open, &[]);
+    for row in found["properties"].as_array().unwrap() {
+        assert_eq!(row["hollow"], Value::Null, "{}", row["name"]);
+    }
+    let never = found["never_taken"].to_string();
+    assert!(!never.contains("write value"), "{never}");
+    assert!(never.contains("`lock.steal` never happens"), "{never}");
+    assert!(!check(&open, &[]).contains(HOLLOW));
+}
+
+/// Who has not seen everything does not know what never happens.
+#[test]
+fn a_search_that_was_cut_off_lists_nothing() {
+    let found = run(SHUT, &["--max-states", "5"]);
+    assert_eq!(found["complete"], false);
+    assert_eq!(found["never_taken"], serde_json::json!([]));
+    for row in found["properties"].as_array().unwrap() {
+        assert_eq!(row["hollow"], Value::Null, "{}", row["name"]);
+    }
+    let text = check(SHUT, &["--max-states", "5"]);
+    assert!(
+        !text.contains("Never taken") && !text.contains(HOLLOW),
+        "{text}"
+    );
+}
+
+/// The library's lock, store and clients are used as a whole by the study guide.
+#[test]
+fn the_study_guide_takes_everything() {
+    for rule in ["off", "on", "reads"] {
+        let output = fencepost(&["check", "--fencing", rule, "--format", "json"]);
+        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let found = &report["runs"][0];
+        assert_eq!(found["never_taken"], serde_json::json!([]), "{rule}");
+        for row in found["properties"].as_array().unwrap() {
+            assert_eq!(row["hollow"], Value::Null, "{rule}: {}", row["name"]);
+        }
+    }
+}
+
+/// A procedure stands in a program as often as it is used.
+#[test]
+fn a_line_that_is_reached_once_is_not_listed_for_another_use() {
+    let model = SHUT
+        .replace(
+            "code = '''\nloop",
+            "code = '''\nprocedure look\n  store.read\n\nloop",
+        )
+        .replace("load:    store.read", "load:    look")
+        .replace("again: store.write", "again: look");
+    let text = check(&model, &[]);
+    assert!(text.contains("`save:    if store.write` always goes the same way"));
+    assert!(!text.contains("`store.read` is never reached"), "{text}");
+}
+
+/// As it is with writes, so it is with everything that a property is about.
+#[test]
+fn a_proof_about_what_never_happens_says_so() {
+    let idle = "name = \"idle\"\nsummary = \"A job that nobody does\"\n[service.jobs]\ncode = '''\nstate\n  \
+                due: id\n\noperation next\n  refuse if due is none\n  return due\n\noperation plan\n  due = fresh id\n\
+                '''\n[client.worker]\ncopies = 2\ncode = '''\nloop\n  pick: retry job = jobs.next\n  run:  effect \
+                backup for job\n'''\n";
+    let found = run(idle, &[]);
+    let row = &found["properties"][0];
+    assert_eq!(row["name"], "duplicate-effect");
+    assert_eq!(row["verdict"], "proved");
+    assert_eq!(row["hollow"], "no `effect` is ever reached in this model");
+}
+
+/// What needs more messages at once than are looked at may happen all the same.
+#[test]
+fn a_proof_that_rests_on_few_messages_says_so() {
+    let narrow = "name = \"narrow\"\nsummary = \"Room for one message\"\n[service.lock]\ncode = '''\nstate\n  \
+                  owner: grant\n\noperation ping\n  return\n\noperation acquire\n  refuse unless owner is nobody\n  \
+                  owner = caller for 6\n'''\n[client.worker]\ncopies = 2\ncode = '''\nloop\n  wait any\n  \
+                  acquire: send lock.ping\n           lock.acquire within 2\n'''\n[network]\ndelay = \"any\"\n\
+                  under-way = 1\n";
+    let found = run(narrow, &[]);
+    let row = &found["properties"][0];
+    assert_eq!(
+        row["hollow"],
+        "no lock is ever granted in the schedules that `under-way` leaves"
+    );
+}

@@ -1,0 +1,24 @@
+//! The `fencepost` command, run as a process.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+#[path = "../common/mod.rs"]
+mod common;
+#[path = "../common/process.rs"]
+mod process;
+#[path = "../common/server.rs"]
+mod server;
+
+mod check;
+mod coverage;
+mod door;
+mod explore;
+mod options;
+mod own_models;
+mod readme;
+mod schedules;
+mod stopped;
+mod study_guide;
+mod sweep;
+mod verbs;
+mod written;

@@ -1,0 +1,100 @@
+//! The plain search and the fast one against stateright's breadth-first search: same verdicts, same
+//! distinct states.
+//!
+//! A stateright run asks one property, and beside it something that is never true, so that it does
+//! not stop at the first discovery.
+
+use fencepost::property::PropertySet;
+use fencepost::search::fast::{Fast, Reductions};
+use fencepost::search::stock::ToTheEnd;
+use fencepost::search::{Engine, Limits, Outcome, Reference, Stock};
+use fencepost::spec::{Fencing, Model as Spec};
+use fencepost::world::Checked;
+use proptest::prelude::*;
+use stateright::{Checker, Model};
+
+use crate::common::{any_model, models_of_the_catalogue, study_guide, task, violable};
+
+fn compare(model: &Spec) {
+    for property in violable(model).iter() {
+        let asked: PropertySet = [property].into_iter().collect();
+        let ours = Reference.explore(&task(model, asked), &Limits::default());
+        let ours = ours.unwrap_or_else(|failure| panic!("{failure}"));
+        if ours.lagged.is_some() {
+            return; // Numbers that are no ranks: nothing that was found means anything.
+        }
+        let to_the_end = ToTheEnd::of(Checked::new(&model.program, asked), property);
+        let theirs = to_the_end.checker().spawn_bfs().join();
+        let name = property.name();
+        assert_eq!(
+            ours.states,
+            theirs.unique_state_count(),
+            "distinct states, asking {name}"
+        );
+        // stateright counts the initial state among the states it generates.
+        assert_eq!(
+            ours.transitions + 1,
+            theirs.state_count(),
+            "transitions, asking {name}"
+        );
+        let violated = theirs.discovery(name).is_some();
+        assert_eq!(
+            ours.violations.contains_key(&property),
+            violated,
+            "verdict on {name}"
+        );
+    }
+}
+
+#[test]
+fn the_study_guide_under_every_rule() {
+    for fencing in Fencing::ALL {
+        compare(&study_guide(fencing));
+    }
+}
+
+/// With more states than this, stateright's search takes minutes in a debug build.
+const MOST_STATES: usize = 5_000;
+
+/// Every variant of the catalogue that is not too large: the fast search, exploring every state for itself,
+/// finds the distinct states, the transitions and the verdicts that stateright finds.
+#[test]
+fn the_fast_search_on_the_whole_catalogue() {
+    let (mut compared, mut left_out) = (0, 0);
+    for (name, model) in models_of_the_catalogue() {
+        let task = task(&model, violable(&model));
+        let fast = Fast {
+            threads: 2,
+            reductions: Reductions::NONE,
+        };
+        let explored = |engine: &dyn Engine| {
+            let outcome = engine.explore(&task, &Limits::default());
+            outcome.expect("the model makes no mistake")
+        };
+        let ours = explored(&fast);
+        if ours.states > MOST_STATES {
+            left_out += 1;
+            continue;
+        }
+        compared += 1;
+        let theirs = explored(&Stock { threads: 2 });
+        assert_eq!(told(&ours), told(&theirs), "{name}");
+    }
+    assert!(compared > 100, "{left_out} left out, {compared} compared");
+}
+
+/// What two engines have to agree on; nothing, if what was found means nothing.
+fn told(outcome: &Outcome) -> Option<(usize, usize, Vec<&'static str>)> {
+    let violated = outcome.violations.keys().map(|property| property.name());
+    let told = (outcome.states, outcome.transitions, violated.collect());
+    outcome.lagged.is_none().then_some(told)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
+
+    #[test]
+    fn arbitrary_models(model in any_model()) {
+        compare(&model);
+    }
+}

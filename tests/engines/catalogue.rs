@@ -1,0 +1,360 @@
+//! The catalogue: every verdict in it is run, and held against what is known from elsewhere.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use fencepost::property::Property;
+use fencepost::search::{self, Engine, Fast, Limits, Outcome, Reference, Verdict};
+use fencepost::spec::{Model, ModelFile, Override, catalogue};
+
+use crate::common::asked_of;
+
+/// The worlds of the catalogue that are larger are left to `check models/`, which `.ci/run` does.
+const MOST_STATES: usize = 60_000;
+
+/// What a complete search with the interpreter says of every property that can be asked of this model.
+fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
+    let outcome = search::explore(engine, model, asked_of(model), &Limits::default());
+    of_outcome(model, &outcome.expect("the model makes no mistake"))
+}
+
+fn of_outcome(model: &Model, outcome: &Outcome) -> BTreeMap<Property, Verdict> {
+    let bounds = outcome.bounds(model);
+    let verdict = |property| (property, outcome.verdict(property, &bounds));
+    outcome.asked.iter().map(verdict).collect()
+}
+
+fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
+    verdicts
+        .iter()
+        .map(|(property, verdict)| (property.name(), verdict.word()))
+        .collect()
+}
+
+fn expected(file: &ModelFile, variant: &str) -> BTreeMap<&'static str, &'static str> {
+    file.variant(variant)
+        .unwrap()
+        .expect
+        .iter()
+        .map(|(property, expected)| (property.name(), expected.verdict.word()))
+        .collect()
+}
+
+/// Runs every variant that takes a second; no verdict may differ, and none may be missing. That the interpreter
+/// finds the same is the matter of `tests/engines/fast.rs`.
+fn meets_every_expectation(name: &str) {
+    let file = catalogue::get(name).unwrap();
+    let limits = Limits {
+        states: Some(MOST_STATES),
+        ..Limits::default()
+    };
+    for variant in &file.variants {
+        let model = file.model(Some(&variant.name), &[]).unwrap();
+        let found = search::explore(&Fast::default(), &model, asked_of(&model), &limits);
+        let found = found.expect("the model makes no mistake");
+        if found.cut_off.is_some() {
+            continue;
+        }
+        assert_eq!(
+            words(&of_outcome(&model, &found)),
+            expected(&file, &variant.name),
+            "{name}, variant {}: found on the left, expected on the right",
+            variant.name
+        );
+    }
+}
+
+/// The names of the model files of a directory of the repository.
+fn files_in(directory: &str) -> BTreeSet<String> {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
+    let files = std::fs::read_dir(directory).unwrap();
+    files
+        .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+        .filter_map(|name| Some(name.strip_suffix(".toml")?.to_string()))
+        .collect()
+}
+
+/// The directories of the catalogue.
+const SHELVES: [&str; 3] = ["models", "models/study", "models/cases"];
+
+#[test]
+fn the_catalogue_is_what_lies_in_its_directories() {
+    let files: BTreeSet<String> = SHELVES.into_iter().flat_map(files_in).collect();
+    let entries = catalogue::entries().iter();
+    let entries: BTreeSet<String> = entries.map(|(name, _)| (*name).to_string()).collect();
+    assert_eq!(files, entries);
+}
+
+#[test]
+fn every_system_is_as_expected() {
+    files_in("models")
+        .iter()
+        .for_each(|name| meets_every_expectation(name));
+}
+
+#[test]
+fn the_lock_of_the_study_guide_is_as_expected() {
+    files_in("models/study")
+        .iter()
+        .for_each(|name| meets_every_expectation(name));
+}
+
+/// A person's own file need not say it; one that others read has to.
+#[test]
+fn every_model_of_the_catalogue_says_what_it_is_and_where_it_comes_from() {
+    for file in catalogue::models() {
+        let says = |words: &str| !words.trim().is_empty();
+        assert!(says(&file.summary) && says(&file.source), "{}", file.name);
+    }
+}
+
+/// What went wrong in real life, broken and repaired.
+#[test]
+fn every_case_is_as_expected() {
+    let cases = files_in("models/cases");
+    assert!(cases.len() >= 34, "{cases:?}");
+    for name in &cases {
+        meets_every_expectation(name);
+        let file = catalogue::get(name).unwrap();
+        let broken = file
+            .variants
+            .iter()
+            .map(|variant| expected(&file, &variant.name));
+        let broken: Vec<bool> = broken
+            .map(|it| it.values().any(|word| *word == "violated"))
+            .collect();
+        assert!(broken.contains(&true), "{name} is not broken");
+        assert!(broken.len() > 1, "{name} is not repaired");
+    }
+}
+
+#[test]
+fn every_entry_parses_and_is_named_like_its_file() {
+    for (name, text) in catalogue::entries() {
+        let file = ModelFile::parse(name, text).unwrap_or_else(|errors| panic!("{}", errors[0]));
+        assert_eq!(file.name, *name);
+        assert!(catalogue::get(name).is_some());
+    }
+    assert!(catalogue::get("no-such-model").is_none());
+}
+
+/// A page about a system: it opens with its title, and says what, from where, under which
+/// assumptions, and how to try it.
+#[test]
+fn every_entry_reads_like_a_page() {
+    for (name, text) in catalogue::entries() {
+        assert!(
+            text.contains("\n# System. ") || files_in("models/cases").contains(*name),
+            "{name} does not say what it is about"
+        );
+        for part in ["# ", "\n# Source. ", "\n# Assumptions. ", "\n# Try it:"] {
+            assert!(text.contains(part), "{name} has no {part:?}");
+        }
+        let file = catalogue::get(name).unwrap();
+        let unexplained = file.variants.iter().find(|v| v.summary.is_none());
+        assert!(unexplained.is_none(), "{name}: {unexplained:?}");
+    }
+}
+
+/// The commands to try fit the models that they are tried on; the sweeps among them are run by `tests/cli/sweep`.
+#[test]
+fn the_commands_to_try_can_be_tried() {
+    let mut tried = 0;
+    for (name, text) in catalogue::entries() {
+        let commands = text.lines();
+        let commands = commands.filter_map(|line| line.strip_prefix("#     fencepost check "));
+        for command in commands {
+            can_be_tried(command).unwrap_or_else(|wrong| panic!("{name}: {command}\n{wrong}"));
+            tried += 1;
+        }
+    }
+    assert!(tried > catalogue::entries().len());
+}
+
+fn can_be_tried(command: &str) -> Result<(), String> {
+    let mut arguments = command.split(' ').map(|it| it.trim_matches('\''));
+    let model = arguments.next().unwrap_or_default();
+    let file = catalogue::get(model).ok_or("no such model")?;
+    let mut variants: Vec<_> = file.variants.iter().map(|it| it.name.as_str()).collect();
+    let mut set = Vec::new();
+    while let Some(argument) = arguments.next() {
+        let value = arguments.next().ok_or("an option without a value")?;
+        match argument {
+            "--set" => set.push(Override::parse(value).map_err(|error| error.to_string())?),
+            "--variant" => variants = vec![value],
+            "--property" if Property::ALL.iter().any(|it| it.name() == value) => {}
+            _ => return Err(format!("{argument} {value}")),
+        }
+    }
+    for variant in variants {
+        let model = file.model(Some(variant), &set);
+        model.map_err(|errors| errors[0].to_string())?;
+    }
+    Ok(())
+}
+
+/// A row of the table of what is known already: for `grant-overlap`, `stale-overwrite`,
+/// `lost-update` and `false-rejection` the first letter of the verdict; `-` where the table says
+/// nothing. The table was measured with other programs than this one.
+struct Known(&'static str, &'static [&'static str], [char; 4]);
+
+const KNOWN: &[Known] = &[
+    Known("study-guide", &["unfenced"], ['p', 'v', 'v', '-']),
+    Known("study-guide", &["fenced"], ['p', 'p', 'v', 'p']),
+    Known("study-guide", &["fenced-reads"], ['p', 'p', 'p', 'p']),
+    Known("strict-two-writes", &["strict"], ['p', 'p', '-', 'v']),
+    Known(
+        "server-counts",
+        &["servers-1", "servers-3", "servers-5", "servers-51"],
+        ['p', 'v', 'v', '-'],
+    ),
+    Known(
+        "lease-lengths",
+        &[
+            "ttl-1", "ttl-3", "ttl-10", "ttl-13", "ttl-17", "ttl-25", "ttl-100",
+        ],
+        ['p', 'v', 'v', '-'],
+    ),
+    Known(
+        "recheck",
+        &[
+            "before-the-write",
+            "before-the-read",
+            "again-and-again",
+            "deadline",
+        ],
+        ['p', 'v', 'v', '-'],
+    ),
+    Known("no-expiry", &["unfenced"], ['p', 'p', 'p', '-']),
+    Known(
+        "independent-counters",
+        &["fenced", "fenced-reads"],
+        ['p', 'v', 'v', 'v'],
+    ),
+];
+
+#[test]
+fn the_catalogue_expects_what_is_known_already() {
+    let columns = [
+        "grant-overlap",
+        "stale-overwrite",
+        "lost-update",
+        "false-rejection",
+    ];
+    for Known(name, variants, cells) in KNOWN {
+        let file = catalogue::get(name).unwrap();
+        for variant in *variants {
+            let expected = expected(&file, variant);
+            for (property, cell) in columns.into_iter().zip(cells) {
+                let found = expected.get(property).and_then(|word| word.chars().next());
+                assert!(
+                    *cell == '-' || found == Some(*cell),
+                    "{name}, {variant}, {property}: known to be {cell}, found {found:?}"
+                );
+            }
+        }
+    }
+    let no_expiry = catalogue::get("no-expiry").unwrap();
+    assert_eq!(expected(&no_expiry, "unfenced")["stuck-lock"], "violated");
+}
+
+fn fails(verdict: &Verdict) -> bool {
+    matches!(verdict, Verdict::Violated(_) | Verdict::Reached(_))
+}
+
+/// The properties that fail in a model.
+fn failures(model: &Model) -> BTreeSet<Property> {
+    let verdicts = verdicts(model, &Reference).into_iter();
+    verdicts
+        .filter(|(_, verdict)| fails(verdict))
+        .map(|(property, _)| property)
+        .collect()
+}
+
+/// Every defect is noticed, every property notices one, and without the defect the same model keeps what
+/// it broke: the defect is the value of one parameter, and `none-at-all` is none.
+#[test]
+fn every_property_fails_because_of_some_seeded_fault_and_holds_without_it() {
+    let file = catalogue::get("seeded-faults").unwrap();
+    let repaired = [Override::parse("defect=none-at-all").unwrap()];
+    let mut broken = BTreeSet::new();
+    for variant in &file.variants {
+        let with = failures(&file.model(Some(&variant.name), &[]).unwrap());
+        let without = failures(&file.model(Some(&variant.name), &repaired).unwrap());
+        let by_fault: BTreeSet<_> = with.difference(&without).copied().collect();
+        let is_repaired = variant.name.starts_with("no-defect");
+        assert_eq!(
+            by_fault.is_empty(),
+            is_repaired,
+            "{}: {by_fault:?}",
+            variant.name
+        );
+        // A pause under a lease makes two believe, and one of them write, whatever the programs do.
+        let pauses_alone = BTreeSet::from([Property::BeliefOverlap, Property::UnlockedWrite]);
+        assert!(
+            without.is_subset(&pauses_alone),
+            "{}: {without:?}",
+            variant.name
+        );
+        broken.extend(by_fault);
+    }
+    assert_eq!(broken, BTreeSet::from(Property::ALL));
+}
+
+/// Every word of the parameter but the first is a defect, and has a variant of its name.
+#[test]
+fn every_seeded_fault_has_its_variant() {
+    let text = catalogue::entries()
+        .iter()
+        .find(|(name, _)| *name == "seeded-faults")
+        .unwrap()
+        .1;
+    let words = text.split("one-of = [").nth(1).unwrap();
+    let words = words.split(']').next().unwrap().lines();
+    let defects: BTreeSet<&str> = words
+        .filter_map(|line| line.trim().strip_prefix('"')?.split('"').next())
+        .filter(|word| *word != "none-at-all")
+        .collect();
+    let file = catalogue::get("seeded-faults").unwrap();
+    let variants = file.variants.iter().map(|variant| &*variant.name);
+    let variants: BTreeSet<&str> = variants
+        .filter(|name| !name.starts_with("no-defect"))
+        .collect();
+    assert_eq!(defects, variants);
+}
+
+/// The verdicts on stale writes and lost updates of a model with these overrides.
+fn corruption(name: &str, overrides: &[&str]) -> [&'static str; 2] {
+    let overrides: Vec<_> = overrides
+        .iter()
+        .map(|argument| Override::parse(argument).unwrap())
+        .collect();
+    let file = catalogue::get(name).unwrap();
+    let verdicts = verdicts(&file.model(None, &overrides).unwrap(), &Reference);
+    [Property::StaleOverwrite, Property::LostUpdate].map(|property| verdicts[&property].word())
+}
+
+/// A client writes two ticks after its grant, and at most the length of the one pause later. So a
+/// lease that is longer than both together is never outlived.
+#[test]
+fn a_lease_that_outlasts_the_only_pause_is_safe_within_that_bound() {
+    let with_ttl = |ttl: &str| {
+        let pauses = "adversary.pauses={count=1,length=30}";
+        corruption("lease-lengths", &[&format!("lock.ttl={ttl}"), pauses])
+    };
+    assert_eq!(with_ttl("33"), ["proved within bounds"; 2]);
+    assert_eq!(with_ttl("40"), ["proved within bounds"; 2]);
+    assert_eq!(with_ttl("10"), ["violated"; 2]);
+}
+
+/// A, paused for 14 ticks, writes at tick 16 at the latest. B, which comes after A's lease is over,
+/// reads one tick after it has come and writes one tick later. A write lands on B's if it can come
+/// after it, and B's write loses that of A if B can read before it; inside a tick either can be first.
+#[test]
+fn a_competitor_is_hurt_by_the_tick_at_which_it_comes() {
+    let when_b_comes_at =
+        |tick: u16| corruption("idle-competitor", &[&format!("client.B.arrives={tick}")]);
+    assert_eq!(when_b_comes_at(14), ["violated", "violated"]);
+    assert_eq!(when_b_comes_at(15), ["proved within bounds", "violated"]);
+    assert_eq!(when_b_comes_at(16), ["proved within bounds"; 2]);
+}

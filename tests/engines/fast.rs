@@ -1,0 +1,228 @@
+//! The fast search, which walks slots and groups, against the plain one, which walks the interpreter: the
+//! same states, the same transitions, the same verdicts and the same counterexamples, with any number of
+//! threads, with reductions and without.
+
+use fencepost::property::{Property, PropertySet};
+use fencepost::search::fast::{Fast, Reductions};
+use fencepost::search::{self, Engine, Limits, Outcome, Reference};
+use fencepost::spec::{Fencing, Model};
+use proptest::prelude::*;
+
+use crate::common::{
+    any_model, any_symmetric_model, asked_of, model, models_of_the_catalogue, short_form,
+    study_guide, study_guide_with, task, workers,
+};
+
+/// The models of random tests are left out if they are larger than this.
+const MOST: usize = 30_000;
+
+fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
+    let engine = Fast {
+        threads,
+        reductions,
+    };
+    search::explore(&engine, model, asked_of(model), &Limits::default())
+        .expect("the model makes no mistake")
+}
+
+/// What the plain search finds, unless the model has more states than that.
+fn reference(model: &Model, most: usize) -> Option<Outcome> {
+    let limits = Limits {
+        states: Some(most),
+        ..Limits::default()
+    };
+    let found = search::explore(&Reference, model, asked_of(model), &limits)
+        .expect("the model makes no mistake");
+    found.cut_off.is_none().then_some(found)
+}
+
+fn assert_same(one: &Outcome, other: &Outcome, name: &str) {
+    assert_eq!(one.states, other.states, "states of {name}");
+    assert_eq!(one.transitions, other.transitions, "transitions of {name}");
+    assert_same_verdicts(one, other, name);
+}
+
+fn assert_same_verdicts(one: &Outcome, other: &Outcome, name: &str) {
+    assert_eq!(one.violations, other.violations, "violations in {name}");
+    assert_eq!(one.cut_off, other.cut_off, "limit in {name}");
+    assert_eq!(one.bounds, other.bounds, "bounds of {name}");
+    assert_eq!(
+        one.coverage, other.coverage,
+        "what was never taken in {name}"
+    );
+}
+
+fn compare(model: &Model) {
+    let Some(plain) = reference(model, MOST) else {
+        return;
+    };
+    let name = model.line();
+    assert_same(&fast(model, 1, Reductions::NONE), &plain, &name);
+    assert_rules_out_what_holds(model, &plain, &name);
+    for (servers, clients) in [(true, false), (false, true), (true, true)] {
+        let reduced = fast(model, 1, Reductions { servers, clients });
+        assert_same_verdicts(&reduced, &plain, &name);
+        assert!(reduced.states <= plain.states, "{name}");
+    }
+}
+
+/// Of infinite executions one walk rules out exactly what holds, if clients keep their names.
+fn assert_rules_out_what_holds(model: &Model, plain: &Outcome, name: &str) {
+    let about_loops = |property: &Property| property.is_about_loops();
+    let endless: PropertySet = asked_of(model).iter().filter(about_loops).collect();
+    let others = |property: &Property| !property.is_about_loops();
+    let others: PropertySet = asked_of(model).iter().filter(others).collect();
+    let holds = |property: &Property| !plain.violations.contains_key(property);
+    let engine = Fast {
+        threads: 2,
+        reductions: Reductions::NONE,
+    };
+    let found = engine.explore_and_rule_out(&task(model, others), endless, &Limits::default());
+    let (_, ruled_out) = found.expect("the model makes no mistake");
+    let expected: PropertySet = endless.iter().filter(holds).collect();
+    if plain.bounds.is_empty() {
+        assert_eq!(ruled_out, expected, "ruled out in {name}");
+    }
+}
+
+/// Beliefs without end of all clients are looked for at once; a part of the graph that has what they need
+/// together, and nothing that one of them needs, leaves nothing open.
+#[test]
+fn what_only_all_clients_together_could_do_is_ruled_out() {
+    let never_paused = [(0, "pausable = false\n"), (1, "")];
+    let clients = never_paused.map(|(at, more)| crate::common::worker(at, more));
+    let lock = "servers = 2\nttl = 1";
+    let model = model(&short_form(
+        lock,
+        &clients.concat(),
+        Fencing::Strict,
+        "{ count = 1, length = \"any\" }",
+    ));
+    let plain = reference(&model, MOST).expect("it is small");
+    assert_rules_out_what_holds(&model, &plain, &model.line());
+}
+
+/// The study guide's model with so many clients and leases of so many ticks.
+fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
+    model(&short_form(
+        lock,
+        &workers(clients, ""),
+        fencing,
+        r#""any""#,
+    ))
+}
+
+/// Every variant of the catalogue that the interpreter walks in seconds: the same counts without reductions, the same verdicts and
+/// counterexamples with them.
+#[test]
+fn the_whole_catalogue() {
+    let mut compared = 0;
+    for (name, model) in models_of_the_catalogue() {
+        let Some(plain) = reference(&model, 10_000) else {
+            continue;
+        };
+        assert_same(&fast(&model, 2, Reductions::NONE), &plain, &name);
+        assert_same_verdicts(&fast(&model, 1, Reductions::ALL), &plain, &name);
+        compared += 1;
+    }
+    assert!(compared > 100, "only {compared} are small enough");
+}
+
+/// Twenty runs with one to four threads, in no particular order.
+#[test]
+fn runs_with_any_number_of_threads_find_the_same() {
+    let model = study_guide(Fencing::Off);
+    let first = fast(&model, 1, Reductions::ALL);
+    let mut number: u32 = 1;
+    for _ in 0..20 {
+        number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+        let threads = 1 + (number >> 30) as usize;
+        assert_same(
+            &fast(&model, threads, Reductions::ALL),
+            &first,
+            "the study guide",
+        );
+    }
+}
+
+/// Jobs whose ids the service makes by itself, in an act and in a fault: no client has made them.
+#[test]
+fn ids_that_no_client_has_made() {
+    let jobs = model(
+        "name = \"jobs\"\nsummary = \"Jobs that plan themselves\"\n[service.jobs]\ncode = '''\nstate\n  due: id\n  \
+         old: id\n\noperation next\n  refuse if due is none\n  return due\n\noperation mark(j: id)\n  refuse unless \
+         due is j or old is j\n  old = due\n  due = none\n\nwhen due is none\n  due = fresh id\n\nfault twice when \
+         due is not none\n  old = due\n  due = fresh id\n'''\n[client.worker]\ncopies = 2\ncode = '''\nloop\n  \
+         pick: retry j = jobs.next\n  run:  effect backup for j\n  mark: jobs.mark(j)\n'''\n[adversary]\n\
+         jobs.twice = 2\n",
+    );
+    assert!(reference(&jobs, MOST).is_some_and(|found| found.states > 100));
+    compare(&jobs);
+}
+
+#[test]
+fn the_study_guide_under_every_rule() {
+    for fencing in Fencing::ALL {
+        compare(&study_guide(fencing));
+    }
+}
+
+#[test]
+fn the_study_guide_without_expiry_gets_stuck() {
+    let model = study_guide_with(&["lock.expiry=never"]);
+    compare(&model);
+    let found = fast(&model, 2, Reductions::ALL);
+    assert!(found.violations.contains_key(&Property::StuckLock));
+}
+
+#[test]
+fn three_clients_are_explored_once_for_each_order() {
+    let model = with_clients(Fencing::On, 3, "servers = 5\nttl = 3");
+    let plain = fast(&model, 1, Reductions::NONE);
+    let reduced = fast(&model, 1, Reductions::ALL);
+    assert_same_verdicts(&reduced, &plain, "three clients");
+    assert!(
+        reduced.states * 5 < plain.states,
+        "{} of {}",
+        reduced.states,
+        plain.states
+    );
+}
+
+/// The counts of SPIN for the exported model, which shares no code with either search.
+#[test]
+fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
+    let model = with_clients(Fencing::Reads, 3, "servers = 5\nttl = 10");
+    for threads in [1, 2] {
+        let found = fast(&model, threads, Reductions::NONE);
+        assert_eq!(
+            (found.states, found.transitions),
+            (154_631, 364_279),
+            "{threads} threads"
+        );
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
+
+    #[test]
+    fn arbitrary_models(model in any_model()) {
+        compare(&model);
+    }
+
+    #[test]
+    fn arbitrary_symmetric_models(model in any_symmetric_model()) {
+        compare(&model);
+    }
+
+    #[test]
+    fn arbitrary_models_with_threads(model in any_symmetric_model(), threads in 2..5_usize) {
+        if reference(&model, MOST).is_some() {
+            for reductions in [Reductions::ALL, Reductions::NONE] {
+                let alone = fast(&model, 1, reductions);
+                assert_same(&fast(&model, threads, reductions), &alone, &model.line());
+            }
+        }
+    }
+}

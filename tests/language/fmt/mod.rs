@@ -1,0 +1,369 @@
+//! The formatter: whatever it lays out says the same as before, and is laid out for good.
+
+mod random;
+
+use std::fs;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Output, Stdio};
+
+use fencepost::language::{format, parse};
+use fencepost::spec::formatted::{self, Formatted};
+use proptest::prelude::*;
+use random::Style;
+
+use crate::process::{command, fencepost, stderr, stdout};
+
+/// Lays out a code text, and makes sure that it says the same and stays as it is.
+fn laid_out(code: &str) -> String {
+    let once = format(code).unwrap_or_else(|mistakes| panic!("{mistakes:?}\n{code}"));
+    assert_eq!(
+        tree(&once),
+        tree(code),
+        "another tree:\n{code}\n---\n{once}"
+    );
+    assert_eq!(
+        comments(&once),
+        comments(code),
+        "other comments:\n{code}\n---\n{once}"
+    );
+    let twice = format(&once).unwrap();
+    assert!(twice == once, "not for good:\n{once}\n---\n{twice}");
+    once
+}
+
+/// The syntax tree without places.
+fn tree(code: &str) -> String {
+    let (tree, mistakes) = parse(code);
+    assert_eq!(mistakes, [], "{code}");
+    let tree = format!("{tree:?}");
+    let mut parts = tree.split("span: ");
+    let mut bare = parts.next().unwrap_or_default().to_string();
+    for part in parts {
+        bare += part.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
+    }
+    bare
+}
+
+fn comments(code: &str) -> Vec<&str> {
+    let comments = code.lines().filter_map(|line| line.split_once('#'));
+    comments.map(|(_, comment)| comment.trim_end()).collect()
+}
+
+fn in_repository(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+}
+
+/// Every model file and every piece of the library, from disk.
+#[test]
+fn what_the_repository_has_is_laid_out_already() {
+    let files = formatted::files(&in_repository("models")).unwrap();
+    assert!(files.len() > 20, "only {} files", files.len());
+    assert!(files.contains(&in_repository("models/library/steps.lock")));
+    assert!(files.contains(&in_repository("models/study/seeded-faults.toml")));
+    for file in files {
+        let formatted = Formatted::read(&file).unwrap();
+        assert_eq!(formatted.difference(), None, "{}", file.display());
+    }
+}
+
+#[test]
+fn all_code_of_the_repository_says_the_same_when_it_is_laid_out() {
+    let mut codes = 0;
+    for file in formatted::files(&in_repository("models"))
+        .unwrap()
+        .into_iter()
+        .chain(whole_files())
+    {
+        let text = fs::read_to_string(&file).unwrap();
+        for code in codes_of(&file, &text) {
+            laid_out(code);
+            codes += 1;
+        }
+    }
+    assert!(codes > 60, "only {codes} texts");
+}
+
+/// Whole files that use all of the language: some of it is not executed yet, and the rest is what the
+/// tests of names and types resolve.
+fn whole_files() -> Vec<PathBuf> {
+    let directories = ["tests/language/fmt", "src/language/resolve/tests"];
+    let files = directories.map(|path| formatted::files(&in_repository(path)).unwrap());
+    files.concat()
+}
+
+/// The code texts of a file.
+fn codes_of<'a>(file: &Path, text: &'a str) -> Vec<&'a str> {
+    if file
+        .extension()
+        .is_some_and(|extension| extension == "lock")
+    {
+        return vec![text];
+    }
+    let begins = text.split("code = '''\n").skip(1);
+    begins
+        .map(|code| code.split("'''").next().unwrap())
+        .collect()
+}
+
+/// The pages around the code stay byte for byte as they are, and the code changes as the snapshot shows.
+#[test]
+fn whole_files_are_nearly_laid_out() {
+    let mut told = String::new();
+    for file in whole_files() {
+        let formatted = Formatted::read(&file).unwrap();
+        let before = formatted.before.lines();
+        let lines: Vec<_> = before.zip(formatted.after.lines()).collect();
+        assert_eq!(lines.len(), formatted.after.lines().count());
+        told += &format!("{}\n", file.file_name().unwrap().display());
+        for (before, after) in lines.into_iter().filter(|(before, after)| before != after) {
+            told += &format!("- {before}\n+ {after}\n");
+        }
+    }
+    insta::assert_snapshot!(told);
+}
+
+proptest! {
+    /// Random programs, messily written.
+    #[test]
+    fn random_programs_say_the_same_when_they_are_laid_out(program: u64, style: u64) {
+        laid_out(&random::text(program, style, Style::Any));
+    }
+
+    /// Where only the spaces differ that mean nothing, the outcome is the same.
+    #[test]
+    fn how_a_program_was_spaced_does_not_matter(program: u64, one: u64, other: u64) {
+        let one = laid_out(&random::text(program, one, Style::PlainColons));
+        let other = laid_out(&random::text(program, other, Style::PlainColons));
+        prop_assert!(one == other, "{one}\n---\n{other}");
+    }
+
+    /// Programs that the short form stands for.
+    #[test]
+    fn expanded_models_say_the_same_when_they_are_laid_out(model in crate::common::any_model()) {
+        for source in model.sources.iter() {
+            laid_out(source.code());
+        }
+    }
+
+    /// Whatever is given to it, it says no or keeps what it says.
+    #[test]
+    fn mutilated_code_is_refused_or_says_the_same(program: u64, style: u64, cut: usize, length in 0..9_usize) {
+        let mut text = random::text(program, style, Style::Any);
+        let from = cut % text.len();
+        let to = (from + length).min(text.len());
+        text.replace_range(from..to, "");
+        if parse(&text).1.is_empty() {
+            laid_out(&text);
+        } else {
+            prop_assert!(format(&text).is_err());
+        }
+    }
+}
+
+const MESSY: &str = "name = \"messy\"   # as it is
+
+[client.a]
+code = '''
+loop   # for ever
+    wait    any
+'''
+";
+
+const NEAT: &str = "name = \"messy\"   # as it is
+
+[client.a]
+code = '''
+loop                             # for ever
+  wait any
+'''
+";
+
+const BROKEN: &str = "[client.a]\ncode = '''\nloop\n  wait any any\n'''\n";
+
+/// A directory of files.
+fn directory(files: &[(&str, &str)]) -> tempfile::TempDir {
+    let directory = tempfile::tempdir().unwrap();
+    for (name, text) in files {
+        let path = directory.path().join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+    directory
+}
+
+/// The program, run in this directory.
+fn run_in(directory: &tempfile::TempDir, arguments: &[&str]) -> Output {
+    command(arguments)
+        .current_dir(directory)
+        .output()
+        .expect("the binary starts")
+}
+
+fn with_input(arguments: &[&str], input: &str) -> Output {
+    let mut child = command(arguments)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("the binary starts");
+    child
+        .stdin
+        .take()
+        .unwrap()
+        .write_all(input.as_bytes())
+        .unwrap();
+    child.wait_with_output().unwrap()
+}
+
+#[test]
+fn a_file_is_written_anew_and_then_stays() {
+    let directory = directory(&[("messy.toml", MESSY), ("neat.toml", NEAT)]);
+    let output = run_in(&directory, &["fmt", "messy.toml", "neat.toml"]);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    assert_eq!(stdout(&output), "messy.toml is written anew\n");
+    let text = fs::read_to_string(directory.path().join("messy.toml")).unwrap();
+    assert_eq!(text, NEAT);
+    let output = run_in(&directory, &["fmt", "--check"]);
+    assert_eq!(output.status.code(), Some(0));
+    assert_eq!(stdout(&output), "");
+}
+
+#[test]
+fn a_check_tells_what_would_change_and_changes_nothing() {
+    let directory = directory(&[
+        ("messy.toml", MESSY),
+        ("neat.toml", NEAT),
+        ("below/x.lock", "loop\n  wait any  \n"),
+    ]);
+    let output = run_in(&directory, &["fmt", "--check", "."]);
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+    assert_eq!(
+        stdout(&output),
+        "\
+below/x.lock:2 would change
+  -   wait any··
+  +   wait any
+messy.toml:5 would change
+  - loop   # for ever
+  + loop                             # for ever
+"
+    );
+    let text = fs::read_to_string(directory.path().join("messy.toml")).unwrap();
+    assert_eq!(text, MESSY);
+}
+
+#[test]
+fn a_directory_is_searched_for_code_and_nothing_else() {
+    let foreign = "[[package]]\nname   = 'x'\nversion = [\n";
+    let untouched = [
+        ("Cargo.lock", foreign),
+        ("broken.toml", "[package\n"),
+        ("package.toml", "[package]\nname   = 'x'\n"),
+        ("short.toml", "[lock]\nttl   = 3\n"),
+        ("notes.txt", "loop\n      wait any\n"),
+        (".hidden/messy.toml", MESSY),
+    ];
+    let directory = directory(&untouched);
+    fs::create_dir_all(directory.path().join("deep/down")).unwrap();
+    fs::write(directory.path().join("deep/down/messy.toml"), MESSY).unwrap();
+    let output = run_in(&directory, &["fmt"]);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    let shown = stdout(&output).replace('\\', "/");
+    assert_eq!(shown, "deep/down/messy.toml is written anew\n");
+    for (name, text) in untouched {
+        let now = fs::read_to_string(directory.path().join(name)).unwrap();
+        assert_eq!(now, text, "{name}");
+    }
+}
+
+#[test]
+fn a_mistake_is_shown_in_its_place_and_the_file_is_left_alone() {
+    let directory = directory(&[("broken.toml", BROKEN), ("messy.toml", MESSY)]);
+    for arguments in [&["fmt", "--check"][..], &["fmt"]] {
+        let output = run_in(&directory, arguments);
+        assert_eq!(output.status.code(), Some(2));
+        let said = stderr(&output);
+        assert!(
+            said.starts_with("error: `any` is a word of the language and names nothing"),
+            "{said}"
+        );
+        assert!(said.contains("broken.toml:4:12"), "{said}");
+        // The other file is told of, or written, all the same.
+        assert!(
+            stdout(&output).starts_with("messy.toml"),
+            "{}",
+            stdout(&output)
+        );
+    }
+    let text = |name| fs::read_to_string(directory.path().join(name)).unwrap();
+    assert_eq!(text("broken.toml"), BROKEN);
+    assert_eq!(text("messy.toml"), NEAT);
+}
+
+#[test]
+fn what_is_not_there_is_an_error() {
+    let directory = directory(&[("notes.txt", "nothing")]);
+    let cases: [(&[&str], &str); 3] = [
+        (&["fmt", "nowhere"], "there is no such file or directory"),
+        (&["fmt", "."], "the directory has no code in it"),
+        (&["fmt", "-", "notes.txt"], "no other path beside it"),
+    ];
+    for (arguments, message) in cases {
+        let output = run_in(&directory, arguments);
+        assert_eq!(output.status.code(), Some(2), "{arguments:?}");
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+        assert_eq!(stdout(&output), "");
+    }
+}
+
+#[test]
+fn standard_input_becomes_standard_output() {
+    for (input, expected) in [
+        (MESSY, NEAT),
+        (NEAT, NEAT),
+        ("loop\n    wait   any", "loop\n  wait any\n"),
+        ("", ""),
+    ] {
+        let output = with_input(&["fmt", "-"], input);
+        assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+        assert_eq!(stdout(&output), expected);
+        let check = with_input(&["fmt", "-", "--check"], input);
+        assert_eq!(check.status.code(), Some(i32::from(input != expected)));
+        let told = stdout(&check);
+        assert_eq!(
+            told.starts_with("standard input:"),
+            input != expected,
+            "{told}"
+        );
+    }
+    let output = with_input(&["fmt", "-"], "loop\n  wait any any\n");
+    assert_eq!(output.status.code(), Some(2));
+    assert_eq!(stdout(&output), "");
+    assert!(
+        stderr(&output).contains("standard input:2:12"),
+        "{}",
+        stderr(&output)
+    );
+}
+
+#[test]
+#[cfg(unix)]
+fn a_link_stays_a_link() {
+    let directory = directory(&[("real/messy.toml", MESSY)]);
+    let link = directory.path().join("link.toml");
+    std::os::unix::fs::symlink("real/messy.toml", &link).unwrap();
+    let output = run_in(&directory, &["fmt", "link.toml"]);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
+    assert_eq!(fs::read_to_string(&link).unwrap(), NEAT);
+}
+
+#[test]
+fn the_help_says_how_it_ends() {
+    let output = fencepost(&["fmt", "--help"]);
+    assert_eq!(output.status.code(), Some(0));
+    let help = stdout(&output);
+    assert!(help.contains("Examples:\n  fencepost fmt "), "{help}");
+    assert!(help.contains("Exit codes: 0 "), "{help}");
+}

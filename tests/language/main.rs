@@ -1,0 +1,13 @@
+//! Model files: parsing, diagnostics, formatting, the schema and documented examples.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+#[path = "../common/mod.rs"]
+mod common;
+#[path = "../common/process.rs"]
+mod process;
+
+mod fmt;
+mod language_page;
+mod model_files;
+mod schema;

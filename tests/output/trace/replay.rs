@@ -1,0 +1,138 @@
+//! Replayed paths: times, tokens, values, and events in words.
+
+use fencepost::property::Property;
+use fencepost::spec::{Fencing, Model};
+use fencepost::trace::{Trace, describe_event, describe_node, timeline};
+use fencepost::world::Event;
+
+use super::worlds::*;
+
+/// A path on which A runs so many rounds, one step a tick, and nobody else does anything.
+fn rounds_of_a(model: &Model, rounds: usize, steps: usize) -> Trace {
+    let act = Event::Act {
+        thread: 0,
+        choices: Default::default(),
+    };
+    let tick = [act, Event::Tick];
+    let events: Vec<_> = tick
+        .iter()
+        .cycle()
+        .take(2 * rounds * steps)
+        .cloned()
+        .collect();
+    Trace::replay(&checked(model), &events, None).expect("A can do that")
+}
+
+#[test]
+fn replaying_twice_gives_the_same() {
+    let model = study_guide(Fencing::On);
+    let found = counterexample(&model, Property::LostUpdate).expect("fencing does not prevent it");
+    let replay = || Trace::of_choices(&checked(&model), &found.choices, found.loop_from);
+    assert_eq!(
+        format!("{:?}", replay().steps),
+        format!("{:?}", replay().steps)
+    );
+}
+
+#[test]
+fn the_study_guide_run_has_its_times_tokens_and_values() {
+    let trace = violation(&study_guide(Fencing::Off), Property::StaleOverwrite);
+    let leases: Vec<_> = trace
+        .leases
+        .iter()
+        .filter(|lease| lease.server == 0)
+        .map(|lease| (lease.client, lease.start, lease.end))
+        .collect();
+    assert_eq!(leases, [(0, 0, Some(10)), (1, 10, Some(20))]);
+    let last = trace.steps.last().expect("there are steps");
+    let value = trace.show(&last.after.values[0]);
+    assert_eq!((last.tick, value), (12, "'A'".to_string()));
+    assert_eq!(trace.faults().to_string(), "1 pause");
+}
+
+#[test]
+fn a_release_truncates_the_lease_of_its_own_client() {
+    let trace = rounds_of_a(&study_guide(Fencing::Off), 1, 4);
+    assert!(trace.leases.iter().all(|lease| lease.end == Some(3)));
+    assert!(trace.leases.iter().all(|lease| lease.promised == Some(10)));
+}
+
+#[test]
+fn faults_read_as_a_phrase() {
+    let drifting = violation(&counters_that_drift(Fencing::On), Property::StaleOverwrite);
+    assert_eq!(
+        drifting.faults().to_string(),
+        "1 pause and 2 attempts that reached only some servers"
+    );
+    let none = rounds_of_a(&study_guide(Fencing::Off), 1, 4);
+    assert_eq!(none.faults().to_string(), "no fault");
+}
+
+#[test]
+fn a_second_write_goes_on_from_the_first() {
+    let program = r#""acquire", "read", "write", "write", "release""#;
+    let trace = rounds_of_a(&with_program(Fencing::Off, program), 1, 4);
+    let last = trace.steps.last().expect("there are steps");
+    assert_eq!(trace.show(&last.after.values[0]), "'AA'");
+}
+
+#[test]
+fn longer_names_are_joined_and_long_values_say_that_they_are_abridged() {
+    let mut model = study_guide(Fencing::Off);
+    std::sync::Arc::make_mut(&mut model.program).clients[0].name = "w1".to_string();
+    let trace = rounds_of_a(&model, 2, 4);
+    assert_eq!(trace.show(&[0, 1, 0]), "'w1+B+w1'");
+    assert_eq!(trace.show(&[]), "''");
+    let long = rounds_of_a(&model, 14, 4);
+    let text = timeline::draw(&long, Property::StaleOverwrite, timeline::Style::default());
+    assert!(text.contains("(14 appended)"), "{text}");
+    assert!(
+        text.contains("the middle of a long value is left out"),
+        "{text}"
+    );
+}
+
+#[test]
+fn events_read_like_sentences() {
+    let trace = violation(&study_guide(Fencing::Off), Property::StaleOverwrite);
+    insta::assert_snapshot!(sentences(&trace));
+}
+
+#[test]
+fn refusals_and_partial_attempts_read_like_sentences() {
+    let trace = violation(&counters_that_drift(Fencing::On), Property::FalseRejection);
+    insta::assert_snapshot!(sentences(&trace));
+}
+
+fn sentences(trace: &Trace) -> String {
+    let sentence = |position: usize| describe_event(trace, position);
+    (0..trace.steps.len())
+        .map(|position| sentence(position) + "\n")
+        .collect()
+}
+
+#[test]
+fn a_node_reads_like_a_table() {
+    let drifting = violation(&counters_that_drift(Fencing::On), Property::StaleOverwrite);
+    let last = drifting.steps.last().expect("there are steps");
+    let first = describe_node(&drifting, &drifting.initial);
+    let last = describe_node(&drifting, &last.after);
+    insta::assert_snapshot!(format!("{first}\n{last}"));
+}
+
+#[test]
+fn colour_adds_nothing_but_escapes() {
+    let trace = violation(&study_guide(Fencing::On), Property::LostUpdate);
+    let plain = timeline::Style::default();
+    let colored = timeline::Style {
+        color: true,
+        ..plain
+    };
+    let text = timeline::draw(&trace, Property::LostUpdate, colored);
+    assert!(text.contains("\u{1b}["));
+    let stripped = anstream::adapter::strip_str(&text).to_string();
+    assert_eq!(
+        stripped,
+        timeline::draw(&trace, Property::LostUpdate, plain)
+    );
+}

@@ -1,0 +1,77 @@
+//! Whatever happens, in whatever model: nothing panics, nothing is too wide, every picture is XML.
+
+use fencepost::spec::Model;
+use fencepost::trace::timeline::{Style, draw};
+use fencepost::trace::words::explain;
+use fencepost::trace::{Trace, describe_event, describe_node, svg};
+use proptest::prelude::*;
+use std::sync::Arc;
+use textwrap::core::display_width;
+
+use super::truth;
+use super::worlds::*;
+use crate::common::{any_model, any_symmetric_model, asked_of, models_of_the_catalogue};
+
+fn names() -> impl Strategy<Value = Option<String>> {
+    prop::option::weighted(0.2, "[a-z]{2,9}|\\S{1,12}|漢字漢字|[<&>\"']{3}")
+}
+
+/// Any variant of the catalogue.
+fn known() -> impl Strategy<Value = Model> {
+    let models = models_of_the_catalogue()
+        .into_iter()
+        .map(|(_, model)| model);
+    prop::sample::select(models.collect::<Vec<_>>())
+}
+
+prop_compose! {
+    fn models()(
+        mut model in prop_oneof![any_model(), any_symmetric_model(), known()],
+        names in prop::collection::vec(names(), 8),
+    ) -> Model {
+        let program = Arc::make_mut(&mut model.program);
+        for (client, name) in program.clients.iter_mut().zip(names) {
+            client.name = name.unwrap_or(client.name.clone());
+        }
+        model
+    }
+}
+
+fn narrow_enough(text: &str, width: usize) -> Result<(), TestCaseError> {
+    for line in text.lines() {
+        prop_assert!(display_width(line) <= width, "{line:?} in\n{text}");
+    }
+    Ok(())
+}
+
+proptest! {
+    #[test]
+    fn every_path_can_be_drawn_and_told(
+        model in models(),
+        choices in prop::collection::vec(any::<u8>(), 0..150),
+        loop_from in prop::option::of(0..150usize),
+    ) {
+        let asked = asked_of(&model);
+        let model = checked(&model);
+        let events = walk(&model, &choices);
+        let trace = Trace::replay(&model, &events, loop_from).expect("it was walked");
+        for property in asked.iter() {
+            let text = draw(&trace, property, Style::default());
+            narrow_enough(&text, 80)?;
+            narrow_enough(&draw(&trace, property, Style { width: 60, ..Style::default() }), 60)?;
+            let story = explain(&trace, property);
+            prop_assert!(story.ends_with('.') && !story.contains("  "), "{}", story);
+            // It tells what leads to the violation, and nothing that comes later.
+            let violation = trace.violation(property);
+            let told = violation.map(|position| trace.until(position));
+            truth::check(told.as_ref().unwrap_or(&trace), &story);
+        }
+        for (position, step) in trace.steps.iter().enumerate() {
+            prop_assert!(!describe_event(&trace, position).is_empty());
+            prop_assert!(!describe_node(&trace, &step.after).is_empty());
+        }
+        let picture = svg::draw(&trace);
+        let parsed = roxmltree::Document::parse(&picture);
+        prop_assert!(parsed.is_ok(), "{:?} in {}", parsed.err(), picture);
+    }
+}
