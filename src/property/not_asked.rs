@@ -48,6 +48,14 @@ impl Property {
                 .or_else(|| asked.no_want_again()),
         }
     }
+
+    /// Whether a model file of format 2 needs an expectation for this property.
+    ///
+    /// The answer for a given program must never change: when `not_asked` starts to admit more
+    /// programs, or a property is added, keep the previous condition here.
+    pub(crate) fn was_asked_in_format_2(self, program: &Program) -> bool {
+        self.not_asked(program).is_none()
+    }
 }
 
 /// What there can be reasons for.
