@@ -122,7 +122,8 @@ fn way_back(inside: &[Edge], begin: &Edge, facts: &[u64], wanted: &Loop) -> Vec<
             .map(|edge| (edge.choice, false, (edge.to, had(*so_far, edge))))
             .collect()
     };
-    cheapest_path(start, &(begin.from, all), successors).unwrap_or_default()
+    cheapest_path(start, &(begin.from, all), successors)
+        .expect("the component is strongly connected and meets every condition")
 }
 
 /// What a transition contributes, one bit each.

@@ -125,7 +125,9 @@ fn endless<S: Space>(
         let choices = way_in.into_iter().chain(lasso.choices).collect();
         let new = Counterexample { choices, loop_from };
         let faults = found.cost(lasso.entry).faults;
-        let key = |faults: u32, it: &Counterexample| (faults, it.choices.len(), it.choices.clone());
+        let key = |faults: u32, it: &Counterexample| {
+            (faults, it.choices.len(), it.choices.clone(), it.loop_from)
+        };
         let is_better = |old: &(u32, Counterexample)| key(faults, &new) < key(old.0, &old.1);
         if best.get(&wanted.property).is_none_or(is_better) {
             best.insert(wanted.property, (faults, new));

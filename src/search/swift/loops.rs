@@ -12,10 +12,11 @@
 //! it is the identity; so a transition lies inside a part of the one graph exactly if it does in the
 //! other. The counterexample itself is looked for among real states.
 //!
-//! A loop that speaks of a fact of one client is another loop after a change of names. Among states in
-//! which clients have changed places all such loops are looked for at once, in the graph of the states
-//! that any of them may have: it has the image of each of them, so that there is none if no part of it is
-//! enough. If one is, the states have to be told by their names.
+//! Client symmetry needs care, because `with` and `fair` may refer to one client. (`without`, `never` and
+//! `each` must not, and the set of loops must be closed under permutation of interchangeable clients.)
+//! Loops that differ only in those two fields form a family, and the union of their conditions is
+//! symmetric. If no component satisfies the union, no member has a cycle. Otherwise the property stays open,
+//! and the caller searches again without client symmetry.
 
 use std::sync::Mutex;
 
@@ -36,27 +37,41 @@ pub(super) enum Endless {
     /// There is none.
     None,
     /// The best of them.
-    Found(Choices),
-    /// There may be one, but that takes the names of clients to tell, or nobody wants to know more.
+    Found(Lasso),
+    /// There may be one: deciding needs a search without client symmetry, or was not requested.
     Open,
+    /// A cycle exists, but its lasso could not be rebuilt.
+    Lost,
 }
 
-/// Loops that differ only in the client whose fact they need.
+/// A liveness counterexample. The derived order ranks lassos as the plain engine does.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Lasso {
+    cost: Cost,
+    choices: Vec<usize>,
+    loop_from: usize,
+}
+
+impl From<Lasso> for Choices {
+    fn from(lasso: Lasso) -> Choices {
+        Choices {
+            choices: lasso.choices,
+            loop_from: Some(lasso.loop_from),
+        }
+    }
+}
+
+/// Loops that differ only in `with` and in the contents of their `fair` entries.
 #[derive(Debug)]
 pub(super) struct Family<'a>(Vec<&'a Loop>);
 
 impl<'a> Family<'a> {
     /// All loops, by families. Those that any state can have come first: they take the longest.
     pub(super) fn all(loops: &'a [Loop]) -> Vec<Family<'a>> {
+        let key = |it: &'a Loop| (it.property, it.without, it.never, &it.each, it.fair.len());
         let mut families: Vec<Family<'a>> = Vec::new();
         for wanted in loops {
-            let is_like = |family: &&mut Family<'a>| {
-                let with = family.0[0].with;
-                Loop {
-                    with,
-                    ..wanted.clone()
-                } == *family.0[0]
-            };
+            let is_like = |family: &&mut Family<'a>| key(family.0[0]) == key(wanted);
             match families.iter_mut().find(is_like) {
                 Some(family) => family.0.push(wanted),
                 None => families.push(Family(vec![wanted])),
@@ -82,55 +97,42 @@ impl<'a> Family<'a> {
         endings: Endings,
     ) -> Result<Endless, Limit> {
         let withs: Vec<u64> = self.0.iter().map(|wanted| wanted.with).collect();
-        let parts = Parts::of(space, self.0[0], &withs)?;
+        let union = self.union();
+        let parts = Parts::of(space, &union, &withs)?;
         if !parts.any {
             return Ok(Endless::None);
         }
-        let speaks_of_a_client = withs.iter().any(|with| *with != 0);
-        if space.job.merges_clients && speaks_of_a_client {
+        let is_one = self.0.len() == 1;
+        if space.job.merges_clients && !(is_one && union.with == 0) {
             return Ok(Endless::Open);
         }
-        let is_one = self.0.len() == 1;
-        let best = match endings {
-            Endings::RuledOut if is_one => return Ok(Endless::Open),
-            Endings::Settled if is_one => parts.lasso(threads),
-            _ => {
-                drop(parts); // There is room for those of one kind at a time.
-                match endings {
-                    Endings::RuledOut => return self.any(space),
-                    Endings::Settled => self.best(space, threads)?,
-                }
-            }
-        };
-        Ok(best.map_or(Endless::None, |(_, choices)| Endless::Found(choices)))
-    }
-
-    /// Whether there is one of any kind: a part may have what all of them together need, and no part what
-    /// a single one does.
-    fn any(&self, space: &Space) -> Result<Endless, Limit> {
+        if is_one {
+            return Ok(parts.verdict(threads, endings));
+        }
+        drop(parts); // The memory budget covers one decomposition at a time.
+        let mut lassos = Vec::new();
         for wanted in &self.0 {
-            if Parts::of(space, wanted, &[wanted.with])?.any {
-                return Ok(Endless::Open);
+            match Parts::of(space, wanted, &[wanted.with])?.verdict(threads, endings) {
+                Endless::None => {}
+                Endless::Found(lasso) => lassos.push(lasso),
+                undecided => return Ok(undecided),
             }
         }
-        Ok(Endless::None)
+        Ok(lassos
+            .into_iter()
+            .min()
+            .map_or(Endless::None, Endless::Found))
     }
 
-    /// Of each kind the best, and of those the cheapest, or the one whose choices come first.
-    fn best(&self, space: &Space, threads: usize) -> Result<Option<(Cost, Choices)>, Limit> {
-        let mut best: Option<(Cost, Choices)> = None;
-        for wanted in &self.0 {
-            let withs = [wanted.with];
-            let parts = Parts::of(space, wanted, &withs)?;
-            let Some(found) = parts.any.then(|| parts.lasso(threads)).flatten() else {
-                continue;
-            };
-            let key = |it: &(Cost, Choices)| (it.0, it.1.choices.clone());
-            if best.as_ref().is_none_or(|best| key(&found) < key(best)) {
-                best = Some(found);
+    /// The first member, with each `fair` entry widened to the union over all members.
+    fn union(&self) -> Loop {
+        let mut union = self.0[0].clone();
+        for member in &self.0 {
+            for (all, (marks, facts)) in union.fair.iter_mut().zip(&member.fair) {
+                *all = (all.0 | marks, all.1 | facts);
             }
         }
-        Ok(best)
+        union
     }
 }
 
@@ -356,10 +358,18 @@ impl<'a> Parts<'a> {
         self.enough[state as usize / 64] >> (state % 64) & 1 == 1
     }
 
+    fn verdict(&self, threads: usize, endings: Endings) -> Endless {
+        match endings {
+            _ if !self.any => Endless::None,
+            Endings::RuledOut => Endless::Open,
+            Endings::Settled => self.lasso(threads).map_or(Endless::Lost, Endless::Found),
+        }
+    }
+
     /// The counterexample: the best way to a state from which a transition with the first of the marks
     /// starts inside a part that has all, the first such choice, and the cheapest way back that has the
     /// rest. With what it costs: the faults of the way in, and all transitions.
-    fn lasso(&self, threads: usize) -> Option<(Cost, Choices)> {
+    fn lasso(&self, threads: usize) -> Option<Lasso> {
         let way_in = self.way_in(threads)?;
         let mut real = RealSteps::new(self);
         let entry = way_in.end;
@@ -385,8 +395,11 @@ impl<'a> Parts<'a> {
             faults: way_in.cost.faults,
             steps: u32::try_from(choices.len()).unwrap_or(u32::MAX),
         };
-        let loop_from = Some(loop_from);
-        Some((cost, Choices { choices, loop_from }))
+        Some(Lasso {
+            cost,
+            choices,
+            loop_from,
+        })
     }
 
     /// Whether the loop may begin with this transition.

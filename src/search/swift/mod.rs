@@ -57,7 +57,7 @@ use self::pack::Packing;
 use self::plan::Plan;
 use self::space::Space;
 use self::store::Store;
-use super::found::{Found, PropertySet};
+use super::found::{Found, Property, PropertySet};
 use super::plain::{Cost, guarded};
 pub use super::reductions::Reductions;
 use super::rules::{Loop, Rules};
@@ -296,9 +296,9 @@ impl Job {
                 if let Some(failure) = paths::to_trouble(&space, summaries, threads) {
                     return Err(failure);
                 }
-                self.look_for_violations(&space, summaries, threads, &mut found);
+                self.look_for_violations(&space, summaries, threads, &mut found)?;
                 if found.cut_off.is_none() {
-                    self.look_for_loops(&space, threads, endings, &mut found);
+                    self.look_for_loops(&space, threads, endings, &mut found)?;
                 }
             }
             None => found.cut_off = Some(Limit::States(states)),
@@ -314,34 +314,59 @@ impl Job {
         summaries: &[Summary],
         threads: usize,
         found: &mut Found,
-    ) {
+    ) -> Result<(), Failure> {
         let first = first(summaries, self.violable.len());
         if !first.is_empty() {
             found.violations = paths::to_violations(space, &first, threads);
         }
+        let mut violated = first.keys().map(|bit| self.violable[*bit]);
+        match violated.find(|property| !found.violations.contains_key(property)) {
+            Some(property) if found.cut_off.is_none() => self.lost(property),
+            _ => Ok(()),
+        }
     }
 
-    /// Looks for infinite executions, for as many kinds of them at a time as there are threads.
-    fn look_for_loops(&self, space: &Space, threads: usize, endings: Endings, found: &mut Found) {
-        let families = Family::all(self.rules.loops());
+    /// Finds the best lasso of each liveness property, with one family of loops per thread.
+    fn look_for_loops(
+        &self,
+        space: &Space,
+        threads: usize,
+        endings: Endings,
+        found: &mut Found,
+    ) -> Result<(), Failure> {
         let threads = threads.max(1);
-        for some in families.chunks(threads) {
-            let endless = threads::each(some, |family| family.find(space, threads, endings));
-            for (family, endless) in some.iter().zip(endless) {
-                match endless {
+        let mut families = Family::all(self.rules.loops());
+        let mut lassos = Vec::new();
+        while !families.is_empty() && found.cut_off.is_none() {
+            let batch: Vec<_> = families.drain(..threads.min(families.len())).collect();
+            let results = threads::each(&batch, |family| family.find(space, threads, endings));
+            for (property, result) in batch.iter().map(Family::property).zip(results) {
+                match result {
                     Ok(Endless::None) => {}
-                    Ok(Endless::Open) => found.open.insert(family.property()),
-                    Ok(Endless::Found(choices)) => {
-                        let first = found.violations.entry(family.property());
-                        first.or_insert(choices);
-                    }
-                    Err(limit) => {
-                        found.cut_off = Some(limit);
-                        return;
-                    }
+                    Ok(Endless::Found(lasso)) => lassos.push((property, lasso)),
+                    Ok(Endless::Lost) if !self.merges_clients => self.lost(property)?,
+                    Ok(Endless::Open | Endless::Lost) => found.open.insert(property),
+                    Err(limit) => found.cut_off = Some(limit),
                 }
             }
+            families.retain(|family| !found.open.contains(family.property()));
         }
+        lassos.retain(|(property, _)| !found.open.contains(*property));
+        lassos.sort();
+        for (property, lasso) in lassos {
+            found.violations.entry(property).or_insert(lasso.into());
+        }
+        Ok(())
+    }
+
+    /// A violation without a counterexample is an internal error, unless the search is void anyway.
+    fn lost(&self, property: Property) -> Result<(), Failure> {
+        if self.rules.doubts() != 0 {
+            return Ok(());
+        }
+        let name = property.name();
+        let message = format!("`{name}` is violated, but its counterexample could not be rebuilt");
+        Err(Failure::new(Cause::World, message))
     }
 }
 

@@ -468,11 +468,11 @@ impl Remembered {
     }
 }
 
-/// Whether there are clients that may change places. Loops in which slow threads have to go on speak of
-/// marks of single threads; where there are any, clients keep their names.
+/// Whether client symmetry applies. Module `loops` explains what liveness checks need for it.
 pub(super) fn merges_clients(rules: &dyn Rules) -> bool {
     let are_several = rules.like_clients().iter().any(|set| set.len() > 1);
-    are_several && rules.loops().iter().all(|wanted| wanted.fair.is_empty())
+    // A permutation may swap two fairness conditions of one loop, which a family's union does not cover.
+    are_several && rules.loops().iter().all(|wanted| wanted.fair.len() <= 1)
 }
 
 /// All orders of so many clients in which the members of each tie change places; not all if there are
