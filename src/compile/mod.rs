@@ -543,7 +543,8 @@ impl Rules for Compiled {
         let remembered = remembered.map(|slot| first + slot);
         // Whether a client is running.
         let pauses = self.world.pauses_of.iter().flatten().copied();
-        let all: BTreeSet<u16> = remembered.chain(pauses).collect();
+        let idle = slow(&self.world).flat_map(|thread| sets::readiness_reads(&self.world, thread));
+        let all: BTreeSet<u16> = remembered.chain(pauses).chain(idle).collect();
         all.into_iter().collect()
     }
 

@@ -93,6 +93,15 @@ pub(super) fn due_reads(world: &World, due: Due) -> BTreeSet<u16> {
     walk.finish().reads
 }
 
+/// The slots that decide whether a thread could take a step, apart from pauses.
+pub(super) fn readiness_reads(world: &World, thread: u8) -> BTreeSet<u16> {
+    let mut walk = Walk::new(world);
+    let at = usize::from(thread);
+    walk.sets.reads.insert(world.layout.threads[at].pc);
+    (0..world.ready[at].len()).for_each(|rest| walk.readiness(thread, rest));
+    walk.finish().reads
+}
+
 /// The slots that a condition reads.
 pub(super) fn condition_reads(world: &World, is_so: &Term) -> BTreeSet<u16> {
     let mut walk = Walk::new(world);

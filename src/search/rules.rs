@@ -154,7 +154,7 @@ pub trait Rules: Send + Sync + std::fmt::Debug {
     fn violated(&self) -> Option<(u16, Vec<crate::property::Property>)>;
     /// Facts of a state, one bit each, as far as infinite executions are concerned.
     fn facts(&self, state: &Slots) -> u64;
-    /// The slots on which those facts depend that [`Loop::with`] and [`Loop::without`] speak of.
+    /// Every slot that [`Rules::facts`] depends on.
     fn fact_reads(&self) -> SlotSet {
         (0..).take(self.slots().len()).collect()
     }

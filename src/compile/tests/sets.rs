@@ -28,8 +28,8 @@ fn of(is_it: impl Fn(Property) -> bool) -> PropertySet {
     all.filter(|property| is_it(*property)).collect()
 }
 
-/// Whether there are as many states and transitions as a plain walk finds, and no infinite execution is ruled
-/// out that the fast search does not rule out. Nothing is said of programs that do not suit.
+/// Compares state and transition counts with a naive walk, and liveness verdicts with the explicit engine.
+/// Returns 0 for programs that are too large or that decision diagrams cannot represent.
 fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let rules = compiled(program, of(Property::is_about_loops))?;
     let walked = walk(&rules, MOST).ok().filter(|walked| walked.is_complete);
@@ -50,9 +50,9 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let rules: Arc<dyn Rules> = Arc::new(rules);
     let told = swift.rule_out(&rules, &Limits::default());
     let open = told.map_err(|failure| format!("{failure:?}"))?.open;
-    match open.iter().find(|open| !found.open.contains(*open)) {
-        Some(missing) => Err(format!("{} is ruled out", missing.name())),
-        None => Ok(walked.states),
+    match open == found.open {
+        true => Ok(walked.states),
+        false => Err(format!("{:?} is open instead of {open:?}", found.open)),
     }
 }
 
@@ -79,4 +79,66 @@ fn what_random_programs_violate_is_noticed_in_sets_of_states() {
         }
     });
     assert!(found.contains(&Some(true)) && found.contains(&Some(false)));
+}
+
+/// A worker that writes two ticks after its grant. The write is refused once the lease has expired.
+fn leased_writer(ttl: u16, pace: &str) -> Arc<Program> {
+    let text = format!(
+        "name = 'leased-writer'
+[service.lock]
+code = '''
+state
+  owner: grant
+  value: data
+
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for {ttl}
+
+operation read
+  read value
+
+operation write
+  refuse unless owner is caller
+  write value
+'''
+[client.worker]
+copies = 2
+{pace}
+code = '''
+loop
+  wait any
+  acquire: want
+           retry lock.acquire
+           hold
+  load:    lock.read
+  save:    lock.write
+           drop
+'''
+"
+    );
+    let file = crate::spec::ModelFile::parse("leased-writer.toml", &text).unwrap();
+    file.model(None, &[]).unwrap().program
+}
+
+#[test]
+fn decision_diagrams_decide_work_done() {
+    // The lease outlasts the two steps, ends before them, or is outlasted by a slow worker.
+    for (ttl, pace, holds) in [(4, "", true), (1, "", false), (4, "pace = 'any'", false)] {
+        let program = leased_writer(ttl, pace);
+        let rules = compiled(&program, of(|it| it == Property::WorkDone)).unwrap();
+        let found = sets::explore(&rules, &Limits::default()).unwrap();
+        assert_eq!(found.open.is_empty(), holds, "ttl {ttl} {pace}");
+        assert!(agrees(&program).unwrap() > 1);
+    }
+}
+
+/// Without fairness a slow worker could stop retrying while the lock is free.
+#[test]
+fn decision_diagrams_assume_that_slow_threads_are_scheduled_fairly() {
+    let program = leased_writer(4, "pace = 'any'");
+    let rules = compiled(&program, of(|it| it == Property::StuckLock)).unwrap();
+    assert!(!rules.loops().is_empty());
+    let found = sets::explore(&rules, &Limits::default()).unwrap();
+    assert!(found.open.is_empty());
 }

@@ -41,9 +41,7 @@ pub(super) struct Sort {
     /// Where there are sorted lists.
     lists: Vec<Range<usize>>,
     /// What changes made of values.
-    pub(super) changed: HashMap<(u32, u32), u32, FixedState>,
-    /// Every value that became another, in whatever way.
-    pub(super) paths: Vec<(u32, u32)>,
+    changed: HashMap<(u32, u32), u32, FixedState>,
 }
 
 /// To which block a slot belongs, and with which others that shares its values.
@@ -157,7 +155,7 @@ impl Blocks {
         for (at, number) in changes {
             new[*at] = *number;
         }
-        let after = sort.becomes(value, new);
+        let after = sort.number_of(new);
         sort.changed.insert((change, value), after);
         after
     }
@@ -171,12 +169,11 @@ impl Sort {
             meaning,
             lists,
             changed: HashMap::default(),
-            paths: Vec::new(),
         }
     }
 
     /// The number of a value.
-    fn number_of(&mut self, mut value: Box<[u16]>) -> u32 {
+    pub(super) fn number_of(&mut self, mut value: Box<[u16]>) -> u32 {
         for list in &self.lists {
             value[list.clone()].sort_unstable();
         }
@@ -186,15 +183,6 @@ impl Sort {
         let new = number(self.values.len());
         self.values.push(value.clone());
         self.numbers.insert(value, new);
-        new
-    }
-
-    /// Notes that a value becomes another, and says its number.
-    pub(super) fn becomes(&mut self, value: u32, new: Box<[u16]>) -> u32 {
-        let new = self.number_of(new);
-        if new != value {
-            self.paths.push((value, new));
-        }
         new
     }
 }

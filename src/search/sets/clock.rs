@@ -81,7 +81,7 @@ impl Clock {
         }
         let slots = blocks.all[block].slots.iter();
         let after = slots.map(|slot| state[usize::from(*slot)]).collect();
-        let after = blocks.sorts[blocks.all[block].sort].becomes(value, after);
+        let after = blocks.sorts[blocks.all[block].sort].number_of(after);
         self.values.insert((block, value), after);
         after
     }

@@ -204,6 +204,12 @@ impl Diagrams {
         difference
     }
 
+    /// The vectors that are in both sets.
+    pub(super) fn intersection(&mut self, one: Set, other: Set) -> Set {
+        let outside = self.minus(one, other);
+        self.minus(one, outside)
+    }
+
     fn range(&self, set: Set) -> (usize, usize) {
         let at = set as usize;
         (self.begins[at], self.begins[at + 1])

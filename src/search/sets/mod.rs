@@ -5,17 +5,17 @@
 //! be looked at one by one, but few sets of what can be combined with what. A state is cut into `blocks`, a
 //! set of states is a decision `diagram` over them, and a group of transitions a `relation` that is learned
 //! from the rules as the fast search learns it. Everything that can happen in a tick is done before time
-//! goes on (`clock`).
+//! goes on (`clock`). Liveness is decided on the reachable set afterwards (`cycles`).
 //!
 //! It finds out that nothing is violated, for states without any reduction. If something is, or may be, it
 //! says nothing, and the cheapest counterexample is for others to find.
 
 mod blocks;
 mod clock;
+mod cycles;
 mod diagram;
 mod names;
 mod relation;
-mod rounds;
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -25,9 +25,8 @@ use self::clock::Clock;
 use self::diagram::{Diagrams, END, NONE, Set};
 use self::names::Names;
 use self::relation::{Relation, size};
-use self::rounds::Circles;
 use super::found::Found;
-use super::rules::{Group, Loop, Rules, SlotSet};
+use super::rules::{Group, Kind, Rules, SlotSet};
 use super::{Extent, Limits, memory, naive};
 
 /// A search may make so many edges in any case, and then so many for each state.
@@ -46,12 +45,10 @@ struct Walk<'a> {
     initial: Vec<u16>,
     /// The groups by their numbers, what each has learned, and the states from which it was followed.
     groups: Vec<usize>,
-    relations: Vec<Relation>,
+    relations: Vec<Relation<Kind>>,
     done: Vec<Set>,
     /// Of what can keep the tick from ending, where it does not.
-    dues: Vec<Relation>,
-    /// Of which marks loops want to know.
-    wanted: u32,
+    dues: Vec<Relation<()>>,
     ticks: usize,
 }
 
@@ -61,11 +58,7 @@ pub(crate) fn explore(rules: &dyn Rules, limits: &Limits) -> Option<Found> {
     let mut walk = Walk::new(rules, limits)?;
     let (all, transitions) = walk.explore()?;
     let mut found = Found::nothing(rules.asked());
-    for wanted in rules.loops() {
-        if !walk.rules_out(wanted, all)? {
-            found.open.insert(wanted.property);
-        }
-    }
+    found.open = walk.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
     Some(Found {
         states: number(walk.size(all)),
@@ -97,14 +90,13 @@ impl<'a> Walk<'a> {
             let slots: SlotSet = slots.filter(|slot| Some(*slot) != violated).collect();
             Relation::new(&blocks, &slots, needs)
         };
-        let relations: Vec<Relation> = groups.iter().map(relation).collect();
+        let relations: Vec<Relation<Kind>> = groups.iter().map(relation).collect();
         let dues = match rules.dues() {
             [] => std::slice::from_ref(rules.tick_reads()),
             dues => dues,
         };
         let mut initial = rules.initial();
         naive::rename(rules, &mut initial);
-        let loops = rules.loops().iter();
         Some(Walk {
             clock: Clock::new(rules, &blocks)?,
             dues: dues
@@ -112,9 +104,6 @@ impl<'a> Walk<'a> {
                 .map(|reads| Relation::new(&blocks, reads, &[]))
                 .collect(),
             done: vec![NONE; groups.len()],
-            wanted: loops
-                .flat_map(|wanted| &wanted.each)
-                .fold(0, |all, marks| all | marks),
             begin: Instant::now(),
             diagrams: Diagrams::new(),
             names: Names::default(),
@@ -138,12 +127,7 @@ impl<'a> Walk<'a> {
             begun = self.diagrams.union(begun, beginning);
             let tick = self.within_tick(beginning, self.size(all))?;
             all = self.diagrams.union(all, tick);
-            let over = self.can_tick(tick)?;
-            let both = (&mut self.diagrams, &mut self.blocks);
-            let next = self.clock.tick((over, 0), &self.initial, self.rules, both);
-            let next = self
-                .names
-                .rename(next, &mut self.diagrams, &mut self.blocks);
+            let next = self.tick(tick)?;
             beginning = self.diagrams.minus(next, begun);
             self.ticks += 1;
         }
@@ -184,16 +168,15 @@ impl<'a> Walk<'a> {
         let (rules, group) = (self.rules, self.groups[number]);
         let violated = rules.violated().map(|(slot, _)| usize::from(slot));
         let mut holds = true;
-        let mut fire = |state: &[u16], visit: &mut dyn FnMut(u32, &[u16])| {
+        let mut fire = |state: &[u16], visit: &mut dyn FnMut(Kind, &[u16])| {
             rules.fire(group, state, &mut |kind, after| {
                 holds &= violated.is_none_or(|slot| after[slot] == 0);
-                // Loops are without faults.
-                visit(if kind.faults == 0 { kind.marks } else { 0 }, after);
+                visit(kind, after);
             })
         };
         let both = (&mut self.diagrams, &mut self.blocks);
         let relation = &mut self.relations[number];
-        let next = relation.lead(set, &self.initial, both, self.wanted, &mut fire);
+        let next = relation.lead(set, &self.initial, both, &mut fire);
         let next = next.ok().filter(|_| holds)?;
         Some(
             self.names
@@ -206,48 +189,30 @@ impl<'a> Walk<'a> {
         let rules = self.rules;
         for (due, relation) in self.dues.iter_mut().enumerate() {
             let both = (&mut self.diagrams, &mut self.blocks);
-            let mut stay = |state: &[u16], visit: &mut dyn FnMut(u32, &[u16])| {
+            let mut stay = |state: &[u16], visit: &mut dyn FnMut((), &[u16])| {
                 let can_tick = match rules.dues() {
                     [] => rules.can_tick(state),
                     _ => !rules.is_due(due, state),
                 };
                 if can_tick {
-                    visit(0, state);
+                    visit((), state);
                 }
                 Ok(())
             };
-            set = relation.lead(set, &self.initial, both, 0, &mut stay).ok()?;
+            set = relation.lead(set, &self.initial, both, &mut stay).ok()?;
         }
         Some(set)
     }
 
-    /// Whether there is surely no infinite execution of a kind.
-    fn rules_out(&mut self, wanted: &Loop, all: Set) -> Option<bool> {
-        if !wanted.fair.is_empty() {
-            return Some(false);
-        }
-        let rules = self.rules;
-        let mut has_facts = |state: &[u16], visit: &mut dyn FnMut(u32, &[u16])| {
-            let facts = rules.facts(state);
-            if facts & wanted.with == wanted.with && facts & wanted.without == 0 {
-                visit(0, state);
-            }
-            Ok(())
-        };
-        if wanted.needs_facts() {
-            let mut relation = Relation::new(&self.blocks, &rules.fact_reads(), &[]);
-            let both = (&mut self.diagrams, &mut self.blocks);
-            let states = relation.lead(all, &self.initial, both, 0, &mut has_facts);
-            if states.ok()? == NONE {
-                return Some(true);
-            }
-        }
-        let circles = Circles::new(&self.blocks);
-        let passes = rules.tick_kind().marks;
-        let mut each = wanted.each.iter();
-        Some(each.any(|marks| {
-            marks & passes == 0 && !circles.have(*marks, &self.relations, &self.blocks)
-        }))
+    /// The successors of these states under the tick.
+    fn tick(&mut self, set: Set) -> Option<Set> {
+        let over = self.can_tick(set)?;
+        let both = (&mut self.diagrams, &mut self.blocks);
+        let next = self.clock.tick((over, 0), &self.initial, self.rules, both);
+        Some(
+            self.names
+                .rename(next, &mut self.diagrams, &mut self.blocks),
+        )
     }
 
     fn size(&self, set: Set) -> u64 {
@@ -273,8 +238,8 @@ impl<'a> Walk<'a> {
 
     /// Whether there is memory for as much again as one more tick may take.
     fn has_room(&self) -> bool {
-        let relations = self.relations.iter().chain(&self.dues);
-        let learned: usize = relations.map(Relation::bytes).sum();
+        let groups = self.relations.iter().map(Relation::bytes);
+        let learned: usize = groups.chain(self.dues.iter().map(Relation::bytes)).sum();
         let taken = learned + self.names.bytes() + self.diagrams.bytes();
         let most = self.limits.memory.unwrap_or(usize::MAX);
         let all = memory::resident().unwrap_or(taken);

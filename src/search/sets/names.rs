@@ -175,7 +175,7 @@ impl Names {
             // What stands nowhere where it would be kept alive is nothing.
             Some(name) => rank(all, name).map_or(0, |rank| number + rank - name.number),
         });
-        let renamed = sort_of.becomes(value, renamed.collect());
+        let renamed = sort_of.number_of(renamed.collect());
         self.values.insert((sort, value, names), renamed);
         renamed
     }

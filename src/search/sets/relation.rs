@@ -6,37 +6,41 @@
 //! change that is made there. That set and a set of states are walked side by side.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::hash::Hash;
 
 use foldhash::fast::FixedState;
+use indexmap::IndexSet;
 
 use super::blocks::Blocks;
 use super::diagram::{Diagrams, END, NONE, Set};
 use crate::search::rules::SlotSet;
 
-/// What a relation does to a state: shows each state that it leads to, with the marks of the transition.
-pub(super) type Fire<'a> =
-    dyn FnMut(&[u16], &mut dyn FnMut(u32, &[u16])) -> Result<(), String> + 'a;
+/// Enumerates the successors of a state, each with the label of its transition.
+pub(super) type Fire<'a, L> =
+    dyn FnMut(&[u16], &mut dyn FnMut(L, &[u16])) -> Result<(), String> + 'a;
 
-/// What was learned of a group.
+/// The transitions learned so far, each with a label of type `L`.
 #[derive(Debug)]
-pub(super) struct Relation {
+pub(super) struct Relation<L> {
     /// For each block what counts of it, up to the last of which anything does.
     parts: Vec<Option<Parts>>,
     /// The combinations that were fired.
     known: Set,
-    /// What they lead to: part, change, and so on block by block, then how often.
+    /// What they lead to: part, change, and so on block by block, then the label and the multiplicity.
     leads: Set,
     projected: HashMap<(Set, usize), Set, FixedState>,
     led: HashMap<(Set, Set, usize), Set, FixedState>,
-    /// The transitions that have one of the marks of which somebody wants to know.
-    pub(super) marked: Vec<Marked>,
+    labels: IndexSet<L>,
 }
 
-/// A transition with marks: in each block that it looks at the part, and the change.
-#[derive(Debug)]
-pub(super) struct Marked {
-    pub(super) marks: u32,
-    pub(super) steps: Vec<(usize, u32, u32)>,
+/// A subset of a relation's transitions, made by [`Relation::select`].
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Selection(Set);
+
+impl Selection {
+    pub(super) fn is_empty(self) -> bool {
+        self.0 == NONE
+    }
 }
 
 /// What counts of the values of a block.
@@ -84,9 +88,9 @@ impl Parts {
     }
 }
 
-impl Relation {
+impl<L: Copy + Eq + Hash> Relation<L> {
     /// Something that looks at these slots, and can only happen where these numbers stand.
-    pub(super) fn new(blocks: &Blocks, looks_at: &SlotSet, needs: &[(u16, u16)]) -> Relation {
+    pub(super) fn new(blocks: &Blocks, looks_at: &SlotSet, needs: &[(u16, u16)]) -> Self {
         let mut positions: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
         for slot in looks_at.iter().chain(needs.iter().map(|(slot, _)| slot)) {
             let (block, at) = blocks.places[usize::from(*slot)];
@@ -113,7 +117,7 @@ impl Relation {
             leads: NONE,
             projected: HashMap::default(),
             led: HashMap::default(),
-            marked: Vec::new(),
+            labels: IndexSet::new(),
         }
     }
 
@@ -132,8 +136,7 @@ impl Relation {
         set: Set,
         from: &[u16],
         (diagrams, blocks): (&mut Diagrams, &mut Blocks),
-        wanted: u32,
-        fire: &mut Fire<'_>,
+        fire: &mut Fire<'_, L>,
     ) -> Result<Set, String> {
         let combinations = self.project(set, 0, diagrams, blocks);
         let new = diagrams.minus(combinations, self.known);
@@ -141,7 +144,6 @@ impl Relation {
             self.known = diagrams.union(self.known, new);
             let mut learning = Learning {
                 from,
-                wanted,
                 fire,
                 path: Vec::new(),
             };
@@ -185,7 +187,7 @@ impl Relation {
     fn learn(
         &mut self,
         combinations: Set,
-        learning: &mut Learning<'_, '_>,
+        learning: &mut Learning<'_, '_, L>,
         diagrams: &mut Diagrams,
         blocks: &mut Blocks,
     ) -> Result<Set, String> {
@@ -205,7 +207,7 @@ impl Relation {
 
     fn learn_one(
         &mut self,
-        learning: &mut Learning<'_, '_>,
+        learning: &mut Learning<'_, '_, L>,
         diagrams: &mut Diagrams,
         blocks: &mut Blocks,
     ) -> Result<Set, String> {
@@ -216,23 +218,18 @@ impl Relation {
         for ((block, parts), part) in looked_at.iter().zip(&learning.path) {
             blocks.write(*block, parts.examples[*part as usize], &mut state);
         }
-        let mut found: BTreeMap<Vec<u32>, u32> = BTreeMap::new();
-        let (path, wanted, marked) = (&learning.path, learning.wanted, &mut self.marked);
-        (learning.fire)(&state, &mut |marks, after| {
+        let mut found: BTreeMap<(Vec<u32>, u32), u32> = BTreeMap::new();
+        (learning.fire)(&state, &mut |label, after| {
             let changes = looked_at.iter();
             let changes = changes.map(|(block, _)| blocks.change(*block, &state, after));
             let changes: Vec<u32> = changes.collect();
-            if marks & wanted != 0 {
-                let steps = looked_at.iter().zip(path).zip(&changes);
-                let steps = steps.map(|(((block, _), part), change)| (*block, *part, *change));
-                let steps = steps.collect();
-                marked.push(Marked { marks, steps });
-            }
-            *found.entry(changes).or_default() += 1;
+            let label = super::diagram::number(self.labels.insert_full(label).0);
+            *found.entry((changes, label)).or_default() += 1;
         })?;
         let mut all = NONE;
-        for (changes, times) in found {
+        for ((changes, label), times) in found {
             let end = diagrams.make(&[(times, END)]);
+            let end = diagrams.make(&[(label, end)]);
             let steps = learning.path.iter().zip(changes).rev();
             let one = steps.fold(end, |rest, (part, change)| {
                 let rest = diagrams.make(&[(change, rest)]);
@@ -323,7 +320,8 @@ impl Relation {
             return 0;
         }
         if at == self.parts.len() {
-            let times = diagrams.edges(leads).iter();
+            let labels = diagrams.edges(leads).iter();
+            let times = labels.flat_map(|(_, times)| diagrams.edges(*times));
             let times: u64 = times.map(|(times, _)| u64::from(*times)).sum();
             return times.saturating_mul(size(set, diagrams, sizes));
         }
@@ -350,19 +348,60 @@ impl Relation {
         all
     }
 
-    /// The values of a sort that have a part, in a block.
-    pub(super) fn values_with(&self, block: usize, part: u32) -> impl Iterator<Item = u32> + '_ {
-        let parts = self.parts[block].iter();
-        let values = parts.flat_map(|parts| (0..).zip(&parts.of));
-        values.filter_map(move |(value, of)| (*of == part).then_some(value))
+    /// The learned transitions whose label passes a test.
+    pub(super) fn select(&self, test: impl Fn(L) -> bool, diagrams: &mut Diagrams) -> Selection {
+        let keep: Vec<bool> = self.labels.iter().copied().map(test).collect();
+        let depth = 2 * self.parts.iter().flatten().count();
+        Selection(filter(
+            self.leads,
+            depth,
+            &keep,
+            diagrams,
+            &mut HashMap::default(),
+        ))
+    }
+
+    /// The successors of a set under selected transitions. All its states must have been passed to
+    /// [`Relation::lead`] before the selection was made.
+    pub(super) fn image(
+        &mut self,
+        set: Set,
+        selection: Selection,
+        diagrams: &mut Diagrams,
+        blocks: &mut Blocks,
+    ) -> Set {
+        self.follow(set, selection.0, 0, diagrams, blocks)
     }
 }
 
+/// The vectors of a set whose number at position `depth` is flagged in `keep`.
+fn filter(
+    set: Set,
+    depth: usize,
+    keep: &[bool],
+    diagrams: &mut Diagrams,
+    cache: &mut HashMap<Set, Set, FixedState>,
+) -> Set {
+    if let Some(known) = cache.get(&set) {
+        return *known;
+    }
+    let mut edges = diagrams.edges(set).to_vec();
+    if depth == 0 {
+        edges.retain(|(number, _)| keep[*number as usize]);
+    } else {
+        for (_, rest) in &mut edges {
+            *rest = filter(*rest, depth - 1, keep, diagrams, cache);
+        }
+    }
+    let filtered = diagrams.gather(edges);
+    cache.insert(set, filtered);
+    filtered
+}
+
 /// What is needed to fire combinations.
-struct Learning<'a, 'b> {
+struct Learning<'a, 'b, L> {
     from: &'a [u16],
-    wanted: u32,
-    fire: &'a mut Fire<'b>,
+    fire: &'a mut Fire<'b, L>,
     /// The parts of a combination, in the blocks that are looked at.
     path: Vec<u32>,
 }

@@ -442,7 +442,8 @@ impl Rules for Random {
         ))
     }
     fn facts(&self, state: &Slots) -> u64 {
-        u64::from(state[usize::from(WORD)] == 0) | u64::from(state[usize::from(MEMBERS)] == 0) << 1
+        let members = u64::from(state[usize::from(MEMBERS)]);
+        u64::from(state[usize::from(WORD)] == 0) | u64::from(members == 0) << 1 | members << 2
     }
     fn loops(&self) -> &[Loop] {
         &self.loops
@@ -457,6 +458,9 @@ impl Rules for Random {
         &self.derived
     }
     fn derive(&self, state: &mut Slots) {
+        if self.derived.is_empty() {
+            return;
+        }
         let taken =
             (0..self.servers).filter(|server| state[usize::from(self.server(*server))] != 0);
         state[usize::from(HOLDERS)] = u16::try_from(taken.count()).unwrap();
@@ -731,6 +735,71 @@ fn compare(
 fn random_programs_are_searched_as_the_naive_walk_does() {
     let sizes: Vec<_> = (0..150).map(check).collect();
     assert!(sizes.iter().any(|states| *states > 1_000), "{sizes:?}");
+}
+
+/// Random rules with several families of loops per property, one of them with a fact per client.
+fn with_many_loops(seed: u64) -> Random {
+    let mut random = Random::new(seed);
+    let mut dice = Dice(seed + 1);
+    (0..3).for_each(|_| random.add_loop(&mut dice));
+    let marks = 1 << dice.below(6);
+    let per_client = (0..random.clients).map(|client| Loop {
+        property: Property::WorkDone,
+        with: 0,
+        without: 0,
+        never: 1 << (seed % 6),
+        each: vec![1 << 6],
+        fair: vec![(marks, 4 << client)],
+    });
+    random.loops.extend(per_client);
+    random.loops[0].property = Property::BeliefWithoutEnd;
+    // Decision diagrams need rules without errors, derived slots or safety violations.
+    random.fails = false;
+    random.derived.clear();
+    for (_, _, line) in &mut random.does {
+        line.effects.retain(|it| !matches!(it, Effect::Judge(_)));
+    }
+    random
+}
+
+#[test]
+fn all_engines_agree_on_properties_with_several_loops() {
+    let limits = Limits {
+        states: Some(500),
+        ..Limits::default()
+    };
+    let mut verdicts = BTreeSet::new();
+    for seed in 0..100 {
+        let rules: Arc<dyn Rules> = Arc::new(with_many_loops(seed));
+        let naive = Naive(Arc::clone(&rules));
+        let plain = crate::search::reference::walk(&naive, PropertySet::EMPTY, &limits).unwrap();
+        if plain.cut_off.is_some() {
+            continue;
+        }
+        let violated: PropertySet = plain.violations.keys().copied().collect();
+        for found in [
+            search(&rules, 1, Reductions::NONE).unwrap(),
+            reduced(&rules, 2),
+        ] {
+            assert!(
+                found.violations.keys().eq(plain.violations.keys()),
+                "seed {seed}"
+            );
+            for (fast, plain) in found.violations.values().zip(plain.violations.values()) {
+                assert_eq!(fast.choices, plain.choices, "seed {seed}");
+                assert_eq!(fast.loop_from, plain.loop_from, "seed {seed}");
+            }
+        }
+        let symbolic = crate::search::sets::explore(&*rules, &Limits::default()).unwrap();
+        assert_eq!(symbolic.open, violated, "seed {seed}");
+        verdicts.extend(
+            rules
+                .loops()
+                .iter()
+                .map(|it| (it.property, violated.contains(it.property))),
+        );
+    }
+    assert_eq!(verdicts.len(), 6, "each property both holds and fails");
 }
 
 /// A port that is free, or was a moment ago.
