@@ -53,7 +53,7 @@ pub enum Standing {
     Violated,
     /// A violation beyond what the fencing rule promises: shown, but it does not decide.
     Finding,
-    /// A note: worth knowing, no failure.
+    /// A note, or a [warning](Run::is_warning): reported, but not a failure.
     Note,
     /// A limit stopped the search before it knew.
     Unknown,
@@ -100,7 +100,10 @@ impl Run {
         let bounds = outcome.bounds(&job.model);
         let row = |property| {
             let verdict = outcome.verdict(property, &bounds);
-            let standing = job.judge.standing(&job.model, property, &verdict);
+            let standing = match job.only_warns(property, &verdict) {
+                true => Standing::Note,
+                false => job.judge.standing(&job.model, property, &verdict),
+            };
             Row {
                 property,
                 verdict,
@@ -159,6 +162,13 @@ impl Run {
         Trace::of_choices(&checked, &found.choices, found.loop_from)
     }
 
+    /// Whether the row would fail the check, but is only a warning because its property is newer than the
+    /// format of the model file.
+    #[must_use]
+    pub fn is_warning(&self, row: &Row) -> bool {
+        self.job.only_warns(row.property, &row.verdict)
+    }
+
     /// How this run ended.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
@@ -170,6 +180,20 @@ impl Run {
             .map(|row| row.standing.conclusion())
             .max()
             .unwrap_or(Conclusion::Holds)
+    }
+}
+
+impl Job {
+    /// See [`Run::is_warning`].
+    fn only_warns(&self, property: Property, verdict: &Verdict) -> bool {
+        let is_unrequested = match self.judge.standing(&self.model, property, verdict) {
+            Standing::NoExpectation => true,
+            Standing::Violated | Standing::Unknown => {
+                !self.asked_by_name && !self.model.expected.contains(property)
+            }
+            Standing::Good | Standing::Finding | Standing::Note | Standing::Unexpected(_) => false,
+        };
+        is_unrequested && !self.model.format_asks(property)
     }
 }
 

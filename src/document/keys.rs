@@ -13,6 +13,9 @@ pub(crate) const fn key(name: &'static str, example: &'static str) -> Key {
     Key { name, example }
 }
 
+/// The file format. Unlike the other top-level keys, it cannot be overridden.
+pub(crate) const FORMAT: &[Key] = &[key("format", "3")];
+
 /// Keys outside of any table, in the order in which files have them.
 pub(crate) const MODEL: &[Key] = &[
     key("name", r#""my-lock""#),

@@ -143,6 +143,15 @@ impl Node {
         }
     }
 
+    /// An integer, written with or without quotes.
+    pub(crate) fn whole(&self) -> Option<i64> {
+        match &self.value {
+            Value::Whole(number) => Some(*number),
+            Value::Text(text) => text.trim().parse().ok(),
+            _ => None,
+        }
+    }
+
     /// The entry of a key, if this is a table that has it.
     pub(crate) fn entry(&self, key: &str) -> Option<&Entry> {
         self.table()?.get(key)

@@ -10,7 +10,7 @@ use crate::spec::path_of;
 use crate::trace::harmless::printable;
 
 /// The annotations on a whole check: an error for everything that fails it, a warning for what is
-/// unknown, and nothing for the rest.
+/// unknown or newer than the file format, and nothing for the rest.
 ///
 /// `home` is the directory that paths are shown from: a path below it is shown relative to it, which
 /// is how GitHub finds the file.
@@ -47,6 +47,7 @@ fn annotation(run: &Run, row: &Row, home: &Path, invocation: &Invocation) -> Opt
     let command = match row.standing {
         Standing::Violated | Standing::Unexpected(_) | Standing::NoExpectation => "error",
         Standing::Unknown => "warning",
+        Standing::Note if run.is_warning(row) => "warning",
         Standing::Good | Standing::Finding | Standing::Note => return None,
     };
     let (line, column) = place(run, row);

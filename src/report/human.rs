@@ -7,7 +7,7 @@ use super::finding::{counterexample, finding};
 pub use super::look::Look;
 use super::look::wrapped;
 use super::paint::Paint;
-use super::{remedies, untaken, verdict};
+use super::{remedies, untaken, verdict, warning};
 use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
 use crate::document::words::{counted, grouped, listed};
 use crate::explore;
@@ -115,8 +115,12 @@ fn decided(runs: &[Run]) -> String {
 /// How many verdicts are as expected.
 fn of_verdicts(held: &[&Run], look: &Look) -> String {
     let paint = Paint { color: look.color };
-    let verdicts: usize = held.iter().map(|run| run.rows.len()).sum();
     let rows = || held.iter().flat_map(|run| &run.rows);
+    let warnings = held
+        .iter()
+        .flat_map(|run| run.rows.iter().filter(|row| run.is_warning(row)))
+        .count();
+    let verdicts = rows().count() - warnings;
     let wrong = rows().filter(|row| is_wrong(row.standing)).count();
     let unknown = rows()
         .filter(|row| row.standing == Standing::Unknown)
@@ -132,7 +136,10 @@ fn of_verdicts(held: &[&Run], look: &Look) -> String {
                 1 => "The only verdict is as expected.".to_string(),
                 _ => format!("All {of} are as expected."),
             };
-            let all = paint.good(&all);
+            let mut all = paint.good(&all);
+            if warnings > 0 {
+                all += &paint.note(&format!(" See {} above.", counted(warnings, "warning")));
+            }
             let remedies = remedies::section(held);
             format!("{remedies}{all}\n{}", how_to_see_one(held, look))
         }
@@ -270,7 +277,7 @@ fn expected_world(run: &Run, look: &Look) -> String {
     for row in &run.rows {
         text.push_str(&disappointment(run, row, look));
     }
-    text + &missing_expectations(run, look)
+    text + &warning::section(run, look) + &missing_expectations(run, look)
 }
 
 /// What the variant would have to expect, ready to be pasted, if it leaves anything out.
@@ -295,7 +302,7 @@ fn missing_expectations(run: &Run, look: &Look) -> String {
     let known = run
         .rows
         .iter()
-        .filter(|row| row.standing != Standing::Unknown);
+        .filter(|row| !matches!(row.verdict, Verdict::Unknown(_)) && !run.is_warning(row));
     let lines = known.map(|row| {
         let name = row.property.name();
         format!("{name:<18} = \"{}\"\n", row.verdict.word())
@@ -345,6 +352,7 @@ fn one_world(run: &Run, look: &Look) -> String {
         text.push_str(&verdict_line(run, row, look));
     }
     text.push_str(&not_asked(run));
+    text.push_str(&warning::section(run, look));
     let _ = writeln!(text, "\n{}", wrapped(&claim(run), "", ""));
     text.push_str(&never_taken(run));
     for (_, row) in run.rows_by_weight() {

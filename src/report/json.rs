@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Case, Invocation, untaken};
+use super::{Case, Invocation, untaken, warning};
 use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
 use crate::explore;
 use crate::property::Level;
@@ -81,6 +81,8 @@ struct PropertyView<'a> {
     violation: &'static str,
     /// Why a *proved* says less than it seems.
     hollow: Option<String>,
+    /// Set if the property is newer than the file format and would otherwise fail the check.
+    warning: Option<String>,
     counterexample: Option<CounterexampleView<'a>>,
 }
 
@@ -162,6 +164,7 @@ fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> Pro
         promise: property.promise(),
         violation: property.violation(),
         hollow: untaken::hollow(run, row),
+        warning: warning::of_row(run, row),
         counterexample: Case::of(run, row).map(|case| counterexample_view(&case, invocation)),
     }
 }

@@ -20,6 +20,7 @@ pub mod schedule;
 mod stems;
 mod untaken;
 mod verdict;
+mod warning;
 
 pub(crate) use advice::advice;
 pub use case::Case;

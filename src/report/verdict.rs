@@ -1,10 +1,13 @@
 //! A verdict in one sentence, the same in every report.
 
-use super::untaken;
+use super::{untaken, warning};
 use crate::check::{Row, Run, Standing};
 
 /// What became of the property, and why that is no success if it is none. No full stop.
 pub(super) fn said(run: &Run, row: &Row) -> String {
+    if let Some(warning) = warning::of_row(run, row) {
+        return format!("warning: {warning}");
+    }
     let name = row.property.name();
     let word = row.verdict.word();
     match row.standing {

@@ -86,13 +86,23 @@ fn expected(
     bounds: &Bounds<'_>,
 ) -> Result<(Property, Expected), SpecError> {
     let property = property(entry)?;
-    if let Some(reason) = model.and_then(|model| model.not_asked(property)) {
+    let verdict = verdict(property, entry);
+    // An older format may have required an expectation for a property that nothing in the model can
+    // violate. Expecting it to hold is still correct.
+    let expects_proof = matches!(
+        verdict,
+        Ok(ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds)
+    );
+    if let Some(model) = model
+        && let Some(reason) = model.not_asked(property)
+        && !(expects_proof && model.format_asks(property))
+    {
         let title = format!("`{}` says nothing about this variant", property.name());
         return Err(SpecError::at(&entry.key_place, title, "nothing to expect")
             .note(reason)
             .help(["leave it out"]));
     }
-    let verdict = verdict(property, entry)?;
+    let verdict = verdict?;
     within_bounds(verdict, entry, bounds)?;
     let (line, column) = entry.node.place.line_and_column();
     Ok((

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use super::library::Piece;
-use crate::document::keys::{Key, key};
+use crate::document::keys::{FORMAT, Key, key};
 
 /// The most services of a model.
 pub(super) const MOST_SERVICES: usize = 8;
@@ -122,7 +122,7 @@ pub(super) const RATE: RangeInclusive<u16> = 1..=100;
 
 /// Keys of the whole file.
 pub(super) fn model() -> Vec<Key> {
-    [TOP, TABLES].concat()
+    [FORMAT, TOP, TABLES].concat()
 }
 
 /// Keys of `[service.NAME]`, with those of the piece of the library that it uses.

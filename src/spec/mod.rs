@@ -16,6 +16,7 @@ mod evaluate;
 mod expectation;
 mod faults;
 mod fencing;
+mod file_format;
 mod form;
 pub mod formatted;
 mod keys;
@@ -39,6 +40,7 @@ mod variant;
 
 pub use code::Source;
 pub use fencing::Fencing;
+pub(crate) use file_format::FileFormat;
 pub use model::Model;
 pub use model_file::ModelFile;
 pub(crate) use origin::path_of;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::code::{Parses, Source, told};
 use super::fencing::Fencing;
+use super::file_format::FileFormat;
 use super::long;
 use super::setting;
 use super::short::{self, Arrival, Short};
@@ -13,6 +14,7 @@ use crate::document::node::Node;
 use crate::document::{SpecError, Text, toml};
 use crate::language::page::Located;
 use crate::language::program::{ClientId, PauseOf, PauseRule, Program};
+use crate::property::{Property, PropertySet};
 
 /// A model that is ready to be checked.
 #[derive(Clone, Debug)]
@@ -29,9 +31,18 @@ pub struct Model {
     pub(super) short: Option<Arc<Short>>,
     /// The numbers that a long form sets, by their keys.
     pub(super) set: Vec<(String, u16)>,
+    pub(crate) format: FileFormat,
+    /// The properties that its variant has an expectation for; empty if anything is overridden.
+    pub(crate) expected: PropertySet,
 }
 
 impl Model {
+    /// Whether the property was asked of this model when its file format was current.
+    pub(crate) fn format_asks(&self, property: Property) -> bool {
+        self.format
+            .asks(property, &self.program, self.short.as_deref())
+    }
+
     /// What limits a claim about this model, one phrase each; a complete search proves its claims within
     /// these bounds. A search can find others, such as those of counters.
     #[must_use]
@@ -102,6 +113,7 @@ pub(super) struct Maker {
     /// Where files beside it are; nowhere if it is not on disk.
     pub directory: Option<PathBuf>,
     pub parses: Parses,
+    pub format: FileFormat,
 }
 
 impl Maker {
@@ -162,6 +174,8 @@ impl Maker {
                 line: read.line,
                 short: None,
                 set: setting::numbers(root),
+                format: self.format,
+                expected: PropertySet::EMPTY,
             }),
             Err(()) => Err(errors.sorted()),
         }

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::code::Parses;
+use super::file_format::FileFormat;
 use super::formatted::Formatted;
 use super::model::{Maker, Model};
 use super::origin::is_built_in;
@@ -69,6 +70,7 @@ impl ModelFile {
             origin: origin.to_string(),
             directory: directory.map(Path::to_path_buf),
             parses: Parses::default(),
+            format: FileFormat::of(&document).map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
         if let Err(mistakes) = maker.as_written(&document) {
@@ -127,7 +129,12 @@ impl ModelFile {
     ) -> Result<Model, Vec<SpecError>> {
         let document = self.changed(variant, overrides);
         let model = self.maker.model(&document.map_err(|error| vec![error])?);
-        model.map_err(|errors| self.blamed(errors, variant, overrides))
+        let mut model = model.map_err(|errors| self.blamed(errors, variant, overrides))?;
+        if let (Some(name), []) = (variant, overrides) {
+            let variant = self.variant(name).map_err(|error| vec![error])?;
+            model.expected = variant.expect.keys().copied().collect();
+        }
+        Ok(model)
     }
 
     /// What is set in a variant with these overrides.

@@ -2,7 +2,7 @@
 
 use super::parts::{cell, table, world_name};
 use crate::check::{Row, Run, Standing};
-use crate::report::{human, untaken};
+use crate::report::{human, untaken, warning};
 use crate::trace::harmless::markup;
 
 /// The verdicts, each with a way to its counterexample. `ids` are the names of the counterexamples.
@@ -63,6 +63,9 @@ fn line(run: &Run, row: &Row, id: &str) -> String {
 
 fn in_words(run: &Run, row: &Row) -> String {
     let meaning = human::meaning(run, row);
+    if let Some(warning) = warning::of_row(run, row) {
+        return format!("{meaning} (warning: {warning})");
+    }
     match row.standing {
         Standing::Unexpected(expected) => {
             format!("{meaning}; NOT AS EXPECTED: {}", expected.verdict.word())

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::parts::{
-    bound, budget, client_name, described, expectations, kebab_case, list, number, one_of, table,
-    words,
+    bound, budget, client_name, described, expectations, file_format, kebab_case, list, number,
+    one_of, table, words,
 };
 use crate::document::client::MOST_CLIENTS;
 use crate::document::keys::{VARIANT, range};
@@ -18,6 +18,7 @@ pub(super) fn model() -> Value {
 
 fn of_model(key: &str) -> Value {
     match key {
+        "format" => file_format(true),
         "name" => described(kebab_case(), "The name of the model."),
         "summary" => described(words(), "What it models, in one line."),
         "source" => described(words(), "Where the system is described."),

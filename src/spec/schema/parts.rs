@@ -5,8 +5,8 @@ use serde_json::{Map, Value, json};
 use crate::document::client;
 use crate::document::keys::{Key, names};
 use crate::property::Property;
-use crate::spec::ExpectedVerdict;
 use crate::spec::expectation::fits;
+use crate::spec::{ExpectedVerdict, FileFormat};
 
 /// A table with these keys and no others.
 pub(super) fn table(keys: &[Key], required: &[&str], of: impl Fn(&str) -> Value) -> Value {
@@ -38,6 +38,13 @@ pub(super) fn expectations() -> Value {
         })
         .collect();
     json!({ "type": "object", "properties": properties, "additionalProperties": false })
+}
+
+pub(super) fn file_format(is_long: bool) -> Value {
+    described(
+        number(&FileFormat::range(is_long)),
+        "The file format. Properties added in later formats only produce warnings.",
+    )
 }
 
 pub(super) fn described(mut schema: Value, description: &str) -> Value {

@@ -3,7 +3,8 @@
 use serde_json::{Map, Value, json};
 
 use super::parts::{
-    bound, client_name, described, expectations, kebab_case, list, number, one_of, table, words,
+    bound, client_name, described, expectations, file_format, kebab_case, list, number, one_of,
+    table, words,
 };
 use crate::document::client::MOST_CLIENTS;
 use crate::document::keys::{self, Key, names, range};
@@ -18,7 +19,7 @@ pub(super) fn model() -> Value {
         .copied()
         .filter(|key| key.name != NO_KEY)
         .collect();
-    let keys = [&top[..], keys::TABLES].concat();
+    let keys = [keys::FORMAT, &top[..], keys::TABLES].concat();
     let required = ["name", "lock", "client", "resource", "adversary"];
     table(&keys, &required, of_model)
 }
@@ -32,6 +33,7 @@ fn front_matter() -> impl Iterator<Item = &'static str> {
 
 fn of_model(key: &str) -> Value {
     match key {
+        "format" => file_format(false),
         "name" => described(kebab_case(), "The name of the model."),
         "summary" => described(words(), "What it models, in one line."),
         "source" => described(words(), "Where the system is described."),

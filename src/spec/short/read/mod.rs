@@ -31,7 +31,7 @@ pub(crate) fn read(root: &Node) -> Result<Short, Vec<SpecError>> {
 }
 
 fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
-    let allowed: Vec<Key> = [keys::MODEL, keys::TABLES].concat();
+    let allowed: Vec<Key> = [keys::FORMAT, keys::MODEL, keys::TABLES].concat();
     let fields = errors.fields("", "the model file", root, &allowed)?;
     let is_model = allowed.iter().any(|key| fields.entry(key.name).is_some());
     if !is_model && !errors.is_empty() {

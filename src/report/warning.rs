@@ -1,0 +1,76 @@
+//! Warnings about properties that are newer than the format of a model file.
+
+use super::look::{Look, wrapped};
+use super::paint::Paint;
+use crate::check::{Judge, Row, Run};
+use crate::search::Verdict;
+use crate::spec::FileFormat;
+use crate::trace::harmless::printable;
+
+/// The warning for one row, without a full stop.
+pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
+    if !run.is_warning(row) {
+        return None;
+    }
+    let remedy = match expectation(run, row) {
+        Some(line) => format!("{}add {line} to the variant's `expect`", pin_format(run)),
+        None => format!(
+            "put `format = {}` at the top of the file",
+            FileFormat::CURRENT
+        ),
+    };
+    Some(format!(
+        "{} is {}, which does not fail a file of format {}; to enforce it, {remedy}",
+        row.property.name(),
+        row.verdict.word(),
+        run.job.model.format.number
+    ))
+}
+
+/// All warnings of a run for the text report, with the expectations in one block to paste.
+pub(super) fn section(run: &Run, look: &Look) -> String {
+    let paragraph = |message: &str| {
+        let text = format!(
+            "warning: {}:{}: {message}",
+            printable(&run.job.origin),
+            run.job.line
+        );
+        let paint = Paint { color: look.color };
+        paint.note(&wrapped(&text, "    ", "    ")) + "\n"
+    };
+    let mut text = String::new();
+    let mut lines = Vec::new();
+    for row in &run.rows {
+        match (of_row(run, row), expectation(run, row)) {
+            (Some(_), Some(line)) => lines.push(format!("      {line}\n")),
+            (Some(message), None) => text += &paragraph(&message),
+            (None, _) => {}
+        }
+    }
+    if !lines.is_empty() {
+        text += &paragraph(&format!(
+            "format {} needs no expectation for these verdicts. To enforce them, {}add to the variant's `expect`:",
+            run.job.model.format.number,
+            pin_format(run)
+        ));
+        text.extend(lines);
+    }
+    text
+}
+
+/// The line that would expect this verdict, if one can.
+fn expectation(run: &Run, row: &Row) -> Option<String> {
+    let can_expect = matches!(run.job.judge, Judge::Expectations(_))
+        && !matches!(row.verdict, Verdict::Unknown(_));
+    can_expect.then(|| format!("{} = \"{}\"", row.property.name(), row.verdict.word()))
+}
+
+/// Without the key, one pasted line would date the file as format 2 and make the others mandatory.
+fn pin_format(run: &Run) -> &'static str {
+    let format = run.job.model.format;
+    if format.number == 1 && !format.is_declared {
+        "put `format = 1` at the top of the file and "
+    } else {
+        ""
+    }
+}
