@@ -219,16 +219,6 @@ fn copies_have_names() {
     assert!(found("copies = [\"a b\"]").contains("must be a letter and up to 11 letters"));
 }
 
-#[test]
-fn a_deliberate_defect_is_no_key() {
-    let text = catalogue::text("study-guide").unwrap();
-    let text = format!("seeded-fault = \"quorum-of-one\"\n{text}");
-    assert_eq!(
-        mistakes(&text)[0],
-        "1:16 a deliberate defect is a wrong program, not a key"
-    );
-}
-
 fn read(origin: &str, text: &str) -> ModelFile {
     ModelFile::parse(origin, text).unwrap_or_else(|mistakes| {
         let told: Vec<String> = mistakes.iter().map(ToString::to_string).collect();

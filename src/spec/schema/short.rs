@@ -9,26 +9,14 @@ use super::parts::{
 use crate::document::client::MOST_CLIENTS;
 use crate::document::keys::{self, Key, names, range};
 use crate::spec::fencing::Fencing;
-use crate::spec::short::Step;
 use crate::spec::short::read::{lock, program};
+use crate::spec::short::{SeededFault, Step};
 
 /// A whole file in the short form.
 pub(super) fn model() -> Value {
-    let top: Vec<Key> = keys::MODEL
-        .iter()
-        .copied()
-        .filter(|key| key.name != NO_KEY)
-        .collect();
-    let keys = [keys::FORMAT, &top[..], keys::TABLES].concat();
+    let keys = [keys::FORMAT, keys::MODEL, keys::TABLES].concat();
     let required = ["name", "lock", "client", "resource", "adversary"];
     table(&keys, &required, of_model)
-}
-
-/// A key that there was once; it is refused with a reason.
-const NO_KEY: &str = "seeded-fault";
-
-fn front_matter() -> impl Iterator<Item = &'static str> {
-    names(keys::MODEL).filter(|key| *key != NO_KEY)
 }
 
 fn of_model(key: &str) -> Value {
@@ -37,6 +25,10 @@ fn of_model(key: &str) -> Value {
         "name" => described(kebab_case(), "The name of the model."),
         "summary" => described(words(), "What it models, in one line."),
         "source" => described(words(), "Where the system is described."),
+        "seeded-fault" => described(
+            one_of(SeededFault::ALL.map(|fault| fault.name)),
+            "A deliberate defect, to confirm that the properties detect it.",
+        ),
         "lock" => described(
             table(keys::LOCK, &["servers", "ttl", "token"], of_lock),
             "The lock service.",
@@ -189,7 +181,7 @@ fn of_variant(key: &str) -> Value {
 
 /// Every key that can be set, with what the key itself takes.
 fn settings() -> Value {
-    let mut fixed: Map<_, _> = front_matter()
+    let mut fixed: Map<_, _> = names(keys::MODEL)
         .map(|key| (key.to_string(), of_model(key)))
         .collect();
     let mut put = |table: &str, keys: &[Key], of: fn(&str) -> Value| {

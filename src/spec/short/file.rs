@@ -22,12 +22,17 @@ pub(crate) fn expanded(root: &Node, short: &Short) -> String {
     let mut file = File(String::new());
     file.front_matter(root, &bounds::of(short));
     file.parameters(short, &services);
+    let mut programs = File(String::new());
     for service in &services {
-        file.service(service, &codes);
+        programs.service(service, &codes);
     }
     for kind in &kinds {
-        file.client(kind);
+        programs.client(kind);
     }
+    file.0 += &match short.seeded_fault {
+        Some(fault) => fault.apply(programs.0),
+        None => programs.0,
+    };
     file.network(short, &services);
     file.adversary(short);
     file.0

@@ -8,14 +8,19 @@ use crate::spec::fencing::Fencing;
 
 /// Everything about a short form that changes verdicts, in one line.
 pub(in crate::spec) fn line(short: &Short) -> String {
-    [
+    let mut parts = vec![
         servers(short),
         clients(short),
         format!("fencing {}", short.fencing.name()),
         pauses(short.pauses),
         "instant network".to_string(),
-    ]
-    .join("; ")
+    ];
+    parts.extend(
+        short
+            .seeded_fault
+            .map(|fault| format!("seeded fault {}", fault.name)),
+    );
+    parts.join("; ")
 }
 
 fn servers(short: &Short) -> String {

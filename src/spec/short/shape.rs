@@ -1,5 +1,6 @@
 //! What a short form says, once it has been read.
 
+use super::seeded_fault::SeededFault;
 use crate::language::program::Bound;
 use crate::spec::fencing::Fencing;
 
@@ -17,6 +18,8 @@ pub(crate) struct Short {
     pub fencing: Fencing,
     /// What the adversary may do.
     pub pauses: Pauses,
+    /// A deliberate defect in one of the programs.
+    pub seeded_fault: Option<SeededFault>,
 }
 
 /// The lock service: independent servers, a majority of which must agree.

@@ -8,8 +8,8 @@ pub(in crate::spec) mod lock;
 pub(in crate::spec) mod program;
 mod resource;
 
+use super::seeded_fault::SeededFault;
 use super::shape::Short;
-use crate::document::fields::Field;
 use crate::document::keys::{self, Key};
 use crate::document::node::Node;
 use crate::document::{Errors, SpecError};
@@ -43,9 +43,10 @@ fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
         let words = fields.optional(key).map(|field| field.text().map(drop));
         errors.take(words.transpose());
     }
-    if let Some(field) = fields.optional("seeded-fault") {
-        errors.push(no_seeded_fault(&field));
-    }
+    let faults = SeededFault::ALL.map(|fault| (fault.name, fault));
+    let seeded_fault = fields
+        .optional("seeded-fault")
+        .and_then(|field| errors.take(field.choice(&faults)));
     let lock = errors.take(fields.required("lock"));
     let lock = lock.and_then(|field| lock::read(field.node, errors));
     let clients = errors.take(fields.required("client"));
@@ -59,16 +60,6 @@ fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
         clients: clients?,
         fencing: fencing?,
         pauses: pauses?,
+        seeded_fault,
     })
-}
-
-/// A deliberate defect was a key once. Programs can be wrong by themselves.
-fn no_seeded_fault(field: &Field<'_>) -> SpecError {
-    let title = "a deliberate defect is a wrong program, not a key";
-    SpecError::at(&field.node.place, title, "no model has this key any more")
-        .note("each defect that there was is a variant of `models/study/seeded-faults.toml`")
-        .help([
-            "see them: fencepost models seeded-faults",
-            "begin one of your own with `fencepost models NAME --expanded`",
-        ])
 }
