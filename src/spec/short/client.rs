@@ -150,9 +150,25 @@ impl Code<'_> {
     /// The step as it stands, or without a look at an answer that changes nothing.
     fn asked_or_not(&self, place: usize, lines: &[String]) -> Vec<String> {
         let goes_on_anyway = self.same_either_way(place) || !self.is_refused(place);
-        match steps::unasked(lines).filter(|_| goes_on_anyway) {
-            Some(unasked) => unasked,
-            None => steps::giving_up(lines, &self.way_out(place)),
+        let checked = steps::giving_up(lines, &self.way_out(place));
+        match (steps::unasked(lines), self.refusal_condition(place)) {
+            (Some(unchecked), _) if goes_on_anyway => unchecked,
+            (Some(unchecked), Some(condition)) => {
+                steps::conditional(condition, &checked, &unchecked)
+            }
+            _ => checked,
+        }
+    }
+
+    /// The values of the `fencing` parameter under which the store can refuse this step, as code. The
+    /// client has to be right for all of them, because the expanded model lets users set the parameter.
+    fn refusal_condition(&self, place: usize) -> Option<&'static str> {
+        let fencing = self.short.fencing;
+        let has_parameter = fencing == Fencing::Off || fencing.compares_tokens();
+        match self.client.program[place] {
+            Step::Read if has_parameter => Some("fencing is reads"),
+            Step::Write | Step::Seal if has_parameter => Some("fencing is not off"),
+            _ => None,
         }
     }
 
@@ -174,10 +190,9 @@ impl Code<'_> {
     /// Whether there is an answer of no to this step.
     fn is_refused(&self, place: usize) -> bool {
         match self.client.program[place] {
-            Step::Read => self.short.fencing == Fencing::Reads,
+            Step::Read | Step::Seal => self.refusal_condition(place).is_some(),
             // A store that asks has been asked a step before.
-            Step::Write => !matches!(self.short.fencing, Fencing::Off | Fencing::Ask),
-            Step::Seal => self.short.fencing.compares_tokens(),
+            Step::Write => self.short.fencing != Fencing::Ask,
             Step::Check | Step::CheckDeadline => true,
             Step::Acquire | Step::Release => false,
         }

@@ -62,6 +62,19 @@ pub(super) fn unasked(lines: &[String]) -> Option<Vec<String>> {
     is_looked_at.then(|| vec![first.clone()])
 }
 
+/// Merges two versions of a labelled step into one that chooses between them.
+pub(super) fn conditional(condition: &str, then: &[String], otherwise: &[String]) -> Vec<String> {
+    let first = &then[0];
+    let statement = first.trim_start_matches(|c| c != ' ').trim_start();
+    let column = first.len() - statement.len();
+    let nested = |line: &String| format!("{:column$}  {}", "", &line[column..]);
+    let mut lines = vec![format!("{}if {condition}", &first[..column])];
+    lines.extend(then.iter().map(nested));
+    lines.push(format!("{:column$}else", ""));
+    lines.extend(otherwise.iter().map(nested));
+    lines
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
