@@ -151,8 +151,7 @@ impl<'a> Field<'a> {
     /// A whole number in this range.
     pub(crate) fn whole(&self, range: RangeInclusive<u16>) -> Result<u16, SpecError> {
         let allowed = format!("a whole number from {} to {}", range.start(), range.end());
-        self.number(&range)
-            .ok_or_else(|| self.must_be(&allowed).help(self.without_quotes(&range)))
+        self.number(&range).ok_or_else(|| self.must_be(&allowed))
     }
 
     /// A whole number in this range, or `any` for no bound.
@@ -183,27 +182,22 @@ impl<'a> Field<'a> {
         );
         self.number(&range)
             .map(Some)
-            .ok_or_else(|| self.must_be(&allowed).help(self.without_quotes(&range)))
+            .ok_or_else(|| self.must_be(&allowed))
     }
 
     fn number(&self, range: &RangeInclusive<u16>) -> Option<u16> {
-        match self.node.value {
-            Value::Whole(number) => u16::try_from(number).ok().filter(|n| range.contains(n)),
-            _ => None,
-        }
+        let number = u16::try_from(self.node.whole()?).ok()?;
+        range.contains(&number).then_some(number)
     }
 
-    fn without_quotes(&self, range: &RangeInclusive<u16>) -> Option<String> {
-        let number: u16 = self.node.text()?.parse().ok()?;
-        let fits = range.contains(&number);
-        fits.then(|| format!("a number stands without quotes: `{number}`"))
-    }
-
-    /// One of these words.
+    /// One of these words, ignoring case.
     pub(crate) fn choice<T: Copy>(&self, choices: &[(&'static str, T)]) -> Result<T, SpecError> {
         let words = || choices.iter().map(|(word, _)| *word);
         let text = self.node.text().unwrap_or_default();
-        match choices.iter().find(|(word, _)| *word == text) {
+        match choices
+            .iter()
+            .find(|(word, _)| word.eq_ignore_ascii_case(text.trim()))
+        {
             Some((_, choice)) => Ok(*choice),
             None => Err(self
                 .must_be(&listed(words(), "or"))

@@ -65,8 +65,6 @@ mod tests {
     #[test]
     fn what_other_languages_say_gets_the_word_of_this_one() {
         let pairs = [
-            ("if owner == nobody", "write `is`"),
-            ("if owner != nobody", "write `is not`"),
             ("if a && b", "write `and`"),
             ("if a || b", "write `or`"),
             ("if !a", "write `not`"),

@@ -88,10 +88,8 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
                 .try_fold(root, |node, key| Some(&node.entry(key)?.node)),
         };
         let node = found?;
-        match node.entry("value").map_or(node, |value| &value.node).value {
-            Value::Whole(number) => u16::try_from(number).ok(),
-            _ => None,
-        }
+        let value = node.entry("value").map_or(node, |value| &value.node);
+        u16::try_from(value.whole()?).ok()
     };
     let keys = settable(root).into_iter();
     keys.filter_map(|key| number(&key).map(|number| (key, number)))
@@ -102,7 +100,7 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
 fn is_number(root: &Node, key: &str) -> bool {
     let has_number = |node: &Node| {
         let value = node.entry("value").map_or(node, |value| &value.node);
-        matches!(value.value, Value::Whole(_))
+        value.whole().is_some()
     };
     let last = key.rsplit('.').next().unwrap_or(key);
     let named = |service: &Entry| key.strip_suffix(last) == Some(&format!("{}.", service.key));
@@ -204,7 +202,7 @@ fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), Sp
     let Some(parameter) = table.and_then(|table| table.get_mut(name)) else {
         return Ok(());
     };
-    entry.node.value = of_same_kind(&parameter.value, name, &entry)?;
+    entry.node.value = of_same_kind(parameter, name, &entry)?;
     match parameter.table_mut() {
         Some(choice) if entry.node.table().is_none() => choice.put(Entry {
             key: "value".into(),
@@ -216,9 +214,9 @@ fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), Sp
 }
 
 /// The new value of a parameter that has had this one.
-fn of_same_kind(known: &Value, name: &str, entry: &Entry) -> Result<Value, SpecError> {
+fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecError> {
     let is_argument = entry.key_place.is_argument();
-    let allowed = match (known, &entry.node.value) {
+    let allowed = match (&known.value, &entry.node.value) {
         // Reports say it so.
         (Value::Flag(_), Value::Text(word)) if is_argument && word == "yes" => {
             return Ok(Value::Flag(true));
@@ -226,10 +224,10 @@ fn of_same_kind(known: &Value, name: &str, entry: &Entry) -> Result<Value, SpecE
         (Value::Flag(_), Value::Text(word)) if is_argument && word == "no" => {
             return Ok(Value::Flag(false));
         }
-        (Value::Flag(_), Value::Flag(_)) | (Value::Whole(_), Value::Whole(_)) => "",
+        (Value::Flag(_), Value::Flag(_)) => "",
         (Value::Flag(_), _) if is_argument => "`yes` or `no`",
         (Value::Flag(_), _) => "`true` or `false`",
-        (Value::Whole(_), _) => "a whole number",
+        _ if known.whole().is_some() && entry.node.whole().is_none() => "a whole number",
         _ => "",
     };
     if allowed.is_empty() {

@@ -4,6 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::rows::{Comment, Row};
 use super::spacing::spaced;
+use crate::language::parse::block::label_body_indent;
 use crate::language::parse::token::{Line, Piece, Token};
 
 /// How far a block is indented below what it belongs to.
@@ -117,7 +118,9 @@ impl Layout {
         let mut placed = Vec::new();
         for row in rows {
             match row {
-                Row::Code { line, .. } => placed.push(builder.line(line)),
+                Row::Code { line, .. } => {
+                    placed.push(builder.line(line, &lines[placed.len() + 1..]))
+                }
                 Row::Comment(comment) if comment.is_heading() => {
                     let next = lines.get(placed.len()).map(|line| line.indent);
                     if next == margin {
@@ -203,13 +206,13 @@ struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    fn line(&mut self, line: &Line) -> Placed {
+    fn line(&mut self, line: &Line, following: &[Line]) -> Placed {
         let mut parts = Vec::new();
         let mut from = 0;
         let mut depth = line.indent;
+        let mut block = self.block_at(depth);
         loop {
             let pieces = &line.pieces[from..];
-            let block = self.block_at(depth);
             self.opens = self.opens_of(pieces, block);
             let has_name = begins_with_name(pieces) && pieces.len() > 2;
             let is_label = has_name && !self.blocks[block].has_fields;
@@ -229,8 +232,12 @@ impl Builder<'_> {
                 break;
             }
             from = end;
-            depth += line.pieces[from].span.start - pieces[0].span.start;
-            self.begin(depth, Below::Label(block), Opens::Apart);
+            let below = following
+                .iter()
+                .take_while(|next| next.indent > depth)
+                .count();
+            depth = label_body_indent(depth, pieces, &following[..below]);
+            block = self.begin(depth, Below::Label(block), Opens::Apart);
         }
         Placed {
             parts,
@@ -243,7 +250,8 @@ impl Builder<'_> {
     fn block_at(&mut self, depth: usize) -> Number {
         while let Some(&last) = self.within.last() {
             let written = self.blocks[last].written;
-            if written == depth {
+            let ends_label = matches!(self.blocks[last].below, Below::Label(label) if depth <= self.blocks[label].written);
+            if written == depth && !ends_label {
                 return last;
             }
             if written < depth {

@@ -1,6 +1,6 @@
 //! Code as it should be laid out.
 //!
-//! Only spaces, line ends and blank lines change; tokens, comments and their order stay. So the formatted
+//! Only whitespace changes, and `==` and `!=` become `is` and `is not`. So the formatted
 //! text has the same syntax tree, and what is formatted once stays as it is.
 //!
 //! - Blocks are indented by two spaces. What stands below the first statement of a step stays below it.

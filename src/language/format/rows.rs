@@ -1,5 +1,6 @@
 //! The lines of a text: code, comments, and nothing.
 
+use crate::language::parse::indent::width;
 use crate::language::parse::token::Line;
 
 /// A line of the text.
@@ -60,9 +61,12 @@ fn row<'a>(written: &'a str, line: Option<&'a Line>, above: Option<&Row<'a>>) ->
 
 /// Code has no texts, so a `#` begins a comment wherever it stands.
 fn comment(written: &str) -> Option<Comment<'_>> {
-    let column = written.find('#')?;
-    let text = written[column..].trim_end_matches([' ', '\t', '\r', '\n']);
-    Some(Comment { column, text })
+    let start = written.find('#')?;
+    let text = written[start..].trim_end_matches([' ', '\t', '\r', '\n']);
+    Some(Comment {
+        column: width(&written[..start]),
+        text,
+    })
 }
 
 fn continues(comment: Comment<'_>, above: Option<&Row<'_>>) -> bool {

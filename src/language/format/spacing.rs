@@ -9,7 +9,8 @@ pub(super) fn spaced(code: &str, pieces: &[Piece]) -> String {
         if at > 0 && has_space(pieces, at) {
             text.push(' ');
         }
-        text.push_str(&code[piece.span.clone()]);
+        // Words come from the token, which turns `==` into `is`.
+        text.push_str(word(piece).unwrap_or(&code[piece.span.clone()]));
     }
     text
 }

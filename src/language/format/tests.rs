@@ -285,3 +285,51 @@ fn what_cannot_be_parsed_is_told() {
     let mistakes = format("loop\n  wait any any\nstate\n  x id\n").unwrap_err();
     assert_eq!(mistakes.len(), 2, "{mistakes:?}");
 }
+
+#[test]
+fn tabs_and_comparison_operators_are_normalised() {
+    becomes(
+        "loop\n\tif a==b or c\t!= (d)\n\t\tbreak\n\t\t# done\n\twait 1\n",
+        "loop\n  if a is b or c is not (d)\n    break\n    # done\n  wait 1\n",
+    );
+}
+
+#[test]
+fn any_consistent_indentation_is_accepted_under_a_label() {
+    let written = "loop\n>take: want\n>>if a\n>>>hold\n>load: if b\n>>>break\n>>else\n>>>stop\n>>drop\n\
+                   >save: if c\n>>break\n>drop\n";
+    let expected = "\
+loop
+  take: want
+        if a
+          hold
+  load: if b
+          break
+        else
+          stop
+        drop
+  save: if c
+          break
+  drop
+";
+    for level in [" ", "  ", "   ", "    ", "        ", "\t"] {
+        becomes(&written.replace('>', level), expected);
+    }
+}
+
+#[test]
+fn ambiguous_indentation_is_an_error() {
+    for (text, error) in [
+        ("loop\n  if a\n\tbreak\n", "tabs and spaces"),
+        ("loop\n\twant\n        hold\n", "tabs and spaces"),
+        ("take: want\n    hold\n  drop\n", "belongs to no block"),
+        (
+            "take: if a\n         hold\n        drop\n",
+            "belongs to no block",
+        ),
+        ("take: if a\n      hold\n", "without a block"),
+    ] {
+        let errors = format(text).unwrap_err();
+        assert!(errors[0].title.contains(error), "{text}: {errors:?}");
+    }
+}

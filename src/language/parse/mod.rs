@@ -5,9 +5,10 @@
 //! another, `stmt` reads statements, `expr` expressions, `types` types and declarations, and here the
 //! declarations at the left margin are put together.
 
-mod block;
+pub(super) mod block;
 mod cursor;
 mod expr;
+pub(super) mod indent;
 mod stmt;
 pub(crate) mod token;
 mod types;

@@ -1,6 +1,6 @@
 //! Statements, line by line, and the blocks below them.
 
-use super::block::{Tree, trees};
+use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MOST_DEPTH, Read};
 use super::expr::{at, into_call};
 use super::token::{Line, Piece, Token};
@@ -142,10 +142,10 @@ impl Reader {
         };
         let rest = &tree.pieces[2..];
         let lines: Vec<Line> = match rest.first() {
-            Some(first) => {
-                let column = tree.indent + (first.span.start - tree.pieces[0].span.start);
+            Some(_) => {
                 let head = Line {
-                    indent: column,
+                    indent: label_body_indent(tree.indent, tree.pieces, tree.below),
+                    has_tabs: false,
                     pieces: rest.to_vec(),
                 };
                 std::iter::once(head)

@@ -5,6 +5,7 @@ use winnow::combinator::{alt, repeat};
 use winnow::prelude::*;
 use winnow::token::{one_of, take_while};
 
+use super::indent::{Levels, width};
 use crate::language::ast::Span;
 use crate::language::diagnostic::Diagnostic;
 use crate::language::foreign;
@@ -30,8 +31,10 @@ pub(crate) struct Piece {
 /// A line with something on it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Line {
-    /// How many spaces stand before it.
+    /// The column of its first token.
     pub(crate) indent: usize,
+    /// Whether its indentation contains a tab.
+    pub(crate) has_tabs: bool,
     /// What stands on it, at least one piece.
     pub(crate) pieces: Vec<Piece>,
 }
@@ -45,10 +48,15 @@ const SIGNS: [&str; 17] = [
 pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
     let mut lines = Vec::new();
     let mut mistakes = Vec::new();
+    let mut levels = Levels::default();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
         let content = line.trim_end_matches(['\n', '\r']);
         if let Some(line) = self::line(content, start, &mut mistakes) {
+            let first = &line.pieces[0].span;
+            if !levels.enter(indentation(content)) {
+                mistakes.push(mixed_indentation(first.clone()));
+            }
             lines.push(line);
         }
         start += line.len();
@@ -56,12 +64,25 @@ pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
     (lines, mistakes)
 }
 
+fn indentation(content: &str) -> &str {
+    &content[..content.len() - content.trim_start_matches([' ', '\t']).len()]
+}
+
+fn mixed_indentation(span: Span) -> Diagnostic {
+    Diagnostic::new(
+        span,
+        "inconsistent use of tabs and spaces",
+        "the block of this line depends on the width of a tab",
+    )
+    .help(["indent this line and those above it with only tabs or only spaces".to_string()])
+}
+
 fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<Line> {
-    let indent = content.len() - content.trim_start_matches(' ').len();
+    let indent = indentation(content);
     let mut pieces = Vec::new();
-    let mut rest = &content[indent..];
+    let mut rest = content;
     loop {
-        rest = rest.trim_start_matches(' ');
+        rest = rest.trim_start_matches([' ', '\t']);
         if rest.is_empty() || rest.starts_with('#') {
             break;
         }
@@ -73,9 +94,11 @@ fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<L
         }
         if let Some((sign, words)) = foreign::operator(rest) {
             let span = at..at + sign.len();
-            let title = format!("`{sign}` has no meaning");
-            let help = format!("write `{}`", words.join(" "));
-            mistakes.push(Diagnostic::new(span.clone(), title, "not here").help([help]));
+            if !matches!(sign, "==" | "!=") {
+                let title = format!("`{sign}` has no meaning");
+                let help = format!("write `{}`", words.join(" "));
+                mistakes.push(Diagnostic::new(span.clone(), title, "not here").help([help]));
+            }
             pieces.extend(words.iter().map(|word| Piece {
                 token: Token::Word((*word).to_string()),
                 span: span.clone(),
@@ -98,16 +121,16 @@ fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<L
             }
         }
     }
-    (!pieces.is_empty()).then_some(Line { indent, pieces })
+    (!pieces.is_empty()).then_some(Line {
+        indent: width(indent),
+        has_tabs: indent.contains('\t'),
+        pieces,
+    })
 }
 
 /// A character that has no business there.
 fn strange(wrong: char, at: usize) -> Diagnostic {
     let span = at..at + wrong.len_utf8();
-    if wrong == '\t' {
-        return Diagnostic::new(span, "a tab", "not here")
-            .note("code is indented with spaces, two for each level");
-    }
     if wrong == '"' || wrong == '\'' {
         return Diagnostic::new(span, "a quotation mark", "not here")
             .note("code has no texts; words stand for themselves");

@@ -49,9 +49,9 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
 
 /// A number, or yes or no.
 pub(super) fn constant(field: &Field<'_>) -> Result<Constant, SpecError> {
-    match &field.node.value {
-        Value::Whole(number) if i32::try_from(*number).is_ok() => Ok(Constant::Number(*number)),
-        Value::Flag(flag) => Ok(Constant::YesNo(*flag)),
+    match (field.node.whole(), &field.node.value) {
+        (Some(number), _) if i32::try_from(number).is_ok() => Ok(Constant::Number(number)),
+        (_, Value::Flag(flag)) => Ok(Constant::YesNo(*flag)),
         _ => Err(field
             .must_be("a whole number, `true`, `false`, or a choice")
             .help(a_choice(field.node))),
@@ -59,7 +59,7 @@ pub(super) fn constant(field: &Field<'_>) -> Result<Constant, SpecError> {
 }
 
 fn a_choice(node: &Node) -> Option<String> {
-    let word = node.text()?;
+    let word = node.text().filter(|_| node.whole().is_none())?;
     Some(format!(
         "a word is one of a list: {{ value = \"{word}\", one-of = [\"{word}\", …] }}"
     ))

@@ -135,7 +135,7 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
         }));
     }
     let (least, most) = match &node.value {
-        Value::Whole(_) => (node, node),
+        _ if node.whole().is_some() => (node, node),
         Value::List(list) if list.len() == 2 => (&list[0], &list[1]),
         _ => {
             let wanted = "`\"none\"`, `\"any\"`, a number of ticks, or two of them, at least and at most, such as \

@@ -1,0 +1,35 @@
+//! Measuring indentation that may contain tabs.
+
+/// The distance between tab stops. [`Levels`] rejects code whose structure depends on it.
+const TAB_WIDTH: usize = 8;
+
+/// The column that follows this start of a line.
+pub(crate) fn width(prefix: &str) -> usize {
+    prefix.bytes().fold(0, |column, byte| match byte {
+        b'\t' => (column + 1).next_multiple_of(TAB_WIDTH),
+        _ => column + 1,
+    })
+}
+
+/// The indentation of the open blocks, outermost first.
+#[derive(Default)]
+pub(super) struct Levels<'a>(Vec<&'a str>);
+
+impl<'a> Levels<'a> {
+    /// Records the next line's indentation. Returns `false` if narrower tabs would put the line in a
+    /// different block.
+    pub(super) fn enter(&mut self, indent: &'a str) -> bool {
+        let column = width(indent);
+        let mut is_consistent = true;
+        while let Some(open) = self.0.last() {
+            let order = width(open).cmp(&column);
+            is_consistent &= order == open.len().cmp(&indent.len());
+            if order.is_lt() {
+                break;
+            }
+            self.0.pop();
+        }
+        self.0.push(indent);
+        is_consistent
+    }
+}
