@@ -10,6 +10,7 @@ mod process;
 mod server;
 
 mod check;
+mod compatibility;
 mod coverage;
 mod door;
 mod explore;

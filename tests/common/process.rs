@@ -18,6 +18,17 @@ pub(crate) fn fencepost(arguments: &[&str]) -> Output {
     command(arguments).output().expect("the binary starts")
 }
 
+/// Runs `check` on a file `model.toml` with this content.
+pub(crate) fn check_text(model: &str, options: &[&str]) -> Output {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    std::fs::write(directory.path().join("model.toml"), model).expect("the model is written");
+    command(&["check", "model.toml"])
+        .args(options)
+        .current_dir(&directory)
+        .output()
+        .expect("the binary starts")
+}
+
 /// Sends a signal to a process, such as `-INT`, which is Ctrl-C.
 #[cfg(unix)]
 pub(crate) fn signal(child: &Child, signal: &str) {

@@ -1,0 +1,298 @@
+//! Files, flags and JSON of earlier releases keep working.
+//!
+//! `released/` holds unmodified files of the releases that introduced formats 1 and 2. Never edit them.
+
+use std::fs;
+use std::process::Output;
+
+use serde_json::Value;
+
+use crate::process::{check_text, fencepost, stderr, stdout};
+
+const FORMAT_1: &str = include_str!("released/format-1/models/no-expiry.toml");
+const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
+const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
+
+fn released(path: &str) -> String {
+    format!("{}/tests/cli/released/{path}", env!("CARGO_MANIFEST_DIR"))
+}
+
+/// The model with only its first variant.
+fn first_variant(model: &str) -> &str {
+    &model[..model.match_indices("[[variant]]").nth(1).unwrap().0]
+}
+
+fn without_line(model: &str, start: &str) -> String {
+    let lines = model.split_inclusive('\n');
+    lines.filter(|line| !line.starts_with(start)).collect()
+}
+
+#[track_caller]
+fn expect_exit(code: i32, output: &Output) -> String {
+    let text = stdout(output) + &stderr(output);
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    text
+}
+
+fn json(output: &Output) -> Value {
+    serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{}", stderr(output)))
+}
+
+/// The number of states and all verdicts of the first run.
+fn result(output: &Output) -> (u64, Vec<String>) {
+    let run = &json(output)["runs"][0];
+    let properties = run["properties"].as_array().unwrap().iter();
+    let verdicts = properties.map(|row| format!("{} {}", row["name"], row["verdict"]));
+    (run["states"].as_u64().unwrap(), verdicts.collect())
+}
+
+#[test]
+fn released_models_load() {
+    for (directory, count) in [("format-1/models", 11), ("format-2/models", 8)] {
+        assert_eq!(
+            fencepost::spec::resolve(&released(directory))
+                .unwrap()
+                .len(),
+            count
+        );
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn released_models_pass() {
+    for directory in ["format-1/models", "format-2/models"] {
+        expect_exit(0, &fencepost(&["check", &released(directory)]));
+    }
+}
+
+#[test]
+fn released_schedules_show_their_violation_and_its_fix() {
+    for (schedule, fix) in [
+        ("format-1/schedules/study-guide.toml", "resource.fencing=on"),
+        (
+            "format-1/schedules/kleppmann-2016.toml",
+            "resource.fencing=on",
+        ),
+        ("format-1/schedules/recheck-too-early.toml", "lock.ttl=9"),
+        (
+            "format-2/schedules/restart-forgets-the-fence.toml",
+            "on-disk=yes",
+        ),
+    ] {
+        let path = released(schedule);
+        expect_exit(1, &fencepost(&["run", &path]));
+        expect_exit(0, &fencepost(&["run", &path, "--set", fix]));
+    }
+}
+
+#[test]
+fn a_newer_property_is_a_warning_in_every_report() {
+    for (format, marker) in [
+        ("human", "warning: "),
+        ("github", "::warning file="),
+        ("junit", "warning: work-done is proved"),
+        ("json", "\"warning\": \"work-done is proved"),
+    ] {
+        let text = expect_exit(
+            0,
+            &check_text(first_variant(FORMAT_1), &["--format", format]),
+        );
+        assert!(
+            text.contains(marker) && text.contains("work-done = "),
+            "{text}"
+        );
+        assert!(
+            !text.contains("::error") && !text.contains("<failure"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn newer_expectations_can_be_adopted_one_at_a_time() {
+    let model = |verdict| {
+        format!(
+            "format = 1\n{}work-done = \"{verdict}\"\n",
+            first_variant(FORMAT_1)
+        )
+    };
+    let text = expect_exit(0, &check_text(&model("proved"), &[]));
+    assert!(
+        text.contains("belief-overlap = ") && !text.contains("work-done = "),
+        "{text}"
+    );
+    expect_exit(1, &check_text(&model("violated"), &[]));
+}
+
+#[test]
+fn an_omission_in_the_format_of_the_file_fails() {
+    for model in [
+        without_line(FORMAT_1, "stuck-lock"),
+        without_line(FORMAT_2, "work-done"),
+        without_line(LONG_FORM, "work-done"),
+        format!("format = 3\n{FORMAT_1}"),
+    ] {
+        let text = expect_exit(1, &check_text(first_variant(&model), &[]));
+        assert!(text.contains("[variant.expect]"), "{text}");
+    }
+}
+
+#[test]
+fn a_violation_of_a_newer_property_fails_only_on_request() {
+    // The lease ends before the write, so the store refuses every write and no work is done.
+    let options = [
+        "--fencing=owner",
+        "--set=lock.servers=1",
+        "--set=lock.expiry=clock",
+        "--set=lock.ttl=1",
+    ];
+    let text = expect_exit(0, &check_text(FORMAT_1, &options));
+    assert!(
+        text.contains("warning: model.toml:1: work-done is violated"),
+        "{text}"
+    );
+    expect_exit(1, &check_text(FORMAT_2, &options));
+    expect_exit(
+        1,
+        &check_text(
+            FORMAT_1,
+            &[&options[..], &["--property=work-done"]].concat(),
+        ),
+    );
+}
+
+#[test]
+fn an_invalid_format_is_an_error() {
+    for (format, message) in [
+        ("99", "upgrade Fencepost"),
+        ("1", "from 2 to"),
+        ("true", "whole number"),
+    ] {
+        let text = expect_exit(
+            2,
+            &check_text(&format!("format = {format}\n{LONG_FORM}"), &[]),
+        );
+        assert!(text.contains(message), "{text}");
+    }
+}
+
+#[test]
+fn a_seeded_fault_can_be_set_on_the_command_line() {
+    let options = [
+        "--property=token-order",
+        "--set=seeded-fault=server-repeats-token",
+    ];
+    expect_exit(0, &check_text(first_variant(FORMAT_1), &options[..1]));
+    expect_exit(1, &check_text(FORMAT_1, &options));
+}
+
+#[test]
+fn an_expanded_model_equals_the_short_form_under_every_fencing_rule() {
+    for program in [
+        r#"["acquire","read","write","release"]"#,
+        r#"["acquire","seal","read","write","write"]"#,
+    ] {
+        let program = format!("--set=client.A.program={program}");
+        let model = [
+            "study-guide",
+            "--set=lock.ttl=2",
+            "--set=lock.servers=1",
+            &program,
+        ];
+        let expanded = expect_exit(
+            0,
+            &fencepost(&[&["models", "--expanded"], &model[..]].concat()),
+        );
+        for fencing in ["off", "on", "reads", "strict"] {
+            let options = ["--fencing", fencing, "--format=json"];
+            let short = fencepost(&[&["check"], &model[..], &options].concat());
+            assert_eq!(
+                result(&check_text(&expanded, &options)),
+                result(&short),
+                "{program} {fencing}"
+            );
+        }
+    }
+}
+
+#[test]
+fn alternative_spellings_mean_the_same() {
+    let short = [("= 10", "= \"10\""), ("\"proved\"", "\"Proved\"")];
+    let long = [
+        ("= 5", "= \"5\""),
+        ("owner is caller", "owner == caller"),
+        ("unless owner is nobody", "if owner != nobody"),
+        ("\n           ", "\n    "),
+        ("  ", "\t"),
+    ];
+    for (model, changes) in [(FORMAT_2, &short[..]), (LONG_FORM, &long[..])] {
+        let model = first_variant(model);
+        let respelled = changes.iter().fold(model.to_string(), |text, (from, to)| {
+            assert!(text.contains(from), "{from}");
+            text.replace(from, to)
+        });
+        let output = check_text(&respelled, &["--format=json"]);
+        expect_exit(0, &output);
+        assert_eq!(
+            result(&output),
+            result(&check_text(model, &["--format=json"]))
+        );
+    }
+}
+
+#[test]
+fn json_matches_the_released_schemas() {
+    let trace = [
+        "--variant=unfenced",
+        "--property=stuck-lock",
+        "--trace-format=json",
+    ];
+    for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
+        let schema = fs::read(released(&format!("format-2/{schema}.schema.json"))).unwrap();
+        let schema: Value = serde_json::from_slice(&schema).unwrap();
+        let output = json(&check_text(first_variant(FORMAT_1), options));
+        jsonschema::validate(&schema, &output).unwrap();
+    }
+}
+
+#[test]
+fn released_flags_still_exist() {
+    let model = "fencing set variant";
+    let search = "engine threads no-reductions max-states max-memory timeout hosts process";
+    let commands: [(&str, &[&str]); 12] = [
+        (
+            "check",
+            &[
+                model,
+                search,
+                "property format out trace-format trace-out report",
+            ],
+        ),
+        ("explore", &[model, search, "property addr open"]),
+        (
+            "sweep",
+            &[model, search, "property formula svg png csv json"],
+        ),
+        ("run", &["fencing set"]),
+        ("study", &[search]),
+        ("models", &[model, "expanded slots format"]),
+        ("new", &[]),
+        ("fmt", &["check"]),
+        ("export", &[model, "property format out"]),
+        ("schema", &[]),
+        ("completions", &[]),
+        ("man", &["dir"]),
+    ];
+    for (command, flags) in commands {
+        let help = expect_exit(0, &fencepost(&[command, "-h"]));
+        for flag in flags.iter().flat_map(|flags| flags.split(' ')) {
+            let flag = format!("--{flag}");
+            let mut lines = help.lines();
+            assert!(
+                lines.any(|line| line.split_whitespace().next() == Some(&flag)),
+                "{command} {flag}"
+            );
+        }
+    }
+}
