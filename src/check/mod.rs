@@ -7,6 +7,7 @@ mod asks;
 mod mistake;
 mod plan;
 mod remedy;
+mod vacuity;
 
 use std::collections::BTreeMap;
 
@@ -70,7 +71,7 @@ pub enum Conclusion {
     Holds,
     /// A limit stopped a search before a verdict.
     Unknown,
-    /// A deciding property is violated, or an expectation is not met.
+    /// A deciding property is violated, an expectation is not met, or [nothing was checked](Run::empty_check).
     Fails,
     /// A model makes a mistake.
     Mistaken,
@@ -169,11 +170,43 @@ impl Run {
         self.job.only_warns(row.property, &row.verdict)
     }
 
+    /// Why the row is a vacuous proof, if it is one.
+    pub(crate) fn vacuity(&self, row: &Row) -> Option<String> {
+        vacuity::reason(&self.job.model, &self.outcome, row.property, &row.verdict)
+    }
+
+    /// The error message if the run checked nothing, which fails it: no property applies to the model, or
+    /// all verdicts are vacuous proofs that the variant does not expect.
+    #[must_use]
+    pub fn empty_check(&self) -> Option<&'static str> {
+        let is_empty = |row: &Row| {
+            self.vacuity(row).is_some() && !self.job.model.expected.contains(row.property)
+        };
+        if self.mistake.is_some() {
+            None
+        } else if self.rows.is_empty() {
+            Some(
+                "nothing was checked: no property applies to this model; declare the lock as a `grant` \
+                 or the protected value as `data`, and use it in an operation that a client calls",
+            )
+        } else if self.rows.iter().all(is_empty) {
+            Some(
+                "nothing was checked: every proof is vacuous; fix the code that is never reached, or \
+                 expect these verdicts in a `[[variant]]` if they are intended",
+            )
+        } else {
+            None
+        }
+    }
+
     /// How this run ended.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         if self.mistake.is_some() {
             return Conclusion::Mistaken;
+        }
+        if self.empty_check().is_some() {
+            return Conclusion::Fails;
         }
         self.rows
             .iter()

@@ -21,7 +21,21 @@ pub fn report(runs: &[Run], home: &Path, invocation: &Invocation) -> String {
         .flat_map(|run| run.rows.iter().map(move |row| (run, row)));
     let mistakes = runs.iter().filter_map(|run| mistake(run, home));
     let rows = rows.filter_map(|(run, row)| annotation(run, row, home, invocation));
-    mistakes.chain(rows).collect()
+    let empty = runs.iter().filter_map(|run| empty_check(run, home));
+    mistakes.chain(empty).chain(rows).collect()
+}
+
+/// A run that checked nothing, at its variant.
+fn empty_check(run: &Run, home: &Path) -> Option<String> {
+    let message = run.empty_check()?;
+    Some(format!(
+        "::error file={},line={},col={},title={}::{}\n",
+        value(&path_from(home, path_of(&run.job.origin))),
+        run.job.line,
+        run.job.column,
+        value(&run.job.name),
+        data(message)
+    ))
 }
 
 /// A model that makes a mistake, at the line that does it.

@@ -25,10 +25,15 @@ pub fn run(run: &Run, look: &Look) -> String {
     if let Some(mistake) = &run.mistake {
         return mistaken(run, mistake, look);
     }
-    match run.job.judge {
-        Judge::Expectations(_) => expected_world(run, look),
-        Judge::Properties { .. } => one_world(run, look),
+    let (mut text, indent) = match run.job.judge {
+        Judge::Expectations(_) => (expected_world(run, look), "    "),
+        Judge::Properties { .. } => (one_world(run, look), ""),
+    };
+    if let Some(message) = run.empty_check() {
+        let message = wrapped(&format!("error: {message}"), indent, indent);
+        let _ = writeln!(text, "\n{}", Paint { color: look.color }.bad(&message));
     }
+    text
 }
 
 /// The whole report at once.
@@ -130,7 +135,17 @@ fn of_verdicts(held: &[&Run], look: &Look) -> String {
         counted(verdicts, "verdict"),
         counted(held.len(), "world")
     );
+    let empty = held
+        .iter()
+        .filter(|run| run.empty_check().is_some())
+        .count();
     match (wrong, unknown) {
+        (0, _) if empty > 0 => {
+            paint.bad(&format!(
+                "Nothing was checked in {}.",
+                counted(empty, "variant")
+            )) + "\n"
+        }
         (0, 0) => {
             let all = match verdicts {
                 1 => "The only verdict is as expected.".to_string(),
@@ -263,7 +278,7 @@ fn expected_world(run: &Run, look: &Look) -> String {
         let rows = run.rows.iter().filter(|row| row.verdict.word() == word);
         let mut by_reason: BTreeMap<Option<String>, Vec<&Row>> = BTreeMap::new();
         for row in rows {
-            let reason = untaken::hollow(run, row);
+            let reason = run.vacuity(row);
             by_reason.entry(reason).or_default().push(row);
         }
         for (reason, rows) in by_reason {
@@ -403,7 +418,7 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
     match &row.verdict {
         Verdict::Proved | Verdict::ProvedWithin(_) => {
             let promise = row.property.promise();
-            match untaken::hollow(run, row) {
+            match run.vacuity(row) {
                 Some(hollow) => format!("{promise}: {hollow}"),
                 None => promise.to_string(),
             }
@@ -452,6 +467,7 @@ pub(super) fn covered(run: &Run) -> String {
             "CUT OFF by {limit}: there are states that were not visited, and what was not found is \
              unknown"
         ),
+        None if run.rows.is_empty() => "No property was asked".to_string(),
         None if bounds.is_empty() => {
             "Every schedule was explored; the verdicts hold for executions of any length"
                 .to_string()

@@ -55,6 +55,7 @@ struct RunView<'a> {
     cut_off: Option<String>,
     /// What the model does wrong on the way; then there are no properties.
     mistake: Option<MistakeView<'a>>,
+    empty_check: Option<&'static str>,
     /// What a complete search never took, each in words.
     never_taken: Vec<String>,
     properties: Vec<PropertyView<'a>>,
@@ -123,6 +124,7 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
         complete: outcome.cut_off.is_none() && run.mistake.is_none(),
         cut_off: outcome.cut_off.map(|limit| limit.to_string()),
         mistake: run.mistake.as_ref().map(mistake_view),
+        empty_check: run.empty_check(),
         never_taken: untaken::lines(run),
         properties: run
             .rows
@@ -163,7 +165,7 @@ fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> Pro
         expected_line: expected.map(|expected| expected.line),
         promise: property.promise(),
         violation: property.violation(),
-        hollow: untaken::hollow(run, row),
+        hollow: run.vacuity(row),
         warning: warning::of_row(run, row),
         counterexample: Case::of(run, row).map(|case| counterexample_view(&case, invocation)),
     }

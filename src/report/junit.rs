@@ -38,8 +38,19 @@ fn suite(runs: &[Run], invocation: &Invocation) -> TestSuite {
         let cases = run.rows.iter().map(|row| case(run, row, invocation));
         suite.add_test_cases(cases);
         suite.add_test_cases(run.mistake.as_ref().map(|mistake| mistaken(run, mistake)));
+        suite.add_test_cases(empty_check(run));
     }
     suite
+}
+
+/// The failing case of a run that checked nothing.
+fn empty_check(run: &Run) -> Option<TestCase> {
+    let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
+    status.set_type("empty check");
+    status.set_message(run.empty_check()?);
+    let mut case = TestCase::new("model", status);
+    case.set_classname(clean(&world_name(run)));
+    Some(case)
 }
 
 /// A world whose model makes a mistake has one case, which says so.

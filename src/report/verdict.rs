@@ -1,6 +1,6 @@
 //! A verdict in one sentence, the same in every report.
 
-use super::{untaken, warning};
+use super::warning;
 use crate::check::{Row, Run, Standing};
 
 /// What became of the property, and why that is no success if it is none. No full stop.
@@ -24,7 +24,7 @@ pub(super) fn said(run: &Run, row: &Row) -> String {
         ),
         Standing::Violated => format!("{name} is {word}: {}", row.property.violation()),
         Standing::Unknown => format!("{name} is {word}: {}", why_unknown(run)),
-        Standing::Good | Standing::Finding | Standing::Note => match untaken::hollow(run, row) {
+        Standing::Good | Standing::Finding | Standing::Note => match run.vacuity(row) {
             Some(hollow) => format!("{name} is {word}, but {hollow}"),
             None => format!("{name} is {word}"),
         },

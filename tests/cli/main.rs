@@ -13,6 +13,7 @@ mod check;
 mod compatibility;
 mod coverage;
 mod door;
+mod empty_checks;
 mod explore;
 mod options;
 mod own_models;

@@ -19,14 +19,18 @@ pub(super) fn table_of(run: &Run, ids: &[String]) -> String {
 /// A section with the verdicts of this run.
 pub(super) fn section(run: &Run, ids: &[String]) -> String {
     let job = &run.job;
+    let error = run
+        .empty_check()
+        .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
     format!(
         "<section class=\"world\"><h2>{}</h2>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
-         <p class=\"hint\">{}.</p>{}</section>\n",
+         <p class=\"hint\">{}.</p>{}{}</section>\n",
         markup(&world_name(run)),
         markup(&job.summary),
         markup(&run.job.model.line()),
         table_of(run, ids),
         markup(&human::covered(run)),
+        error.unwrap_or_default(),
         never_taken(run),
     )
 }
