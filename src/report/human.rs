@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use super::assumptions::Assumptions;
 use super::finding::{counterexample, finding};
 pub use super::look::Look;
 use super::look::wrapped;
@@ -286,6 +287,8 @@ fn expected_world(run: &Run, look: &Look) -> String {
             text.push_str(&named(worded.as_deref().unwrap_or(word), &rows));
         }
     }
+    let assumptions = format!("assumptions: {}", Assumptions::of(&run.job.model.program));
+    let _ = writeln!(text, "{}", wrapped(&assumptions, "    ", "      "));
     if let Some(limit) = run.outcome.cut_off {
         let _ = writeln!(text, "    cut off by {limit}");
     }
@@ -369,6 +372,8 @@ fn one_world(run: &Run, look: &Look) -> String {
     text.push_str(&not_asked(run));
     text.push_str(&warning::section(run, look));
     let _ = writeln!(text, "\n{}", wrapped(&claim(run), "", ""));
+    let assumptions = format!("Assumptions: {}.", Assumptions::of(&run.job.model.program));
+    let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     text.push_str(&never_taken(run));
     for (_, row) in run.rows_by_weight() {
         if let Some(found) = row.verdict.counterexample() {

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::assumptions::Assumptions;
 use super::{Case, Invocation, untaken, warning};
 use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
 use crate::explore;
@@ -46,6 +47,7 @@ struct RunView<'a> {
     set: Vec<String>,
     world: String,
     bounds: Vec<String>,
+    assumptions: Assumptions,
     judged_by: &'static str,
     states: usize,
     transitions: usize,
@@ -113,6 +115,7 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
             .collect(),
         world: run.job.model.line(),
         bounds: run.outcome.bounds(&run.job.model),
+        assumptions: Assumptions::of(&run.job.model.program),
         judged_by: match run.job.judge {
             Judge::Expectations(_) => "expectations",
             Judge::Properties { .. } => "properties",

@@ -1,6 +1,7 @@
 //! Verdicts for people and for machines.
 
 mod advice;
+mod assumptions;
 mod case;
 pub mod catalogue;
 mod command;

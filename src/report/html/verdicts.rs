@@ -2,6 +2,7 @@
 
 use super::parts::{cell, table, world_name};
 use crate::check::{Row, Run, Standing};
+use crate::report::assumptions::Assumptions;
 use crate::report::{human, untaken, warning};
 use crate::trace::harmless::markup;
 
@@ -24,12 +25,13 @@ pub(super) fn section(run: &Run, ids: &[String]) -> String {
         .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
     format!(
         "<section class=\"world\"><h2>{}</h2>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
-         <p class=\"hint\">{}.</p>{}{}</section>\n",
+         <p class=\"hint\">{}. Assumptions: {}.</p>{}{}</section>\n",
         markup(&world_name(run)),
         markup(&job.summary),
         markup(&run.job.model.line()),
         table_of(run, ids),
         markup(&human::covered(run)),
+        markup(&Assumptions::of(&job.model.program).to_string()),
         error.unwrap_or_default(),
         never_taken(run),
     )

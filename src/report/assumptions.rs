@@ -1,0 +1,297 @@
+//! The assumptions behind every verdict of a run, including the defaults that a model file leaves out.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use crate::document::words::counted;
+use crate::language::clocks::{Clock, ClockOf, Rate};
+use crate::language::program::{Delay, Lost, Machine, PauseOf, Program};
+
+/// What a verdict assumes. `docs/json.md` describes the fields.
+#[derive(Serialize)]
+pub(super) struct Assumptions {
+    clients: usize,
+    pace: String,
+    message_delays: String,
+    faults_off: Vec<String>,
+    fairness: &'static str,
+}
+
+impl Assumptions {
+    pub(super) fn of(program: &Program) -> Assumptions {
+        let paces = program.clients.iter().map(|client| {
+            let pace = match program.kinds[usize::from(client.kind)].any_pace {
+                true => "steps at any pace",
+                false => "one step per tick",
+            };
+            (client.name.as_str(), pace.to_string())
+        });
+        let delays = (0..)
+            .zip(&program.services)
+            .map(|(id, service)| (service.name.as_str(), delay(program.network.delay(id))));
+        Assumptions {
+            clients: program.clients.len(),
+            pace: grouped(paces),
+            message_delays: grouped(delays),
+            faults_off: faults_off(program),
+            fairness: "time advances and every runnable thread eventually steps",
+        }
+    }
+}
+
+impl fmt::Display for Assumptions {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}; {}; {}",
+            counted(self.clients, "client"),
+            self.pace,
+            self.message_delays
+        )?;
+        if !self.faults_off.is_empty() {
+            write!(f, "; faults off: {}", self.faults_off.join(", "))?;
+        }
+        write!(f, "; fairness: {}", self.fairness)
+    }
+}
+
+/// Lists each distinct phrase with the names it applies to, or alone if it applies to all.
+fn grouped<'a>(phrases: impl Iterator<Item = (&'a str, String)>) -> String {
+    let mut groups = indexmap::IndexMap::<String, Vec<&str>>::new();
+    for (name, phrase) in phrases {
+        groups.entry(phrase).or_default().push(name);
+    }
+    let described = groups.iter().map(|(phrase, names)| match groups.len() {
+        1 => phrase.clone(),
+        _ => format!("{phrase} ({})", names.join(", ")),
+    });
+    described.collect::<Vec<_>>().join(", ")
+}
+
+fn delay(delay: Option<Delay>) -> String {
+    let Some(delay) = delay else {
+        return "no message delay".to_string();
+    };
+    let length = if delay.endless {
+        "any length".to_string()
+    } else if delay.least == delay.most {
+        counted(delay.most, "tick")
+    } else {
+        format!("{} to {} ticks", delay.least, delay.most)
+    };
+    format!("message delay of {length}")
+}
+
+/// A part of the system, and whether a given fault can affect it.
+type Target = (String, bool);
+
+fn faults_off(program: &Program) -> Vec<String> {
+    let adversary = &program.adversary;
+    let can_be_cut_off = |machine| {
+        let rule = adversary.partition.as_ref();
+        rule.is_some_and(|rule| rule.count != Some(0) && rule.of.contains(&machine))
+    };
+    let reordering = (0..).zip(&program.services).map(|(id, service)| {
+        (
+            service.name.clone(),
+            program
+                .network
+                .delay(id)
+                .is_some_and(|delay| delay.reorders),
+        )
+    });
+    let faults = [
+        ("pauses", pauses(program)),
+        (
+            "crashes",
+            machines(program, |machine| adversary.can_be_down(machine)),
+        ),
+        (
+            "restarts",
+            machines(program, |machine| adversary.can_restart(machine)),
+        ),
+        ("lost requests", operations(program, Lost::Request)),
+        ("lost answers", operations(program, Lost::Answer)),
+        ("duplicates", operations(program, Lost::Nothing)),
+        ("reordering", reordering.collect()),
+        ("partitions", machines(program, can_be_cut_off)),
+    ];
+    let faults = faults.into_iter().chain(clock_faults(program));
+    let built_in = faults.filter_map(|(fault, targets)| describe_off(fault, &targets));
+    let declared = program.services.iter().flat_map(|service| {
+        let off = service
+            .faults
+            .iter()
+            .filter(|fault| fault.budget == Some(0));
+        off.map(|fault| format!("{}.{}", service.name, fault.name))
+    });
+    built_in.chain(declared).collect()
+}
+
+/// Names a fault that is off, with the unaffected parts if it is on elsewhere.
+fn describe_off(fault: &str, targets: &[Target]) -> Option<String> {
+    let spared = targets.iter().filter(|(_, is_on)| !is_on);
+    let spared: Vec<&str> = spared.map(|(name, _)| name.as_str()).collect();
+    match spared.len() {
+        count if count == targets.len() => Some(fault.to_string()),
+        0 => None,
+        _ => Some(format!("{fault} ({})", spared.join(", "))),
+    }
+}
+
+fn pauses(program: &Program) -> Vec<Target> {
+    let threads = program
+        .clients
+        .iter()
+        .flat_map(|client| client.threads.clone());
+    let target = |thread| {
+        let scopes = [
+            PauseOf::Thread(thread),
+            PauseOf::Node(program.node_of(thread)),
+        ];
+        let mut rules = program.adversary.pauses.iter();
+        let is_on =
+            rules.any(|rule| rule.count != Some(0) && rule.of.iter().any(|of| scopes.contains(of)));
+        (program.thread_name(thread), is_on)
+    };
+    threads.map(target).collect()
+}
+
+/// Services and client nodes. A fault rule always covers all servers of a service.
+fn machines(program: &Program, is_on: impl Fn(Machine) -> bool) -> Vec<Target> {
+    let services = (0..)
+        .zip(&program.services)
+        .map(|(id, service)| (service.name.clone(), is_on(Machine::Server(id, 0))));
+    let nodes = (0..)
+        .zip(&program.nodes)
+        .map(|(id, node)| (node.name.clone(), is_on(Machine::Node(id))));
+    services.chain(nodes).collect()
+}
+
+/// The operations of each service that has this message fault, and the other services as a whole.
+fn operations(program: &Program, fault: Lost) -> Vec<Target> {
+    let mut targets = Vec::new();
+    for (id, service) in (0..).zip(&program.services) {
+        let rules = program.adversary.losses.iter();
+        let rules: Vec<_> = rules
+            .filter(|rule| rule.service == id && rule.what == fault && rule.budget != Some(0))
+            .collect();
+        if rules.is_empty() {
+            targets.push((service.name.clone(), false));
+            continue;
+        }
+        for (index, operation) in service.operations.iter().enumerate() {
+            let is_on = rules
+                .iter()
+                .any(|rule| rule.operation.is_none_or(|only| usize::from(only) == index));
+            targets.push((format!("{}.{}", service.name, operation.name), is_on));
+        }
+    }
+    targets
+}
+
+fn clock_faults(program: &Program) -> [(&'static str, Vec<Target>); 3] {
+    let clocks = &program.adversary.clocks;
+    let targets = |is_on: &dyn Fn(u8, &Clock) -> bool| {
+        machines(program, |machine| {
+            let is_own = |clock: &Clock| match machine {
+                Machine::Node(node) => clock.of == ClockOf::Node(node),
+                Machine::Server(service, _) => clock.of.is_of(service),
+            };
+            (0..=u8::MAX)
+                .zip(&clocks.all)
+                .any(|(id, clock)| is_own(clock) && is_on(id, clock))
+        })
+    };
+    let has_offset = |_, clock: &Clock| clock.ahead.iter().any(|ticks| *ticks != 0);
+    let drifts = |_, clock: &Clock| clock.beats.iter().any(|beat| beat.rate != Rate::TRUE);
+    let jumps = |id, _: &Clock| {
+        clocks
+            .jumps
+            .iter()
+            .any(|rule| rule.times != Some(0) && rule.of.contains(&id))
+    };
+    [
+        ("clock offsets", targets(&has_offset)),
+        ("clock drift", targets(&drifts)),
+        ("clock jumps", targets(&jumps)),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Assumptions;
+    use crate::spec::{ModelFile, template};
+
+    /// The assumptions of the template model, with more tables.
+    fn assumptions(tables: &str) -> Assumptions {
+        let template = template::text("test");
+        let (model, _) = template.split_once("[adversary]").unwrap();
+        let file = ModelFile::parse("test.toml", &format!("{model}{tables}")).unwrap();
+        Assumptions::of(&file.program(None, &[]).unwrap())
+    }
+
+    #[test]
+    fn defaults_are_stated() {
+        assert_eq!(
+            assumptions("").to_string(),
+            "2 clients; one step per tick; no message delay; faults off: pauses, crashes, restarts, \
+             lost requests, lost answers, duplicates, reordering, partitions, clock offsets, clock drift, \
+             clock jumps; fairness: time advances and every runnable thread eventually steps"
+        );
+    }
+
+    #[test]
+    fn partial_assumptions_name_the_parts_they_apply_to() {
+        let found = assumptions(
+            r#"
+            [client.C]
+            pace = "any"
+            code = "cache.get"
+            [service.cache]
+            code = """
+              state
+                empty: yes/no
+              operation get
+                refuse if empty
+              fault evict
+                empty = yes
+            """
+            [adversary]
+            C.pauses = "any"
+            restart = 1
+            [network]
+            store.delay = [1, 2]
+            lock.acquire.loss = 1
+            [clock.lock]
+            rate = ["1", "2"]
+            "#,
+        );
+        assert_eq!(found.clients, 3);
+        assert_eq!(
+            found.pace,
+            "one step per tick (A, B), steps at any pace (C)"
+        );
+        assert_eq!(
+            found.message_delays,
+            "no message delay (lock, cache), message delay of 1 to 2 ticks (store)"
+        );
+        assert_eq!(
+            found.faults_off,
+            [
+                "pauses (A, B)",
+                "crashes",
+                "lost requests (lock.release, store, cache)",
+                "lost answers",
+                "duplicates",
+                "reordering",
+                "partitions",
+                "clock offsets",
+                "clock drift (store, cache, A, B, C)",
+                "clock jumps",
+                "cache.evict"
+            ]
+        );
+    }
+}
