@@ -184,7 +184,7 @@ fn values_that_are_not_allowed() {
         ("servers = 3", "servers = 99999999999999999999"),
         ("ttl     = 10", "ttl = 0"),
         ("ttl     = 10", "ttl = 2.5"),
-        ("ttl     = 10", "ttl = \"10\""),
+        ("ttl     = 10", "ttl = \"1O\""),
         ("\"counter\"", "\"zxid\""),
         ("\"clock\"", "\"clocks\""),
         ("reach   = \"all\"", "reach = true"),

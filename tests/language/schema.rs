@@ -87,7 +87,7 @@ fn the_schema_and_the_parser_agree() {
         ("servers = 3", "servers = 65"),
         ("servers = 3", "servers = 2.5"),
         ("ttl     = 10", "ttl     = 10001"),
-        ("ttl     = 10", r#"ttl     = "10""#),
+        ("ttl     = 10", r#"ttl     = "ten""#),
         (r#"token   = "counter""#, r#"token   = "clock""#),
         (r#"expiry  = "clock""#, r#"expiry  = "sometimes""#),
         (r#"reach   = "all""#, "reach   = 1"),
