@@ -6,13 +6,13 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use fencepost::check::{Conclusion, Job, one_world};
-use fencepost::explore::{self, Address, Listing, Server};
+use fencepost::explore::{self, Address, Listing, Server, Stateright};
 use fencepost::property::Property;
 use fencepost::report::human;
 use fencepost::search::Limit;
 use fencepost::spec;
 use fencepost::trace::words;
-use fencepost::world::Checked;
+use tempfile::TempDir;
 
 use super::check::properties;
 use super::invocation::{default_address, invocation};
@@ -24,7 +24,7 @@ use super::{Outcome, Stop, ctrl_c};
 
 /// Walk through a world in a browser
 ///
-/// Explores the world first, then serves a page that lists the verdicts and the counterexamples. Runs until it is stopped with Ctrl-C.
+/// Checks the model, then serves stateright's Explorer and a timeline page, and prints links to each counterexample. Runs until Ctrl-C.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explore --fencing off
@@ -77,8 +77,12 @@ impl Explore {
         };
         let model = &run.job.model;
         let listing = Listing::new(model.line(), model, &run.outcome, explain);
-        let asked = run.job.asked.iter().copied().collect();
-        let checked = Checked::new(&model.program, asked);
+        let _directory = enter_empty_directory()?;
+        let stateright = Stateright::start(model, &run.outcome, &listing).map_err(|error| {
+            Stop::Defect(format!(
+                "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
+            ))
+        })?;
         if !addr.ip().is_loopback() {
             complain(&format!(
                 "note: {addr} can be reached from other machines; anybody there can read this model"
@@ -94,7 +98,7 @@ impl Explore {
         if self.open {
             open_page(addr);
         }
-        let served = server.serve(checked, &listing, &stop);
+        let served = server.serve_with(&stateright, &listing, &stop);
         served
             .map(|()| 0)
             .map_err(|error| Stop::Defect(format!("error: {error}")))
@@ -110,6 +114,17 @@ impl Explore {
             .collect();
         one_world(&file, self.world.variant.as_deref(), &overrides, &by_name).map_err(wrong_plan)
     }
+}
+
+/// Leaves the user's directory, where stateright would serve files from `./ui` in place of its page.
+fn enter_empty_directory() -> Result<TempDir, Stop> {
+    tempfile::tempdir()
+        .and_then(|directory| std::env::set_current_dir(&directory).map(|()| directory))
+        .map_err(|error| {
+            Stop::WrongInput(format!(
+                "error: cannot create a temporary directory: {error}; set TMPDIR to a writable one"
+            ))
+        })
 }
 
 /// Opens the start page. It does not matter if that fails: the address has been said. In a thread of its

@@ -4,6 +4,29 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use crate::search::Counterexample;
 
+/// Where the front server mounts stateright's page.
+pub(super) const STATERIGHT_UI: &str = "/stateright/";
+
+/// The URL of the initial state in stateright's Explorer.
+#[must_use]
+pub fn stateright_start(addr: SocketAddr) -> String {
+    let empty = Counterexample {
+        choices: Vec::new(),
+        loop_from: None,
+    };
+    stateright_address(addr, &empty)
+}
+
+/// The URL that opens a counterexample in stateright's Explorer, with its last step selected.
+#[must_use]
+pub fn stateright_address(addr: SocketAddr, counterexample: &Counterexample) -> String {
+    format!(
+        "http://{}{STATERIGHT_UI}{}",
+        reachable(addr),
+        fragment(counterexample)
+    )
+}
+
 /// The address of the page: the verdicts, and the world before anything has happened.
 #[must_use]
 pub fn start(addr: SocketAddr) -> String {

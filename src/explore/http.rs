@@ -1,114 +1,150 @@
-//! As much of HTTP as a browser needs to read a page: one question and one answer a connection.
+//! HTTP transport: a single-threaded server with bounded connections, and a client for forwarding.
 
-use httparse::{EMPTY_HEADER, Request, Status};
+use std::collections::VecDeque;
+use std::convert::Infallible;
+use std::error::Error;
+use std::net::SocketAddr;
+use std::panic::resume_unwind;
+use std::time::Duration;
+use std::{io, thread};
 
-/// The most bytes of a question. The address of a long way is long.
-const LONGEST: usize = 1 << 20;
-/// The most lines of a question.
-const MOST_HEADERS: usize = 100;
+use http_body_util::BodyExt;
+use hyper::body::Incoming;
+use hyper::header::{self, HeaderValue};
+use hyper::service::service_fn;
+use hyper::{Method, StatusCode};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::{sleep, timeout};
 
-/// What is answered.
-pub(super) struct Answer {
-    pub status: &'static str,
-    pub kind: &'static str,
-    pub body: String,
+/// One more connection closes the oldest, so idle clients cannot lock others out.
+const MAX_CONNECTIONS: usize = 64;
+const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
+/// How often an idle server checks whether it should stop.
+const STOP_INTERVAL: Duration = Duration::from_millis(100);
+
+pub(super) const HTML: &str = "text/html; charset=utf-8";
+pub(super) const CSS: &str = "text/css; charset=utf-8";
+pub(super) const JAVASCRIPT: &str = "text/javascript; charset=utf-8";
+pub(super) const JSON: &str = "application/json";
+pub(super) const TEXT: &str = "text/plain; charset=utf-8";
+
+pub(super) type Request = hyper::Request<Incoming>;
+pub(super) type Response = hyper::Response<String>;
+
+/// A 200 response.
+pub(super) fn ok(content_type: &'static str, body: String) -> Response {
+    let mut response = Response::new(body);
+    for (name, value) in [
+        ("content-type", content_type),
+        ("cache-control", "no-store"),
+        ("x-content-type-options", "nosniff"),
+        ("cross-origin-resource-policy", "same-origin"),
+    ] {
+        let value = HeaderValue::from_static(value);
+        response.headers_mut().insert(name, value);
+    }
+    response
 }
 
-impl Answer {
-    /// What was asked for.
-    pub(super) fn found(kind: &'static str, body: String) -> Answer {
-        Answer {
-            status: "200 OK",
-            kind,
-            body,
-        }
-    }
-
-    /// Why there is no other answer.
-    pub(super) fn refused(status: &'static str, why: &str) -> Answer {
-        Answer {
-            status,
-            kind: "text/plain; charset=utf-8",
-            body: format!("{why}\n"),
-        }
-    }
-
-    /// The answer as it is sent, without its body if only the head was asked for.
-    fn sent(&self, is_head: bool) -> Vec<u8> {
-        let Answer { status, kind, body } = self;
-        let head = format!(
-            "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\nConnection: close\r\n\
-             Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n\
-             Cross-Origin-Resource-Policy: same-origin\r\n\r\n",
-            body.len()
-        );
-        let body = if is_head { "" } else { body };
-        (head + body).into_bytes()
-    }
+/// A response with one line of plain text.
+pub(super) fn message(status: StatusCode, text: &str) -> Response {
+    let mut response = ok(TEXT, format!("{text}\n"));
+    *response.status_mut() = status;
+    response
 }
 
-/// The answer to what was heard so far; `None` if the question is not over yet. `about` answers for a host and
-/// a path.
-pub(super) fn answer(heard: &[u8], about: impl Fn(&str, &str) -> Answer) -> Option<Vec<u8>> {
-    let mut headers = [EMPTY_HEADER; MOST_HEADERS];
-    let mut request = Request::new(&mut headers);
-    let is_over = match request.parse(heard) {
-        Ok(Status::Partial) if heard.len() < LONGEST => return None,
-        Ok(status) => status.is_complete(),
-        Err(_) => false,
-    };
-    let hosts = request.headers.iter();
-    let mut hosts = hosts.filter(|header| header.name.eq_ignore_ascii_case("host"));
-    let host = hosts
-        .next()
-        .and_then(|host| std::str::from_utf8(host.value).ok());
-    let (Some(method), Some(path), Some(host), None, true) =
-        (request.method, request.path, host, hosts.next(), is_over)
-    else {
-        let answer = Answer::refused("400 Bad Request", "this is no question of a browser");
-        return Some(answer.sent(false));
-    };
-    let answer = match method {
-        "GET" | "HEAD" => about(host, path),
-        _ => Answer::refused(
-            "405 Method Not Allowed",
-            "there is nothing here but to read",
-        ),
-    };
-    Some(answer.sent(method == "HEAD"))
+/// A temporary redirect. Browsers carry the URL fragment over.
+pub(super) fn redirect(to: &'static str) -> Response {
+    let mut response = message(StatusCode::TEMPORARY_REDIRECT, to);
+    let location = HeaderValue::from_static(to);
+    response.headers_mut().insert(header::LOCATION, location);
+    response
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// Answers requests on a non-blocking listener until `should_stop` returns true.
+pub(super) fn serve<F: Future<Output = Response> + Send + 'static>(
+    listener: &std::net::TcpListener,
+    handler: impl Fn(Request) -> F + Clone + Send + 'static,
+    should_stop: impl Fn() -> bool + Send,
+) -> io::Result<()> {
+    let run = move || {
+        let mut runtime = tokio::runtime::Builder::new_current_thread();
+        let accepting = accept(listener.try_clone()?, handler, should_stop);
+        runtime.enable_all().build()?.block_on(accepting)
+    };
+    // The caller's thread may already run a tokio runtime, and runtimes cannot be nested.
+    thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| resume_unwind(panic))
+}
 
-    fn answered(question: &str) -> Option<String> {
-        let about = |host: &str, path: &str| Answer::found("text/plain", format!("{host} {path}"));
-        answer(question.as_bytes(), about).map(|answer| String::from_utf8(answer).unwrap())
-    }
-
-    #[test]
-    fn a_question_has_one_host_and_an_end() {
-        let whole = "GET /a HTTP/1.1\r\nHost: b\r\n\r\n";
-        let answer = answered(whole).unwrap();
-        assert!(answer.starts_with("HTTP/1.1 200 OK\r\n"), "{answer}");
-        assert!(answer.ends_with("\r\n\r\nb /a"), "{answer}");
-        assert_eq!(answered(&whole[..whole.len() - 1]), None);
-        for wrong in [
-            "GET /a HTTP/1.1\r\n\r\n",
-            "GET /a HTTP/1.1\r\nHost: b\r\nHost: c\r\n\r\n",
-            "\u{1}\r\n\r\n",
-        ] {
-            let answer = answered(wrong).unwrap();
-            assert!(answer.starts_with("HTTP/1.1 400"), "{wrong:?}: {answer}");
+async fn accept<F: Future<Output = Response> + Send + 'static>(
+    listener: std::net::TcpListener,
+    handler: impl Fn(Request) -> F + Clone + Send + 'static,
+    should_stop: impl Fn() -> bool,
+) -> io::Result<()> {
+    let listener = TcpListener::from_std(listener)?;
+    let mut tasks = JoinSet::new();
+    let mut open = VecDeque::<AbortHandle>::new();
+    while !should_stop() {
+        match timeout(STOP_INTERVAL, listener.accept()).await {
+            Ok(Ok((stream, _))) => {
+                open.push_back(tasks.spawn(connection(stream, handler.clone())));
+            }
+            // Transient: the client gave up, or the process is out of file descriptors.
+            Ok(Err(_)) => sleep(STOP_INTERVAL).await,
+            Err(_idle) => {}
+        }
+        open.retain(|task| !task.is_finished());
+        for oldest in open.drain(..open.len().saturating_sub(MAX_CONNECTIONS)) {
+            oldest.abort();
+        }
+        // Let the new task start and the aborted one close its socket before accepting more.
+        tokio::task::yield_now().await;
+        while let Some(finished) = tasks.try_join_next() {
+            if let Some(panic) = finished.err().and_then(|error| error.try_into_panic().ok()) {
+                resume_unwind(panic);
+            }
         }
     }
+    Ok(())
+}
 
-    #[test]
-    fn a_head_has_the_length_of_its_body_and_no_body() {
-        let answer = answered("HEAD / HTTP/1.1\r\nHost: b\r\n\r\n").unwrap();
-        assert!(answer.contains("Content-Length: 3\r\n") && answer.ends_with("\r\n\r\n"));
-        let answer = answered("POST / HTTP/1.1\r\nHost: b\r\n\r\n").unwrap();
-        assert!(answer.starts_with("HTTP/1.1 405"), "{answer}");
-    }
+async fn connection<F: Future<Output = Response>>(
+    stream: TcpStream,
+    handler: impl Fn(Request) -> F,
+) {
+    let service = service_fn(move |request| {
+        let response = handler(request);
+        async { Ok::<_, Infallible>(response.await) }
+    });
+    // An error here is the client's: a malformed request, a timeout or a disconnect.
+    let _ = hyper::server::conn::http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(HEADER_TIMEOUT)
+        .keep_alive(false)
+        .half_close(true)
+        .title_case_headers(true)
+        .serve_connection(TokioIo::new(stream), service)
+        .await;
+}
+
+/// Sends a request without a body, and returns the status and body of the response.
+pub(super) async fn fetch(
+    addr: SocketAddr,
+    method: Method,
+    path: &str,
+) -> Result<(StatusCode, String), Box<dyn Error + Send + Sync>> {
+    let stream = TokioIo::new(TcpStream::connect(addr).await?);
+    let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await?;
+    tokio::spawn(connection);
+    let request = hyper::Request::builder()
+        .method(method)
+        .uri(path)
+        .header(header::HOST, addr.to_string())
+        .header(header::CONNECTION, "close")
+        .body(String::new())?;
+    let (head, body) = sender.send_request(request).await?.into_parts();
+    let body = body.collect().await?.to_bytes();
+    Ok((head.status, String::from_utf8(body.into())?))
 }

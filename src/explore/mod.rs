@@ -1,12 +1,11 @@
-//! The verb `explore`: a person walks through the world in a browser.
+//! Browsing a model: stateright's Explorer and Fencepost's timeline page, behind one [`Server`].
 //!
-//! The page shows the verdicts of the exhaustive search, which is over before anything is served, and what the
-//! monitors say of each single step. Addresses spell a path as stateright's Explorer does, by the place of each
-//! step among those that were possible; so every counterexample is a link.
+//! Both pages identify a path by the index of each action among those enabled, so every counterexample
+//! is a link: [`stateright_address`] for the Explorer, [`address()`] for the timeline.
 //!
-//! A [`Server`] listens, and serves a world with the [`Listing`] of those verdicts; [`address`] is the address
-//! at which a counterexample opens. Inside, `walk` answers what there is to tell about a path, `account` how it
-//! is told, `page` has the files of the page, and `http` speaks with the browser.
+//! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
+//! forwards to a running [`Stateright`]. Inside, `http` is the transport, `routes` checks and dispatches
+//! requests, and `page`, `walk` and `account` make up the timeline.
 
 mod account;
 mod address;
@@ -15,11 +14,14 @@ mod http;
 mod listing;
 mod names;
 mod page;
+mod routes;
 mod serve;
+mod stateright;
 mod walk;
 
-pub use address::{address, start};
+pub use address::{address, start, stateright_address, stateright_start};
 pub use error::ServeError;
 pub use listing::{Finding, Listing};
 pub use names::Address;
 pub use serve::Server;
+pub use stateright::Stateright;

@@ -1,6 +1,6 @@
 //! The files of the page.
 
-use super::Listing;
+use super::{Listing, http};
 
 const INDEX: &str = include_str!("page/index.htm");
 const STYLE: &str = concat!(include_str!("page/base.css"), include_str!("page/app.css"));
@@ -13,6 +13,8 @@ const SCRIPT: &str = concat!(
 );
 /// Where in the index the verdicts go.
 const LISTING: &str = "{{listing}}";
+/// The attribute that hides the link to stateright's Explorer when it is not running.
+const HIDDEN: &str = "{{hidden}}";
 
 /// Where there is an answer about a way: its choices stand behind it.
 pub(super) const WAYS: &str = "/way";
@@ -27,21 +29,18 @@ pub(super) struct File {
 }
 
 /// All files of the page.
-pub(super) fn files(listing: &Listing) -> serde_json::Result<[File; 3]> {
+pub(super) fn files(listing: &Listing, has_stateright: bool) -> serde_json::Result<[File; 3]> {
     let file = |path, kind, content| File {
         path,
         kind,
         content,
     };
-    let index = INDEX.replace(LISTING, &listing.json()?);
+    let index = INDEX.replace(HIDDEN, if has_stateright { "" } else { "hidden" });
+    let index = index.replace(LISTING, &listing.json()?);
     Ok([
-        file("/", "text/html; charset=utf-8", index),
-        file("/app.css", "text/css; charset=utf-8", STYLE.to_string()),
-        file(
-            "/app.js",
-            "text/javascript; charset=utf-8",
-            SCRIPT.to_string(),
-        ),
+        file("/", http::HTML, index),
+        file("/app.css", http::CSS, STYLE.to_string()),
+        file("/app.js", http::JAVASCRIPT, SCRIPT.to_string()),
     ])
 }
 
@@ -55,7 +54,7 @@ mod tests {
             world: "one server".to_string(),
             findings: Vec::new(),
         };
-        let [File { content: index, .. }, ..] = files(&listing).unwrap();
+        let [File { content: index, .. }, ..] = files(&listing, true).unwrap();
         assert!(index.contains("\"world\":\"one server\""));
         assert!(!index.contains(LISTING));
     }

@@ -38,12 +38,20 @@ impl Invocation {
         .to_string()
     }
 
-    /// The command that opens the Explorer on this world.
+    /// The command that opens the Explorer on this world, with the same properties.
     #[must_use]
     pub fn explore(&self, job: &Job) -> String {
-        format!("{} explore {}", self.program, world_arguments(job))
-            .trim_end()
-            .to_string()
+        let named = job.asked.iter().filter(|_| job.asked_by_name);
+        let properties: String = named
+            .map(|property| format!("--property {} ", property.name()))
+            .collect();
+        format!(
+            "{} explore {}{properties}",
+            self.program,
+            world_arguments(job)
+        )
+        .trim_end()
+        .to_string()
     }
 }
 

@@ -75,10 +75,11 @@ pub(super) fn counterexample(run: &Run, row: &Row, found: &Counterexample, look:
     let story = wrapped(&words::explain(&trace, row.property), "", "");
     let again = look.invocation.check(&run.job, row.property);
     let browse = look.invocation.explore(&run.job);
+    let stateright = explore::stateright_address(look.invocation.explorer, found);
     let address = explore::address(look.invocation.explorer, found);
     format!(
         "\n{heading}\n\n{drawing}\n{story}\n{}\nShow it again:  {again}\nBrowse it:      {browse}\n\
-         then open       {address}\n",
+         then open       {stateright}\nor the timeline {address}\n",
         advice_on(run, row)
     )
 }

@@ -182,12 +182,17 @@ pub fn exploring(run: &Run, look: &Look) -> String {
         "Open {} in a browser. Ctrl-C ends it.\n",
         explore::start(addr)
     );
-    for row in &run.rows {
-        if let Some(found) = row.verdict.counterexample() {
-            let address = explore::address(addr, found);
-            let _ = writeln!(text, "  {:<16}  {address}", row.property.name());
+    let links = |text: &mut String, link: fn(_, &_) -> String| {
+        for row in &run.rows {
+            if let Some(found) = row.verdict.counterexample() {
+                let _ = writeln!(text, "  {:<16}  {}", row.property.name(), link(addr, found));
+            }
         }
-    }
+    };
+    links(&mut text, explore::address);
+    let start = explore::stateright_start(addr);
+    let _ = writeln!(text, "\nIn stateright's Explorer: {start}");
+    links(&mut text, explore::stateright_address);
     text
 }
 

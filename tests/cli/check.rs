@@ -212,7 +212,7 @@ fn nothing_is_wider_than_eighty_columns_but_commands_and_addresses() {
     for world in worlds {
         let text = stdout(&fencepost(&[&["check"], world].concat()));
         for line in text.lines() {
-            let pasted = ["Show it", "Browse it", "then open"]
+            let pasted = ["Show it", "Browse it", "then open", "or the timeline"]
                 .iter()
                 .any(|at| line.starts_with(at));
             assert!(pasted || line.chars().count() <= 80, "too wide: {line}");

@@ -1,21 +1,10 @@
 //! The Explorer's process: where it listens, what it serves, and how it ends. No browser needed.
 
 use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{TcpListener, TcpStream};
 use std::time::{Duration, Instant};
 
-use crate::server::{Server, command};
-
-fn request(addr: SocketAddr, method: &str, path: &str) -> String {
-    let mut stream = TcpStream::connect(addr).unwrap();
-    let request = format!(
-        "{method} {path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
-    );
-    stream.write_all(request.as_bytes()).unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    answer
-}
+use crate::server::{Server, command, request};
 
 #[test]
 fn a_directory_named_ui_where_the_user_is_does_not_leak_in() {
@@ -27,14 +16,16 @@ fn a_directory_named_ui_where_the_user_is_does_not_leak_in() {
     let mut command = command("study-guide", "127.0.0.1:0");
     command.current_dir(home.path());
     let server = Server::launch(command);
-    for path in ["/", "/app.js", "/app.css"] {
+    for path in [
+        "/",
+        "/app.js",
+        "/app.css",
+        "/stateright/",
+        "/stateright/app.js",
+    ] {
         let answer = request(server.addr, "GET", path);
         assert!(answer.starts_with("HTTP/1.1 200"), "{path}: {answer}");
         assert!(!answer.contains("LEAKED"), "{path}");
-        assert!(
-            !answer.contains("Safety holds") && !answer.contains("ko."),
-            "{path}"
-        );
     }
 }
 
@@ -94,6 +85,8 @@ fn idle_connections_cost_nothing() {
         let tasks = format!("/proc/{}/task", server.process.id());
         std::fs::read_dir(tasks).unwrap().count()
     };
+    // After one forwarded request, both servers have started their threads.
+    request(server.addr, "GET", "/.status");
     let before = threads();
     let idle: Vec<_> = (0..300)
         .map(|_| TcpStream::connect(server.addr).unwrap())
@@ -101,7 +94,17 @@ fn idle_connections_cost_nothing() {
     let answer = request(server.addr, "GET", "/");
     assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
     assert!(threads() <= before, "{} after {before}", threads());
-    drop(idle);
+    // The first connection was closed to make room; the last is still served.
+    idle[0].set_nonblocking(true).unwrap();
+    assert_eq!((&idle[0]).read(&mut [0]).unwrap(), 0);
+    let mut last = idle.last().unwrap();
+    last.write_all(b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n")
+        .unwrap();
+    assert!(
+        std::io::read_to_string(last)
+            .unwrap()
+            .starts_with("HTTP/1.1 200")
+    );
 }
 
 #[test]

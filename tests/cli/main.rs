@@ -19,6 +19,7 @@ mod options;
 mod own_models;
 mod readme;
 mod schedules;
+mod stateright;
 mod stopped;
 mod study_guide;
 mod sweep;

@@ -2,9 +2,9 @@
 
 #![allow(dead_code, reason = "every test file uses its own part of this")]
 
-use std::io::{BufRead, BufReader, Read};
-use std::net::SocketAddr;
-use std::process::{Child, Command, Stdio};
+use std::io::{BufRead, BufReader, Lines, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::process::{Child, ChildStdout, Command, Stdio};
 
 use tempfile::TempDir;
 
@@ -14,6 +14,7 @@ pub(crate) struct Server {
     pub(crate) addr: SocketAddr,
     /// Its directory for temporary files: one that is killed leaves its own there.
     pub(crate) temporary: TempDir,
+    lines: Lines<BufReader<ChildStdout>>,
 }
 
 impl Server {
@@ -43,7 +44,15 @@ impl Server {
             process,
             addr,
             temporary,
+            lines,
         }
+    }
+
+    /// Reads the output up to this property's link to stateright's Explorer.
+    pub(crate) fn printed_link(&mut self, property: &str) -> String {
+        let mut lines = self.lines.by_ref().map(Result::unwrap);
+        let line = lines.find(|line| line.contains(property) && line.contains("/stateright/"));
+        line.unwrap().rsplit(' ').next().unwrap().to_string()
     }
 }
 
@@ -59,6 +68,40 @@ pub(crate) fn command(model: &str, addr: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
     command.args(["explore", model, "--addr", addr]);
     command
+}
+
+/// Runs `check` and follows the instructions under its first counterexample, on a free port.
+pub(crate) fn browse(arguments: &str) -> (Server, String) {
+    let check: Vec<_> = ["check"].into_iter().chain(arguments.split(' ')).collect();
+    let report = crate::process::stdout(&crate::process::fencepost(&check));
+    let after = |label| {
+        let line = report.lines().find_map(|line| line.strip_prefix(label));
+        line.unwrap_or_else(|| panic!("no {label}: {report}"))
+            .trim()
+    };
+    let mut explore = crate::process::command(&[]);
+    explore.args(&shlex::split(after("Browse it:")).unwrap()[1..]);
+    explore.args(["--addr", "127.0.0.1:0"]);
+    let server = Server::launch(explore);
+    let link = after("then open").replace("127.0.0.1:3000", &server.addr.to_string());
+    (server, link)
+}
+
+/// The whole response to a request without a body.
+pub(crate) fn request(addr: SocketAddr, method: &str, path: &str) -> String {
+    send(
+        addr,
+        &format!("{method} {path} HTTP/1.1\r\nHost: localhost"),
+    )
+}
+
+/// The whole response to a request line and headers.
+pub(crate) fn send(addr: SocketAddr, head: &str) -> String {
+    let mut stream = TcpStream::connect(addr).unwrap();
+    stream
+        .write_all(format!("{head}\r\n\r\n").as_bytes())
+        .unwrap();
+    std::io::read_to_string(stream).unwrap()
 }
 
 /// The address in a line that has one.

@@ -46,6 +46,7 @@ function showFindings(findings, address) {
 function showPath(route, account) {
   const entries = account.steps.map((step, index) => pathEntry(route, account, step, index));
   byId("steps").replaceChildren(startEntry(route), ...entries);
+  byId("stateright").hash = `${["/steps/0", ...route.choices].join("/")}?offset=${route.choices.length - route.at}`;
   const note = account.steps.length
     ? counted(account.steps.length, "step")
     : "Nothing has happened yet. Choose below what happens first.";

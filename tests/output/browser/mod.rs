@@ -6,6 +6,7 @@ mod chrome;
 mod devtools;
 mod diagram;
 mod report;
+mod stateright;
 
 use fencepost::explore;
 use fencepost::property::{Property, PropertySet};

@@ -1,0 +1,112 @@
+//! Checks each request's `Host` and `Origin`, then routes it to the timeline or to stateright.
+
+use hyper::{Method, StatusCode, header};
+
+use super::address::STATERIGHT_UI;
+use super::http::{self, Request, Response};
+use super::names::Names;
+use super::page;
+use super::stateright::Stateright;
+use super::walk::Walk;
+
+const RUN_TO_COMPLETION: &str = "/.runtocompletion";
+
+/// Everything the front server serves.
+pub(super) struct Routes {
+    pub names: Names,
+    pub files: [page::File; 3],
+    pub walk: Walk,
+    pub stateright: Option<Stateright>,
+}
+
+impl Routes {
+    pub(super) async fn respond(&self, request: Request) -> Response {
+        if let Err((status, reason)) = self.admit(&request) {
+            return http::message(status, reason);
+        }
+        let path = request.uri().path();
+        let method = match (request.method(), path == RUN_TO_COMPLETION) {
+            (&Method::GET | &Method::HEAD, false) => Method::GET,
+            (&Method::POST, true) => Method::POST,
+            (_, false) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use GET or HEAD"),
+            (_, true) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use POST"),
+        };
+        match (&self.stateright, stateright_route(path)) {
+            (Some(stateright), Some((path, content_type))) => {
+                stateright.forward(method, path, content_type).await
+            }
+            // The timeline reads the same fragments, so printed links work without stateright too.
+            (None, Some(("/", _))) => http::redirect("/"),
+            _ if path == STATERIGHT_UI.trim_end_matches('/') => http::redirect(STATERIGHT_UI),
+            _ => self.timeline(path),
+        }
+    }
+
+    /// Rejects DNS rebinding by the `Host` header, and cross-site requests by the `Origin` header.
+    fn admit(&self, request: &Request) -> Result<(), (StatusCode, &'static str)> {
+        let values = |name| {
+            request
+                .headers()
+                .get_all(name)
+                .iter()
+                .map(|value| value.to_str().ok())
+        };
+        let mut hosts = values(header::HOST);
+        let (Some(Some(host)), None) = (hosts.next(), hosts.next()) else {
+            return Err((StatusCode::BAD_REQUEST, "send exactly one Host header"));
+        };
+        if !self.names.has(host) {
+            return Err((
+                StatusCode::MISDIRECTED_REQUEST,
+                "the Explorer does not answer to this name; give it the name with --addr NAME:PORT",
+            ));
+        }
+        let same_origin = values(header::ORIGIN).all(|origin| {
+            let parts = origin.and_then(|origin| origin.split_once("://"));
+            parts.is_some_and(|(_, authority)| authority.eq_ignore_ascii_case(host))
+        });
+        if !same_origin {
+            return Err((
+                StatusCode::FORBIDDEN,
+                "cross-origin requests are not allowed",
+            ));
+        }
+        Ok(())
+    }
+
+    fn timeline(&self, path: &str) -> Response {
+        if let Some(file) = self.files.iter().find(|file| file.path == path) {
+            return http::ok(file.kind, file.content.clone());
+        }
+        let choices = path.strip_prefix(page::WAYS).and_then(choices);
+        let view = choices.and_then(|choices| self.walk.told(&choices));
+        match view.and_then(|view| serde_json::to_string(&view).ok()) {
+            Some(json) => http::ok(http::JSON, json),
+            None => http::message(StatusCode::NOT_FOUND, "not found"),
+        }
+    }
+}
+
+/// The path on stateright's server, and the content type, which stateright does not send.
+fn stateright_route(path: &str) -> Option<(&str, &'static str)> {
+    match path.strip_prefix(STATERIGHT_UI.trim_end_matches('/')) {
+        Some("/") => Some(("/", http::HTML)),
+        Some(file) if file.starts_with('/') => match file.rsplit_once('.')?.1 {
+            "css" => Some((file, http::CSS)),
+            "js" => Some((file, http::JAVASCRIPT)),
+            _ => None,
+        },
+        _ if path == RUN_TO_COMPLETION => Some((path, http::TEXT)),
+        _ if matches!(path, "/.status" | "/.states") || path.starts_with("/.states/") => {
+            Some((path, http::JSON))
+        }
+        _ => None,
+    }
+}
+
+/// Parses action indices such as `/3/1`.
+fn choices(path: &str) -> Option<Vec<usize>> {
+    let mut parts = path.split('/');
+    parts.next().filter(|first| first.is_empty())?;
+    parts.map(|part| part.parse().ok()).collect()
+}

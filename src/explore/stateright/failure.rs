@@ -1,0 +1,36 @@
+//! Reports failures from stateright's threads.
+//!
+//! When its checker thread dies, stateright shows "Done" and "Safety holds". The failure is recorded
+//! before the thread ends, so the front server never passes that verdict on.
+
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::{Arc, OnceLock};
+
+/// The first failure of any of stateright's threads.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Failure(Arc<OnceLock<String>>);
+
+impl Failure {
+    pub(super) fn get(&self) -> Option<&str> {
+        self.0.get().map(String::as_str)
+    }
+
+    /// Records the reason and unwinds the calling thread.
+    pub(super) fn raise(&self, reason: &str) -> ! {
+        self.0
+            .get_or_init(|| format!("stateright's Explorer stopped: {reason}"));
+        resume_unwind(Box::new(()))
+    }
+
+    /// Runs `work` and raises its panic, if any, as a failure.
+    pub(super) fn guard<T>(&self, work: impl FnOnce() -> T) -> T {
+        catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panic| {
+            let text = panic.downcast_ref::<String>().map(String::as_str);
+            let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
+            self.raise(&format!(
+                "{}\n  run the command again; if it fails again, please report it with the model",
+                text.unwrap_or("it panicked")
+            ))
+        })
+    }
+}

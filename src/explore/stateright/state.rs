@@ -1,0 +1,142 @@
+//! A search state together with the path that reached it.
+//!
+//! Equality and hashing use only the normalised [`Node`], which keeps the state space finite. The path
+//! is replayed for display, to recover the real tokens, times and values.
+
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
+
+use crate::trace::{self, Trace};
+use crate::world::{Checked, Event, Node};
+
+pub(super) struct State {
+    checked: Arc<Checked>,
+    pub node: Node,
+    /// Why the last action could not be executed. Such a state has no successors.
+    pub error: Option<String>,
+    /// The previous state, and the index of the action taken in it.
+    parent: Option<(Arc<State>, usize)>,
+    edges: OnceLock<Vec<Edge>>,
+}
+
+struct Edge {
+    event: Event,
+    /// stateright replays the whole path to every state it visits. A queued state keeps its ancestors
+    /// alive, so with this cache the replay only follows pointers.
+    target: Mutex<Weak<State>>,
+}
+
+impl State {
+    pub(super) fn initial(checked: Checked) -> Arc<State> {
+        Arc::new(State {
+            node: checked.initial(),
+            checked: Arc::new(checked),
+            error: None,
+            parent: None,
+            edges: OnceLock::new(),
+        })
+    }
+
+    pub(super) fn action_count(&self) -> usize {
+        match self.error {
+            Some(_) => 0,
+            None => self.edges().len(),
+        }
+    }
+
+    fn edges(&self) -> &[Edge] {
+        self.edges.get_or_init(|| {
+            let events = self.checked.events(&self.node).into_iter();
+            events
+                .map(|event| Edge {
+                    event,
+                    target: Mutex::default(),
+                })
+                .collect()
+        })
+    }
+
+    pub(super) fn successor(self: &Arc<State>, index: usize) -> Arc<State> {
+        let edge = &self.edges()[index];
+        let mut cached = edge.target.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(state) = cached.upgrade() {
+            return state;
+        }
+        let (node, error) = match self.step(&edge.event) {
+            Ok(node) => (node, None),
+            Err(error) => (self.node.clone(), Some(error)),
+        };
+        let state = Arc::new(State {
+            checked: Arc::clone(&self.checked),
+            node,
+            error,
+            parent: Some((Arc::clone(self), index)),
+            edges: OnceLock::new(),
+        });
+        *cached = Arc::downgrade(&state);
+        state
+    }
+
+    /// Only fails beyond the states that Fencepost's search reached: it handles both errors itself.
+    fn step(&self, event: &Event) -> Result<Node, String> {
+        match self.checked.told(&self.node, event) {
+            Ok(step) if step.lagged.is_none() => Ok(step.node),
+            Ok(_) => Err(
+                "a counter needs a bound here, but the search stopped too early to set \
+                          one; run `explore` with higher limits"
+                    .to_string(),
+            ),
+            Err(error) => Err(error.to_string()),
+        }
+    }
+
+    /// The action indices from the initial state to this one.
+    pub(super) fn choices(&self) -> Vec<usize> {
+        let steps = std::iter::successors(self.parent.as_ref(), |(state, _)| state.parent.as_ref());
+        let mut choices: Vec<_> = steps.map(|(_, index)| *index).collect();
+        choices.reverse();
+        choices
+    }
+
+    pub(super) fn trace(&self, loop_from: Option<usize>) -> Trace {
+        Trace::of_choices(&self.checked, &self.choices(), loop_from)
+    }
+}
+
+impl PartialEq for State {
+    fn eq(&self, other: &State) -> bool {
+        (&self.node, &self.error) == (&other.node, &other.error)
+    }
+}
+
+impl Eq for State {}
+
+impl Hash for State {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.node, &self.error).hash(hasher);
+    }
+}
+
+/// stateright displays a state through `Debug`.
+impl fmt::Debug for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let trace = self.trace(None);
+        f.write_str(&trace::describe_node(
+            &trace,
+            trace.before(trace.steps.len()),
+        ))?;
+        self.error
+            .iter()
+            .try_for_each(|error| writeln!(f, "error: {error}"))
+    }
+}
+
+/// Frees ancestors in a loop, because recursion would overflow the stack on a long path.
+impl Drop for State {
+    fn drop(&mut self) {
+        while let Some((parent, _)) = self.parent.take() {
+            self.parent = Arc::into_inner(parent).and_then(|mut parent| parent.parent.take());
+        }
+    }
+}

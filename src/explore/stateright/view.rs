@@ -1,0 +1,69 @@
+//! What stateright's page shows for a state. It inserts the drawing as HTML and the rest as text.
+
+use super::state::State;
+use crate::explore::Listing;
+use crate::explore::address::fragment;
+use crate::search::Counterexample;
+use crate::trace::{self, svg::Picture};
+
+/// A wide drawing shrinks to this fraction of its size before it scrolls.
+const MIN_SCALE: f64 = 0.75;
+
+/// The action that led to this state, and the properties it violates.
+pub(super) fn label(state: &State) -> String {
+    if let Some(error) = &state.error {
+        return format!("error: {error}");
+    }
+    let trace = state.trace(None);
+    let action = trace::describe_event(&trace, trace.steps.len() - 1);
+    let violated = state
+        .node
+        .violated
+        .iter()
+        .filter(|property| !property.is_note());
+    violated.fold(action, |label, property| {
+        format!("{label} [violates {}]", property.name())
+    })
+}
+
+/// The state's variables, followed by the explanation of each counterexample that ends in it.
+pub(super) fn text(state: &State, listing: &Listing) -> String {
+    let choices = state.choices();
+    let mut text = format!("{state:?}");
+    for finding in &listing.findings {
+        let found = finding.verdict.counterexample();
+        let Some(found) = found.filter(|found| found.choices == choices) else {
+            continue;
+        };
+        text += &format!(
+            "\n{}: {}\n",
+            finding.property.name(),
+            finding.verdict.word()
+        );
+        match found.loop_from.map(|from| choices.len() - from) {
+            None | Some(0) => {}
+            Some(1) => text += "The last action repeats forever.\n",
+            Some(count) => text += &format!("The last {count} actions repeat forever.\n"),
+        }
+        text.extend(finding.explanation.iter().map(|why| format!("{why}\n")));
+    }
+    text
+}
+
+/// The timeline of the path to this state, with a link to the same path on the timeline page.
+pub(super) fn drawing(state: &State, listing: &Listing) -> String {
+    let choices = state.choices();
+    let lasso = listing.loops().find(|found| found.choices == choices);
+    let loop_from = lasso.and_then(|found| found.loop_from);
+    let Picture { svg, width, .. } = trace::svg::picture(&state.trace(loop_from), "");
+    let min_width = width * MIN_SCALE;
+    let link = fragment(&Counterexample { choices, loop_from });
+    // Without `contain`, a wide drawing pushes the state below the list of actions. `row-reverse`
+    // starts it scrolled to the latest step.
+    format!(
+        "<div style=\"contain:inline-size;overflow-x:auto;display:flex;flex-direction:row-reverse\">\
+         <style>svg {{ max-width: 100%; height: auto }}</style>\
+         <div style=\"flex:1;min-width:{min_width:.0}px\">{svg}</div></div>\
+         <a href=\"/{link}\">Open this path in the timeline</a>"
+    )
+}

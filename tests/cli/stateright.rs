@@ -1,0 +1,282 @@
+//! stateright's Explorer behind `fencepost explore`, through its HTTP routes.
+
+use std::io::Write;
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use fencepost::explore::{self, Listing};
+use fencepost::property::PropertySet;
+use fencepost::spec::Fencing;
+use fencepost::world::Checked;
+use serde_json::Value;
+
+use crate::server::{Server, browse, command, request, send};
+
+fn get(addr: SocketAddr, path: &str) -> Value {
+    let response = request(addr, "GET", path);
+    assert!(response.starts_with("HTTP/1.1 200"), "{path}: {response}");
+    serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
+}
+
+/// A text field of the last step of a path such as `0/3/1`.
+fn last_step(addr: SocketAddr, path: &str, field: &str) -> String {
+    let (before, index) = path.rsplit_once('/').unwrap();
+    let steps = get(addr, &format!("/.states/{before}"));
+    steps[index.parse::<usize>().unwrap()][field]
+        .as_str()
+        .unwrap()
+        .to_string()
+}
+
+fn path_of(link: &str) -> &str {
+    let (_, path) = link.split_once("#/steps/").unwrap();
+    path.split('?').next().unwrap()
+}
+
+/// Presses "Run to completion" and returns the final status.
+fn run_to_completion(addr: SocketAddr) -> Value {
+    let response = request(addr, "POST", "/.runtocompletion");
+    assert!(response.starts_with("HTTP/1.1 200"), "{response}");
+    loop {
+        let status = get(addr, "/.status");
+        if status["done"] == true {
+            return status;
+        }
+        std::thread::sleep(Duration::from_millis(50));
+    }
+}
+
+/// The path that stateright found for a listed property.
+fn discovery<'a>(status: &'a Value, name: &str) -> Option<&'a str> {
+    let mut properties = status["properties"].as_array().unwrap().iter();
+    properties.find(|property| property[1] == name).unwrap()[2].as_str()
+}
+
+fn explore_text(model: &str, options: &[&str]) -> Server {
+    let mut file = tempfile::NamedTempFile::new().unwrap();
+    file.write_all(model.as_bytes()).unwrap();
+    let mut command = command(file.path().to_str().unwrap(), "127.0.0.1:0");
+    command.args(options);
+    Server::launch(command)
+}
+
+#[test]
+fn released_routes_answer() {
+    let server = Server::start("study-guide");
+    for (path, content_type, content) in [
+        ("/", "text/html", "Verdicts"),
+        ("/app.css", "text/css", "#steps"),
+        ("/app.js", "text/javascript", "#/steps/0"),
+        ("/way", "application/json", r#""moves":"#),
+        ("/way/0", "application/json", r#""account":"#),
+        ("/.status", "application/json", r#""unique_state_count":1"#),
+        ("/.states", "application/json", r#""fingerprint":"#),
+        ("/.states/0", "application/json", r#""actionIndex":0"#),
+        ("/stateright/", "text/html", "Stateright Explorer"),
+        ("/stateright/app.css", "text/css", ".path-list"),
+        ("/stateright/app.js", "text/javascript", "/.states"),
+    ] {
+        let response = request(server.addr, "GET", path);
+        for part in [
+            "HTTP/1.1 200",
+            &format!("Content-Type: {content_type}"),
+            content,
+        ] {
+            assert!(response.contains(part), "{path} lacks {part}: {response}");
+        }
+    }
+    for (method, path, status) in [
+        ("GET", "/.states/0/99", 404),
+        ("GET", "/.states/x", 404),
+        ("GET", "/stateright/missing.js", 404),
+        ("GET", "/stateright", 307),
+        ("GET", "/.runtocompletion", 405),
+        ("POST", "/.status", 405),
+        ("HEAD", "/.status", 200),
+    ] {
+        let response = request(server.addr, method, path);
+        assert!(
+            response.starts_with(&format!("HTTP/1.1 {status}")),
+            "{path}: {response}"
+        );
+    }
+}
+
+#[test]
+fn forwarded_routes_check_host_and_origin() {
+    let server = Server::start("study-guide");
+    for (headers, status) in [
+        ("Accept: */*", 400),
+        ("Host: localhost\r\nHost: localhost", 400),
+        ("Host: other.example", 421),
+        ("Host: localhost\r\nOrigin: http://other.example", 403),
+        ("Host: localhost:1\r\nOrigin: http://localhost:2", 403),
+        ("Host: localhost\r\nOrigin: null", 403),
+        ("Host: localhost:1\r\nOrigin: http://localhost:1", 200),
+    ] {
+        for route in [
+            "GET /stateright/",
+            "GET /.states/0",
+            "POST /.runtocompletion",
+        ] {
+            let response = send(server.addr, &format!("{route} HTTP/1.1\r\n{headers}"));
+            assert!(
+                response.starts_with(&format!("HTTP/1.1 {status}")),
+                "{route} {headers}: {response}"
+            );
+        }
+    }
+}
+
+#[test]
+fn run_to_completion_finds_the_stale_overwrite_only_without_fencing() {
+    for (fencing, violated) in [("off", true), ("on", false)] {
+        let mut command = command("study-guide", "127.0.0.1:0");
+        command.args(["--fencing", fencing, "--set", "lock.ttl=4"]);
+        let server = Server::launch(command);
+        let status = run_to_completion(server.addr);
+        assert_eq!(discovery(&status, "grant-overlap"), None);
+        assert_eq!(discovery(&status, "no-model-error"), None);
+        assert!(discovery(&status, "unlocked-write").is_some());
+        assert!(!status.to_string().contains("stuck-lock"), "{status}");
+        let found = discovery(&status, "stale-overwrite");
+        assert_eq!(found.is_some(), violated, "{status}");
+        if let Some(path) = found {
+            let action = last_step(server.addr, path, "action");
+            assert!(action.contains("[violates stale-overwrite]"), "{action}");
+        }
+    }
+}
+
+#[test]
+fn printed_links_end_at_the_violation() {
+    for (arguments, property) in [
+        ("--fencing off", "stale-overwrite"),
+        ("--fencing on --property lost-update", "lost-update"),
+        ("--set lock.ttl=4 --set lock.servers=3", "stale-overwrite"),
+        ("no-expiry --variant lease", "stale-overwrite"),
+    ] {
+        let (mut server, link) = browse(arguments);
+        let action = last_step(server.addr, path_of(&link), "action");
+        assert!(
+            action.contains(&format!("[violates {property}]")),
+            "{arguments}: {action}"
+        );
+        assert_eq!(server.printed_link(property), link);
+    }
+}
+
+#[test]
+fn a_liveness_link_shows_its_loop() {
+    let (server, link) = browse("no-expiry --variant unfenced --property stuck-lock");
+    let text = last_step(server.addr, path_of(&link), "outcome");
+    assert!(text.contains("stuck-lock: violated\nThe last "), "{text}");
+    let drawing = last_step(server.addr, path_of(&link), "svg");
+    assert!(
+        drawing.contains("repeats") && drawing.contains("?loop="),
+        "{drawing}"
+    );
+    // Only `no-model-error` is listed: the printed command kept `--property`.
+    let status = get(server.addr, "/.status");
+    assert_eq!(status["properties"].as_array().unwrap().len(), 1);
+}
+
+/// A lock with one more variable, whose `acquire` runs `statement` before it raises its token.
+fn lock_with(variable: &str, statement: &str) -> String {
+    format!(
+        "name = 'own'
+[service.lock]
+code = '''
+state
+  owner: grant
+  ticket: counter
+  {variable}
+
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for 2
+  {statement}
+  raise ticket
+  return ticket
+'''
+[client.worker]
+copies = 2
+code = '''
+loop
+  wait any
+  take: want
+        retry token = lock.acquire
+        hold with token
+        wait 2
+  done: drop
+'''
+"
+    )
+}
+
+/// Resetting a counter makes the search bound it. stateright has to explore that same program.
+#[test]
+fn a_bounded_counter_keeps_its_verdict_and_its_name() {
+    let mut server = explore_text(
+        &lock_with("zero: counter", "ticket = zero"),
+        &["--property", "token-order"],
+    );
+    let status = run_to_completion(server.addr);
+    assert_eq!(discovery(&status, "no-model-error"), None);
+    assert!(discovery(&status, "token-order").is_some());
+    let link = server.printed_link("token-order");
+    let state = last_step(server.addr, path_of(&link), "state");
+    assert!(
+        state.contains("ticket") && state.contains("token-order"),
+        "{state}"
+    );
+}
+
+#[test]
+fn a_model_error_beyond_the_search_limit_is_a_counterexample() {
+    let server = explore_text(
+        &lock_with("uses: 0..2", "uses = uses + 1"),
+        &["--max-states", "1"],
+    );
+    let status = run_to_completion(server.addr);
+    let path = discovery(&status, "no-model-error").unwrap();
+    let action = last_step(server.addr, path, "action");
+    assert!(action.starts_with("error: "), "{action}");
+    assert_eq!(
+        get(server.addr, &format!("/.states/{path}")),
+        Value::Array(Vec::new())
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn a_model_can_come_from_a_pipe() {
+    let (reader, mut writer) = std::io::pipe().unwrap();
+    writer.write_all(lock_with("", "").as_bytes()).unwrap();
+    drop(writer);
+    let mut command = command("/dev/stdin", "127.0.0.1:0");
+    command.stdin(reader);
+    let server = Server::launch(command);
+    assert!(last_step(server.addr, "0/0", "state").contains("ticket"));
+}
+
+#[test]
+fn without_stateright_the_library_redirects_its_links_to_the_timeline() {
+    let model = crate::common::study_guide(Fencing::Off);
+    let checked = Checked::new(&model.program, PropertySet::EMPTY);
+    let listing = Listing {
+        world: model.line(),
+        findings: Vec::new(),
+    };
+    let server = explore::Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
+    let stop = AtomicBool::new(false);
+    let [page, link] = std::thread::scope(|scope| {
+        scope.spawn(|| server.serve(checked, &listing, &stop).unwrap());
+        let responses = ["/", "/stateright/"].map(|path| request(server.addr(), "GET", path));
+        stop.store(true, Ordering::Relaxed);
+        responses
+    });
+    assert!(page.contains("<p hidden><a id=\"stateright\""), "{page}");
+    assert!(link.contains("Location: /\r\n"), "{link}");
+}
