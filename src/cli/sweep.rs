@@ -115,9 +115,9 @@ impl Sweep {
     pub(super) fn run(&self) -> Outcome {
         let stop = stopped_by_ctrl_c();
         let cells = self.search.cells("sweep", &stop)?;
+        let targets = self.targets()?;
         let plan = self.plan(&cells.limits)?;
         let prediction = self.prediction(&plan)?;
-        let targets = self.targets()?;
         let measured = self.computed(&plan, prediction.as_ref(), cells, &stop)?;
         let mut is_shown = false;
         for (target, form) in targets {
