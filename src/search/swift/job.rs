@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::budget::Budget;
+use super::cross_check::CrossCheck;
 use super::graph::Traits;
 use super::likeness::Likeness;
 use super::names::Names;
@@ -38,6 +39,7 @@ pub(crate) struct Job {
     pub(super) merges_clients: bool,
     /// Set when another process is lost, and the search is in vain.
     pub(super) is_alone: Arc<AtomicBool>,
+    pub(super) cross_check: CrossCheck,
 }
 
 impl Job {

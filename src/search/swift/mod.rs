@@ -11,6 +11,7 @@
 
 mod budget;
 pub mod cluster;
+mod cross_check;
 mod expand;
 mod flow;
 mod gather;
@@ -47,6 +48,8 @@ use timely::communication::allocator::AllocatorBuilder;
 use timely::{CommunicationConfig, WorkerConfig};
 
 use self::budget::Budget;
+use self::cross_check::CrossCheck;
+pub use self::cross_check::cross_checked;
 use self::expand::Expander;
 use self::flow::{Baton, Begin, Share, Summary};
 use self::job::Job;
@@ -161,6 +164,7 @@ impl Job {
             real_initial: initial.clone(),
             initial,
             is_alone,
+            cross_check: CrossCheck::for_this_thread(),
         };
         let mut representative = job.initial.clone();
         let found = job.expander().represent(&mut representative);

@@ -1,10 +1,11 @@
 //! From one packed state to its successors, by what was learned.
 //!
-//! In debug builds every list of successors is compared with the one that the rules give.
+//! Debug builds compare the result with the uncached rules for the states that [`CrossCheck`] selects.
 
 use std::sync::Arc;
 
 use super::Job;
+use super::cross_check::CrossCheck;
 use super::learned::{Learned, Moves, kind_in, names_in, rest};
 use super::names::{MOST, Names, NewNames, Number, Ranks};
 use super::pack::{Field, Misfit, Packing, narrow};
@@ -40,6 +41,7 @@ pub(super) struct Successors {
     bits: Vec<(u64, u64)>,
     packed: Vec<u64>,
     moves: Vec<u64>,
+    cross_check: CrossCheck,
 }
 
 /// That a number is there: one bit, of several words.
@@ -92,6 +94,7 @@ impl Successors {
             bits: vec![(0, 0); plan.outside_words],
             packed: vec![0; words],
             moves: Vec::new(),
+            cross_check: job.cross_check,
             rules: Arc::clone(&job.rules),
             names: Arc::clone(&job.names),
             packing: Arc::clone(packing),
@@ -166,7 +169,7 @@ impl Successors {
             self.tick::<N>(&plan)?;
         }
         debug_assert!(
-            self.agrees(state),
+            !self.cross_check.selects_next() || self.agrees(state),
             "what was learned is not what the rules say"
         );
         Ok(())

@@ -1,0 +1,39 @@
+//! How often debug builds recompute a state's successors without the transition cache and compare them.
+
+use std::cell::Cell;
+
+thread_local! {
+    static EVERY_STATE: Cell<bool> = const { Cell::new(cfg!(test)) };
+}
+
+/// Runs `search` with every state cross-checked instead of a sample. Meant for differential tests: it
+/// applies to searches started on this thread, and only with debug assertions.
+#[doc(hidden)]
+pub fn cross_checked<T>(search: impl FnOnce() -> T) -> T {
+    let before = EVERY_STATE.replace(true);
+    let result = search();
+    EVERY_STATE.set(before);
+    result
+}
+
+/// Selects the states that one worker cross-checks.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CrossCheck {
+    period: u8,
+    position: u8,
+}
+
+impl CrossCheck {
+    pub(super) fn for_this_thread() -> CrossCheck {
+        CrossCheck {
+            period: if EVERY_STATE.get() { 1 } else { 64 },
+            position: 0,
+        }
+    }
+
+    /// Counts one state and returns whether to check it.
+    pub(super) fn selects_next(&mut self) -> bool {
+        self.position = (self.position + 1) % self.period;
+        self.position == 0
+    }
+}
