@@ -1,0 +1,29 @@
+//! Compiles only while code written against a released version still compiles.
+//!
+//! To accept a break, edit the line that fails and put `// EXCEPTION <path>: <reason>` above it.
+
+#![allow(
+    unused,
+    deprecated,
+    clippy::all,
+    clippy::pedantic,
+    reason = "generated code that is type-checked and never run"
+)]
+
+use std::fmt::{Debug, Display};
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+use fencepost::*;
+
+/// Requires exactly the type `&T`; a plain `&T` parameter would allow coercions.
+fn is<T: ?Sized>(_: impl std::ops::Deref<Target = T>) {}
+
+macro_rules! implements {
+    ($type:ty: $($bounds:tt)+) => {
+        fn check<Checked: $($bounds)+>() {}
+        check::<$type>();
+    };
+}
+
+#[rustfmt::skip]
+mod v0_1;
