@@ -125,6 +125,8 @@ struct Readme;
 pub mod check;
 pub mod compile;
 pub mod document;
+#[cfg(test)]
+mod effort;
 pub mod explore;
 pub mod export;
 pub mod language;

@@ -5,6 +5,7 @@ use std::process::Command;
 use std::sync::Arc;
 
 use super::{Head, promela};
+use crate::compile::tests::dice::{each_seed, seeds};
 use crate::compile::tests::guide::{Fencing, program as guide, six};
 use crate::compile::tests::random;
 use crate::language::program::Program;
@@ -55,17 +56,15 @@ fn run(command: &mut Command) -> String {
 }
 
 /// What SPIN counts, or what the model does wrong.
-fn spin(text: &str, name: &str) -> Result<Counted, String> {
-    let place = std::env::temp_dir()
-        .join(format!("fencepost-spin-{}", std::process::id()))
-        .join(name);
-    std::fs::create_dir_all(&place).expect("a directory");
+fn spin(text: &str) -> Result<Counted, String> {
+    let directory = tempfile::tempdir().expect("a directory");
+    let place = directory.path();
     std::fs::write(place.join("model.pml"), text).expect("a file");
     run(Command::new("spin")
         .args(["-o2", "-o3", "-a", "model.pml"])
-        .current_dir(&place));
+        .current_dir(place));
     let options = [
-        "-O1",
+        "-O0",
         "-DSAFETY",
         "-DNOREDUCE",
         "-DPRINTF",
@@ -73,10 +72,10 @@ fn spin(text: &str, name: &str) -> Result<Counted, String> {
         "pan",
         "pan.c",
     ];
-    run(Command::new("cc").args(options).current_dir(&place));
+    run(Command::new("cc").args(options).current_dir(place));
     let said = run(Command::new("./pan")
         .args(["-m1000000", "-w22"])
-        .current_dir(&place));
+        .current_dir(place));
     if said.contains("errors: 1") {
         return Err(said);
     }
@@ -112,64 +111,41 @@ fn spin_counts_the_study_guide() {
         let ours = walked(&program, six(), 1_000_000)
             .expect("no error")
             .expect("it ends");
-        assert_eq!(spin(&text, name), Ok(ours), "{name}");
+        assert_eq!(spin(&text), Ok(ours), "{name}");
     }
 }
 
 #[test]
 #[ignore = "needs spin and cc"]
 fn spin_counts_random_programs() {
-    let from: u64 = std::env::var("SEED")
-        .ok()
-        .and_then(|seed| seed.parse().ok())
-        .unwrap_or(0);
-    let count: u64 = std::env::var("COUNT")
-        .ok()
-        .and_then(|count| count.parse().ok())
-        .unwrap_or(20);
     let asked: PropertySet = Property::ALL.into_iter().collect();
-    let mut different: Vec<u64> = Vec::new();
-    let (mut compared, mut wrong, mut large, mut refused) = (0, 0, 0, 0);
-    for seed in from..from + count {
+    let results = each_seed(seeds(0, 100), |seed| {
         let program = random::program(seed);
-        let text = match promela(&program, asked, &Head::default()) {
-            Ok(text) => text,
-            Err(words) => {
-                eprintln!("{seed}: {words}");
-                refused += 1;
-                continue;
-            }
+        let Ok(text) = promela(&program, asked, &Head::default()) else {
+            return Ok(false);
         };
-        match walked(&program, asked, 20_000) {
-            Err(words) => {
-                wrong += 1;
-                let said = spin(&text, &format!("random-{seed}"));
-                eprintln!("{seed}: {words}");
-                if said.is_ok() {
-                    eprintln!("seed {seed}: {words}, but {said:?}");
-                    different.push(seed);
-                }
+        let Some(ours) = walked(&program, asked, 20_000).transpose() else {
+            return Ok(false);
+        };
+        let theirs = spin(&text);
+        let agree = match (&ours, &theirs) {
+            (Err(_), Err(_)) => true,
+            // In SPIN, exceeding a bound is a transition to one extra state.
+            (Ok(ours), Ok(theirs)) if text.contains("cut_off_") => {
+                theirs.violated == ours.violated
+                    && (ours.states..=ours.states + 1).contains(&theirs.states)
             }
-            Ok(None) => large += 1,
-            Ok(Some(ours)) => {
-                compared += 1;
-                let said = spin(&text, &format!("random-{seed}"));
-                // What would leave a bound leads to one more state, and is a transition for SPIN.
-                let is_cut = text.contains("cut_off_");
-                let is_same = match &said {
-                    Ok(said) if is_cut => {
-                        said.violated == ours.violated
-                            && (ours.states..=ours.states + 1).contains(&said.states)
-                    }
-                    said => said.as_ref() == Ok(&ours),
-                };
-                if !is_same {
-                    eprintln!("seed {seed}: {said:?}, and not {ours:?}\n{program:?}");
-                    different.push(seed);
-                }
-            }
+            _ => ours == theirs,
+        };
+        match agree {
+            true => Ok(ours.is_ok()),
+            false => Err(format!(
+                "interpreter {ours:?}, SPIN {theirs:?}\n{}",
+                random::show(&program)
+            )),
         }
-    }
-    assert_eq!(different, [0; 0]);
-    eprintln!("{compared} compared, {wrong} wrong, {large} large, {refused} refused");
+    });
+    // The export does not support most of the faults that random programs have.
+    let compared = results.iter().filter(|compared| **compared).count();
+    assert!(10 * compared > results.len(), "only {compared} compared");
 }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::{ModelFile, catalogue};
 use crate::compile::tests::dice::{Dice, each_seed, seeds};
+use crate::effort::{sample, scale};
 use crate::property::{Property, PropertySet};
 use crate::search::{Cause, Fast, Limits, explore};
 
@@ -16,7 +17,7 @@ fn texts() -> Vec<String> {
     let samples = page.split("```toml").skip(1);
     let samples = samples.filter_map(|after| after.split_once('\n')?.1.split("```").next());
     let mut texts: Vec<String> = samples.map(str::to_owned).collect();
-    for (name, text) in catalogue::entries() {
+    for (name, text) in sample(catalogue::entries()) {
         let file = catalogue::get(name).expect("it is in the catalogue");
         texts.push((*text).to_owned());
         if file.is_short() {
@@ -126,7 +127,7 @@ fn read_and_searched(text: &str) -> Result<bool, String> {
 #[test]
 fn every_mutated_model_is_read_or_refused_and_soon() {
     let texts = texts();
-    let read = each_seed(seeds(1_500), |seed| {
+    let read = each_seed(seeds(100, 1_500), |seed| {
         let mut dice = Dice::new(seed);
         let mut text = dice.one(&texts);
         for _ in 0..=dice.below(3) {
@@ -143,5 +144,5 @@ fn every_mutated_model_is_read_or_refused_and_soon() {
         }
     });
     let read = read.iter().filter(|read| **read).count();
-    assert!(read > 100, "only {read} could be read");
+    assert!(read > scale(6, 100), "only {read} could be read");
 }

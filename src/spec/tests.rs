@@ -257,7 +257,7 @@ fn without_spans(program: &Program) -> Program {
 /// What a person sees with `--expanded` is what is checked, and laid out as `fmt` does it.
 #[test]
 fn the_text_in_full_is_the_same_model() {
-    for (name, text) in catalogue::entries() {
+    for (name, text) in crate::effort::sample(catalogue::entries()) {
         let file = read(name, text);
         for variant in &file.variants {
             let short = file.model(Some(&variant.name), &[]).unwrap();

@@ -287,6 +287,7 @@ fn a_directory_without_models_and_a_file_without_clients_are_mistakes() {
 
 /// Every example of the help runs, and is no mistake.
 #[test]
+#[ignore = "exhaustive"]
 fn the_examples_of_the_help_run() {
     // Some of them write files, and some read the catalogue.
     let here = tempfile::tempdir().expect("a temporary directory");
@@ -383,6 +384,7 @@ fn a_stuck_lock_is_found_as_early_as_if_it_were_asked_alone() {
 
 /// Every engine says the same of the study guide, and without reductions counts the same.
 #[test]
+#[ignore = "exhaustive"]
 fn the_engines_agree() {
     let plain = json(&["check", "--fencing", "on", "--engine", "plain"]);
     for engine in ["fast", "stateright"] {

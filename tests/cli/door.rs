@@ -8,6 +8,8 @@ use std::process::{Command, Output};
 use proptest::prelude::*;
 use proptest::test_runner::Config;
 
+use crate::common::effort::cases;
+
 /// What a hostile text is made of: the beginnings of commands, and what moves a cursor.
 const PIECES: [&str; 14] = [
     "::error::",
@@ -162,7 +164,7 @@ fn obeyed(text: &str) -> Option<String> {
 }
 
 proptest! {
-    #![proptest_config(Config { cases: 3, max_shrink_iters: 20, ..Config::default() })]
+    #![proptest_config(Config { max_shrink_iters: 20, ..cases(1, 3) })]
 
     #[test]
     fn nothing_that_is_said_is_obeyed(text in hostile(), color: bool) {
@@ -201,6 +203,7 @@ fn a_line_that_wraps_begins_no_command() {
 
 /// What is written for programs has nothing that the door would change.
 #[test]
+#[ignore = "exhaustive"]
 fn what_is_ours_is_shown_as_it_is() {
     let home = tempfile::tempdir().unwrap();
     let trace = "check --fencing off --property lost-update --trace-format";

@@ -97,6 +97,7 @@ fn one_verb_alone_searches_on_several_machines() {
 
 /// How a space is walked changes nothing of what is said of it.
 #[test]
+#[ignore = "exhaustive"]
 fn the_study_guide_is_told_alike_by_all_engines() {
     let told = |options: &[&str]| {
         let output = fencepost(&[&["study", "5.1"], options].concat());
@@ -143,6 +144,7 @@ fn a_sweep_says_the_same_with_any_number_of_threads() {
 
 /// The heading is there, so that it is clear what is unknown; the next section may be small enough.
 #[test]
+#[ignore = "exhaustive"]
 fn a_section_whose_search_is_cut_off_says_nothing_else() {
     let output = fencepost(&["study", "5.1", "--max-states", "10"]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));

@@ -131,6 +131,7 @@ fn a_new_model_has_a_name_that_a_model_can_have() {
 /// states, verdicts and counterexamples, step by step. What decides is the same where the text still names
 /// its rule; under `cas`, `owner` and `ask` the program of the store is all that is left of it.
 #[test]
+#[ignore = "exhaustive"]
 fn the_long_form_says_what_the_short_one_says() {
     let here = tempfile::tempdir().unwrap();
     let mut compared = 0;

@@ -33,6 +33,7 @@ fn the_counterexample_is_what_is_printed() {
 
 /// Every command of the table runs, and ends as the text beside it says.
 #[test]
+#[ignore = "exhaustive"]
 fn the_commands_of_the_table_run() {
     let commands = README
         .lines()

@@ -12,6 +12,7 @@ use fencepost::spec::{Override, SpecError};
 use fencepost::world::{Checked, Event};
 use proptest::prelude::*;
 
+use crate::common::effort::cases;
 use crate::process::{fencepost, stderr, stdout};
 
 /// A schedule without mistakes.
@@ -342,6 +343,7 @@ fn mistakes_in_schedules_are_shown_where_they_are() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn what_the_world_does_not_allow_is_shown_where_it_is_written() {
     let set = |set: &str| format!("until   = 30\nset     = {{ {set} }}");
     let no_pauses = set("\"adversary.pauses\" = \"none\"");
@@ -484,6 +486,7 @@ fn a_model_is_looked_for_beside_the_schedule() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn study_tells_all_sections_and_succeeds() {
     let output = fencepost(&["study"]);
     let text = stdout(&output);
@@ -520,7 +523,7 @@ fn every_built_in_schedule_is_a_path_of_its_world() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+    #![proptest_config(cases(8, 64))]
     #[test]
     fn every_run_is_a_path_of_the_world(
         ttl in 1..30_u16, from in 1..20_u64, length in 1..30_u64, arrives in 0..40_u64, b_first: bool,

@@ -122,6 +122,7 @@ fn a_sweep_counts_the_states_of_its_cells() {
 
 /// A search of each verb, in the middle of a world that it has begun. What is violated was found by then.
 #[test]
+#[ignore = "exhaustive"]
 fn a_signal_ends_every_verb_at_once_and_what_was_found_is_told() {
     let large = Large::new(Fencing::Off);
     let verbs: [(&[&str], &str); 5] = [
@@ -177,6 +178,7 @@ fn limited(kib: u32, arguments: &[&str]) -> Output {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "exhaustive"]
 fn where_memory_runs_out_the_search_is_cut_off() {
     let large = Large::new(Fencing::Reads);
     let searches: [&[&str]; 2] = [
@@ -233,6 +235,7 @@ fn peak(arguments: &[&str]) -> (usize, Output) {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "exhaustive"]
 fn memory_ends_near_what_was_asked() {
     let large = Large::new(Fencing::Reads);
     for (threads, most) in [("1", 20), ("3", 30)] {

@@ -15,6 +15,8 @@ use fencepost::study::{Effort, Section, heading, tell};
 use fencepost::trace::{LeaseInterval, describe_event};
 use fencepost::world::{Answered, Event, Observation, Stands};
 
+use crate::common::effort::sample;
+
 /// A figure: the section that states it, what it is, what a run says, and what the guide states.
 struct Figure(&'static str, &'static str, String, &'static str);
 
@@ -323,6 +325,7 @@ fn the_inequality_holds_in_each_of_the_140_cells() {
 
 // 6.6: no cell is corrupt with fencing on.
 #[test]
+#[ignore = "exhaustive"]
 fn no_cell_is_corrupt_with_fencing() {
     for rule in [Fencing::On, Fencing::Reads] {
         let cells = grid::written(rule).unwrap();
@@ -333,6 +336,7 @@ fn no_cell_is_corrupt_with_fencing() {
 
 // Issue 3, item 4: what the guide's grid cannot see.
 #[test]
+#[ignore = "exhaustive"]
 fn a_search_of_the_grid_finds_the_boundary_corrupt_and_a_third_kind_of_cell() {
     let cells = searched(Fencing::Off);
     for cell in &cells {
@@ -363,6 +367,7 @@ fn a_search_of_the_grid_finds_the_boundary_corrupt_and_a_third_kind_of_cell() {
 
 // Every written run is one of the schedules that the search covers.
 #[test]
+#[ignore = "exhaustive"]
 fn a_written_run_is_never_worse_than_the_search_of_its_cell() {
     for rule in [Fencing::Off, Fencing::On, Fencing::Reads] {
         let searched = searched(rule);
@@ -531,7 +536,7 @@ fn told(section: Section) -> String {
 
 #[test]
 fn every_section_is_told_as_reviewed() {
-    for section in Section::ALL {
+    for section in sample(Section::ALL) {
         let text = told(section);
         for line in text.lines() {
             assert!(

@@ -6,6 +6,9 @@
     reason = "every test file uses its own part of this"
 )]
 
+#[path = "../../src/effort.rs"]
+pub mod effort;
+
 use std::sync::Arc;
 
 use fencepost::property::{Property, PropertySet};
@@ -63,10 +66,10 @@ fn client_text(name: &str, program: &str, more: &str) -> String {
     format!("[[client]]\nname = \"{name}\"\nprogram = [\"acquire\", {program}]\n{more}")
 }
 
-/// Every variant of the catalogue, with its name.
+/// Every variant of a [`effort::sample`] of the catalogue, with its name.
 pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
     let mut models = Vec::new();
-    for (name, _) in catalogue::entries() {
+    for (name, _) in effort::sample(catalogue::entries()) {
         let file = catalogue::get(name).expect("it is in the catalogue");
         for variant in &file.variants {
             let model = file
@@ -75,7 +78,11 @@ pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
             models.push((format!("{name}, {}", variant.name), model));
         }
     }
-    assert!(models.len() > 50, "only {} models", models.len());
+    assert!(
+        models.len() >= effort::scale(15, 330),
+        "only {} models",
+        models.len()
+    );
     models
 }
 
@@ -99,6 +106,14 @@ pub fn task(model: &Model, asked: PropertySet) -> Task {
     Task {
         program: Arc::clone(&model.program),
         asked,
+    }
+}
+
+/// Limits a search to this many states.
+pub fn max_states(states: usize) -> Limits {
+    Limits {
+        states: Some(states),
+        ..Limits::default()
     }
 }
 

@@ -10,7 +10,7 @@
 use fencepost::check::{Row, Run, Standing, plan};
 use fencepost::property::Property;
 use fencepost::report::Invocation;
-use fencepost::search::{Counterexample, Limits, Outcome, Reference, Verdict};
+use fencepost::search::{Counterexample, Fast, Limits, Outcome, Verdict};
 use fencepost::spec::{Override, catalogue};
 use fencepost::world::Checked;
 
@@ -34,7 +34,7 @@ pub fn asked(model: &str, settings: &[&str], properties: &[Property]) -> Run {
     let overrides: Vec<_> = overrides.collect::<Result<_, _>>().expect("settings");
     let jobs = plan(&file, None, &overrides, properties).expect("a plan");
     let job = jobs.into_iter().next().expect("a job");
-    Run::of(job, &Reference, &Limits::default()).expect("the model makes no mistake")
+    Run::of(job, &Fast::default(), &Limits::default()).expect("the model makes no mistake")
 }
 
 /// A text that is markup, a script's end, a terminal command, and the end of whatever it stands in.

@@ -7,21 +7,25 @@
 use fencepost::property::PropertySet;
 use fencepost::search::fast::{Fast, Reductions};
 use fencepost::search::stock::ToTheEnd;
+use fencepost::search::swift::cross_checked;
 use fencepost::search::{Engine, Limits, Outcome, Reference, Stock};
 use fencepost::spec::{Fencing, Model as Spec};
 use fencepost::world::Checked;
 use proptest::prelude::*;
 use stateright::{Checker, Model};
 
-use crate::common::{any_model, models_of_the_catalogue, study_guide, task, violable};
+use crate::common::effort::cases;
+use crate::common::{any_model, max_states, models_of_the_catalogue, study_guide, task, violable};
 
-fn compare(model: &Spec) {
+/// Returns false if the model's counters cannot be reduced to ranks, which makes the counts meaningless.
+#[must_use]
+fn compare(model: &Spec) -> bool {
     for property in violable(model).iter() {
         let asked: PropertySet = [property].into_iter().collect();
         let ours = Reference.explore(&task(model, asked), &Limits::default());
         let ours = ours.unwrap_or_else(|failure| panic!("{failure}"));
         if ours.lagged.is_some() {
-            return; // Numbers that are no ranks: nothing that was found means anything.
+            return false;
         }
         let to_the_end = ToTheEnd::of(Checked::new(&model.program, asked), property);
         let theirs = to_the_end.checker().spawn_bfs().join();
@@ -44,21 +48,21 @@ fn compare(model: &Spec) {
             "verdict on {name}"
         );
     }
+    true
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_study_guide_under_every_rule() {
     for fencing in Fencing::ALL {
-        compare(&study_guide(fencing));
+        assert!(compare(&study_guide(fencing)));
     }
 }
-
-/// With more states than this, stateright's search takes minutes in a debug build.
-const MOST_STATES: usize = 5_000;
 
 /// Every variant of the catalogue that is not too large: the fast search, exploring every state for itself,
 /// finds the distinct states, the transitions and the verdicts that stateright finds.
 #[test]
+#[ignore = "exhaustive"]
 fn the_fast_search_on_the_whole_catalogue() {
     let (mut compared, mut left_out) = (0, 0);
     for (name, model) in models_of_the_catalogue() {
@@ -67,20 +71,19 @@ fn the_fast_search_on_the_whole_catalogue() {
             threads: 2,
             reductions: Reductions::NONE,
         };
-        let explored = |engine: &dyn Engine| {
-            let outcome = engine.explore(&task, &Limits::default());
-            outcome.expect("the model makes no mistake")
-        };
-        let ours = explored(&fast);
-        if ours.states > MOST_STATES {
+        let limits = max_states(5_000);
+        let ours = cross_checked(|| fast.explore(&task, &limits)).unwrap();
+        if ours.cut_off.is_some() {
             left_out += 1;
             continue;
         }
-        compared += 1;
-        let theirs = explored(&Stock { threads: 2 });
+        compared += usize::from(ours.lagged.is_none());
+        let theirs = Stock { threads: 2 }
+            .explore(&task, &Limits::default())
+            .unwrap();
         assert_eq!(told(&ours), told(&theirs), "{name}");
     }
-    assert!(compared > 100, "{left_out} left out, {compared} compared");
+    assert!(compared >= 130, "{left_out} left out, {compared} compared");
 }
 
 /// What two engines have to agree on; nothing, if what was found means nothing.
@@ -91,10 +94,10 @@ fn told(outcome: &Outcome) -> Option<(usize, usize, Vec<&'static str>)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
+    #![proptest_config(cases(3, 48))]
 
     #[test]
     fn arbitrary_models(model in any_model()) {
-        compare(&model);
+        prop_assume!(compare(&model));
     }
 }

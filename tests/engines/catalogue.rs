@@ -7,10 +7,9 @@ use fencepost::property::Property;
 use fencepost::search::{self, Engine, Fast, Limits, Outcome, Reference, Verdict};
 use fencepost::spec::{Model, ModelFile, Override, catalogue};
 
-use crate::common::asked_of;
-
-/// The worlds of the catalogue that are larger are left to `check models/`, which `.ci/run` does.
-const MOST_STATES: usize = 60_000;
+use crate::common::effort::{sample, scale};
+use crate::common::{asked_of, max_states};
+use crate::process::{fencepost, stderr, stdout};
 
 /// What a complete search with the interpreter says of every property that can be asked of this model.
 fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
@@ -40,28 +39,67 @@ fn expected(file: &ModelFile, variant: &str) -> BTreeMap<&'static str, &'static 
         .collect()
 }
 
-/// Runs every variant that takes a second; no verdict may differ, and none may be missing. That the interpreter
-/// finds the same is the matter of `tests/engines/fast.rs`.
-fn meets_every_expectation(name: &str) {
-    let file = catalogue::get(name).unwrap();
-    let limits = Limits {
-        states: Some(MOST_STATES),
-        ..Limits::default()
-    };
-    for variant in &file.variants {
-        let model = file.model(Some(&variant.name), &[]).unwrap();
-        let found = search::explore(&Fast::default(), &model, asked_of(&model), &limits);
-        let found = found.expect("the model makes no mistake");
-        if found.cut_off.is_some() {
+/// Every variant expects a verdict for exactly the properties that apply to it.
+#[test]
+fn no_expectation_is_missing() {
+    for file in catalogue::models() {
+        for variant in &file.variants {
+            let model = file.model(Some(&variant.name), &[]).unwrap();
+            let asked: BTreeSet<_> = asked_of(&model).iter().map(Property::name).collect();
+            let listed = expected(&file, &variant.name).into_keys().collect();
+            assert_eq!(asked, listed, "{}, {}", file.name, variant.name);
+        }
+    }
+}
+
+#[test]
+fn small_variants_meet_their_expectations() {
+    let mut compared = 0;
+    for (name, _) in sample(catalogue::entries()) {
+        let file = catalogue::get(name).unwrap();
+        for variant in &file.variants {
+            let model = file.model(Some(&variant.name), &[]).unwrap();
+            let found = search::explore(
+                &Fast::default(),
+                &model,
+                asked_of(&model),
+                &max_states(scale(1_000, 3_000)),
+            )
+            .unwrap();
+            if found.cut_off.is_none() {
+                assert_eq!(
+                    words(&of_outcome(&model, &found)),
+                    expected(&file, &variant.name),
+                    "{name}, {}",
+                    variant.name
+                );
+                compared += 1;
+            }
+        }
+    }
+    assert!(compared >= scale(3, 130), "only {compared} compared");
+}
+
+/// Runs `check` without limits on every variant in a directory.
+fn check_directory(directory: &str) {
+    let mut failures = String::new();
+    for name in files_in(directory) {
+        let path = format!("{directory}/{name}.toml");
+        let output = fencepost(&["check", &path, "--threads", "1", "--format", "json"]);
+        if !output.status.success() {
+            failures += &format!("`fencepost check {path}` failed\n{}", stderr(&output));
             continue;
         }
+        let report: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
+        let runs = report["runs"].as_array().unwrap().iter();
+        let complete = runs.filter(|run| run["complete"] == true).count();
         assert_eq!(
-            words(&of_outcome(&model, &found)),
-            expected(&file, &variant.name),
-            "{name}, variant {}: found on the left, expected on the right",
-            variant.name
+            complete,
+            catalogue::get(&name).unwrap().variants.len(),
+            "{path}"
         );
     }
+    assert!(failures.is_empty(), "{failures}");
 }
 
 /// The names of the model files of a directory of the repository.
@@ -86,17 +124,15 @@ fn the_catalogue_is_what_lies_in_its_directories() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_system_is_as_expected() {
-    files_in("models")
-        .iter()
-        .for_each(|name| meets_every_expectation(name));
+    check_directory("models");
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_lock_of_the_study_guide_is_as_expected() {
-    files_in("models/study")
-        .iter()
-        .for_each(|name| meets_every_expectation(name));
+    check_directory("models/study");
 }
 
 /// A person's own file need not say it; one that others read has to.
@@ -108,13 +144,18 @@ fn every_model_of_the_catalogue_says_what_it_is_and_where_it_comes_from() {
     }
 }
 
+#[test]
+#[ignore = "exhaustive"]
+fn every_case_is_as_expected() {
+    check_directory("models/cases");
+}
+
 /// What went wrong in real life, broken and repaired.
 #[test]
-fn every_case_is_as_expected() {
+fn every_case_has_a_broken_and_a_repaired_variant() {
     let cases = files_in("models/cases");
     assert!(cases.len() >= 34, "{cases:?}");
     for name in &cases {
-        meets_every_expectation(name);
         let file = catalogue::get(name).unwrap();
         let broken = file
             .variants
@@ -158,6 +199,7 @@ fn every_entry_reads_like_a_page() {
 
 /// The commands to try fit the models that they are tried on; the sweeps among them are run by `tests/cli/sweep`.
 #[test]
+#[ignore = "exhaustive"]
 fn the_commands_to_try_can_be_tried() {
     let mut tried = 0;
     for (name, text) in catalogue::entries() {
@@ -274,6 +316,7 @@ fn failures(model: &Model) -> BTreeSet<Property> {
 /// Every defect is noticed, every property notices one, and without the defect the same model keeps what
 /// it broke: the defect is the value of one parameter, and `none-at-all` is none.
 #[test]
+#[ignore = "exhaustive"]
 fn every_property_fails_because_of_some_seeded_fault_and_holds_without_it() {
     let file = catalogue::get("seeded-faults").unwrap();
     let repaired = [Override::parse("defect=none-at-all").unwrap()];

@@ -4,16 +4,18 @@
 
 use fencepost::property::{Property, PropertySet};
 use fencepost::search::fast::{Fast, Reductions};
+use fencepost::search::swift::cross_checked;
 use fencepost::search::{self, Engine, Limits, Outcome, Reference};
 use fencepost::spec::{Fencing, Model};
 use proptest::prelude::*;
 
+use crate::common::effort::{cases, sample, scale};
 use crate::common::{
-    any_model, any_symmetric_model, asked_of, model, models_of_the_catalogue, short_form,
-    study_guide, study_guide_with, task, workers,
+    any_model, any_symmetric_model, asked_of, max_states, model, models_of_the_catalogue,
+    short_form, study_guide, study_guide_with, task, workers,
 };
 
-/// The models of random tests are left out if they are larger than this.
+/// State limit for the hand-written models, none of which may reach it.
 const MOST: usize = 30_000;
 
 fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
@@ -21,17 +23,13 @@ fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
         threads,
         reductions,
     };
-    search::explore(&engine, model, asked_of(model), &Limits::default())
+    cross_checked(|| search::explore(&engine, model, asked_of(model), &Limits::default()))
         .expect("the model makes no mistake")
 }
 
 /// What the plain search finds, unless the model has more states than that.
 fn reference(model: &Model, most: usize) -> Option<Outcome> {
-    let limits = Limits {
-        states: Some(most),
-        ..Limits::default()
-    };
-    let found = search::explore(&Reference, model, asked_of(model), &limits)
+    let found = search::explore(&Reference, model, asked_of(model), &max_states(most))
         .expect("the model makes no mistake");
     found.cut_off.is_none().then_some(found)
 }
@@ -52,16 +50,22 @@ fn assert_same_verdicts(one: &Outcome, other: &Outcome, name: &str) {
     );
 }
 
+/// Rejects a random model that is too large, so that proptest draws another in its place.
+fn reference_or_reject(model: &Model) -> Result<Outcome, TestCaseError> {
+    reference(model, scale(1_000, MOST)).ok_or_else(|| TestCaseError::reject("too many states"))
+}
+
 fn compare(model: &Model) {
-    let Some(plain) = reference(model, MOST) else {
-        return;
-    };
+    compare_with(model, &reference(model, MOST).expect("it is small"));
+}
+
+fn compare_with(model: &Model, plain: &Outcome) {
     let name = model.line();
-    assert_same(&fast(model, 1, Reductions::NONE), &plain, &name);
-    assert_rules_out_what_holds(model, &plain, &name);
+    assert_same(&fast(model, 1, Reductions::NONE), plain, &name);
+    assert_rules_out_what_holds(model, plain, &name);
     for (servers, clients) in [(true, false), (false, true), (true, true)] {
         let reduced = fast(model, 1, Reductions { servers, clients });
-        assert_same_verdicts(&reduced, &plain, &name);
+        assert_same_verdicts(&reduced, plain, &name);
         assert!(reduced.states <= plain.states, "{name}");
     }
 }
@@ -77,7 +81,9 @@ fn assert_rules_out_what_holds(model: &Model, plain: &Outcome, name: &str) {
         threads: 2,
         reductions: Reductions::NONE,
     };
-    let found = engine.explore_and_rule_out(&task(model, others), endless, &Limits::default());
+    let found = cross_checked(|| {
+        engine.explore_and_rule_out(&task(model, others), endless, &Limits::default())
+    });
     let (_, ruled_out) = found.expect("the model makes no mistake");
     let expected: PropertySet = endless.iter().filter(holds).collect();
     if plain.bounds.is_empty() {
@@ -115,6 +121,7 @@ fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
 /// Every variant of the catalogue that the interpreter walks in seconds: the same counts without reductions, the same verdicts and
 /// counterexamples with them.
 #[test]
+#[ignore = "exhaustive"]
 fn the_whole_catalogue() {
     let mut compared = 0;
     for (name, model) in models_of_the_catalogue() {
@@ -125,16 +132,16 @@ fn the_whole_catalogue() {
         assert_same_verdicts(&fast(&model, 1, Reductions::ALL), &plain, &name);
         compared += 1;
     }
-    assert!(compared > 100, "only {compared} are small enough");
+    assert!(compared >= 170, "only {compared} are small enough");
 }
 
-/// Twenty runs with one to four threads, in no particular order.
+/// Runs with one to four threads, in no particular order.
 #[test]
 fn runs_with_any_number_of_threads_find_the_same() {
     let model = study_guide(Fencing::Off);
     let first = fast(&model, 1, Reductions::ALL);
     let mut number: u32 = 1;
-    for _ in 0..20 {
+    for _ in 0..scale(2, 20) {
         number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
         let threads = 1 + (number >> 30) as usize;
         assert_same(
@@ -162,7 +169,7 @@ fn ids_that_no_client_has_made() {
 
 #[test]
 fn the_study_guide_under_every_rule() {
-    for fencing in Fencing::ALL {
+    for fencing in sample(Fencing::ALL) {
         compare(&study_guide(fencing));
     }
 }
@@ -176,6 +183,7 @@ fn the_study_guide_without_expiry_gets_stuck() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn three_clients_are_explored_once_for_each_order() {
     let model = with_clients(Fencing::On, 3, "servers = 5\nttl = 3");
     let plain = fast(&model, 1, Reductions::NONE);
@@ -191,6 +199,7 @@ fn three_clients_are_explored_once_for_each_order() {
 
 /// The counts of SPIN for the exported model, which shares no code with either search.
 #[test]
+#[ignore = "exhaustive"]
 fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
     let model = with_clients(Fencing::Reads, 3, "servers = 5\nttl = 10");
     for threads in [1, 2] {
@@ -204,25 +213,24 @@ fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
+    #![proptest_config(cases(4, 96))]
 
     #[test]
     fn arbitrary_models(model in any_model()) {
-        compare(&model);
+        compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
     fn arbitrary_symmetric_models(model in any_symmetric_model()) {
-        compare(&model);
+        compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
     fn arbitrary_models_with_threads(model in any_symmetric_model(), threads in 2..5_usize) {
-        if reference(&model, MOST).is_some() {
-            for reductions in [Reductions::ALL, Reductions::NONE] {
-                let alone = fast(&model, 1, reductions);
-                assert_same(&fast(&model, threads, reductions), &alone, &model.line());
-            }
+        reference_or_reject(&model)?;
+        for reductions in [Reductions::ALL, Reductions::NONE] {
+            let alone = fast(&model, 1, reductions);
+            assert_same(&fast(&model, threads, reductions), &alone, &model.line());
         }
     }
 }

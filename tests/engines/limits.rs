@@ -12,6 +12,7 @@ use fencepost::search::{
 use fencepost::spec::{Fencing, Model};
 use fencepost::world::Checked;
 
+use crate::common::effort::scale;
 use crate::common::{asked_of, model, short_form, study_guide, task, workers};
 
 /// Millions of states.
@@ -57,6 +58,7 @@ fn stops_at(limits: &Limits, expected: Limit) {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_number_of_states() {
     let limits = Limits {
         states: Some(200_000),
@@ -235,7 +237,7 @@ fn a_watch_tells_how_far_a_search_is() {
     for engine in engines {
         let watch = Arc::new(Watch::default());
         let limits = Limits {
-            states: Some(20_000),
+            states: Some(scale(3_000, 20_000)),
             watch: Some(Arc::clone(&watch)),
             ..Limits::default()
         };
@@ -243,7 +245,7 @@ fn a_watch_tells_how_far_a_search_is() {
             .explore(&task(&model, asked_of(&model)), &limits)
             .expect("no mistake");
         assert!(outcome.cut_off.is_some());
-        assert!(watch.states.load(Ordering::Relaxed) > 20_000);
+        assert!(watch.states.load(Ordering::Relaxed) > scale(3_000, 20_000));
         assert!(watch.depth.load(Ordering::Relaxed) > 0);
         assert!(watch.waiting.load(Ordering::Relaxed) > 0);
     }

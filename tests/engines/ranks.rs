@@ -9,6 +9,7 @@ use fencepost::search::{self, Engine, Fast, Limits, Reference, Task};
 use fencepost::spec::{Fencing, Model};
 use proptest::prelude::*;
 
+use crate::common::effort::cases;
 use crate::common::{any_bounded_model, asked_of, explore, model, short_form, violated, workers};
 
 /// The same model with its real numbers: no class of counters is renamed. Finite only if rounds are
@@ -52,6 +53,7 @@ fn two_rounds(fencing: Fencing) -> Model {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_study_guide_with_two_rounds() {
     for fencing in Fencing::ALL {
         compare(&two_rounds(fencing));
@@ -80,7 +82,7 @@ fn a_counter_that_starts_anew_repeats_its_tokens() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
+    #![proptest_config(cases(4, 64))]
 
     #[test]
     fn arbitrary_bounded_models(model in any_bounded_model()) {

@@ -2,11 +2,7 @@
 //!
 //! These tests need `spin` and `cc`; they are ignored unless asked for, and then fail without them.
 
-#![allow(
-    clippy::unwrap_used,
-    clippy::print_stdout,
-    reason = "a test may panic, and says what SPIN counts"
-)]
+#![allow(clippy::print_stdout, reason = "a failing test shows SPIN's counts")]
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -78,8 +74,9 @@ fn verified(place: &Path, defines: &[&str], options: &[&str]) -> String {
         .args(defines)
         .args(spin)
         .current_dir(place));
+    // Compiling a verifier takes longer than running it.
     let cc = [
-        "-O2",
+        "-O0",
         "-DSAFETY",
         "-DNOREDUCE",
         "-DPRINTF",
@@ -102,8 +99,10 @@ fn written(name: &str, text: &str) -> PathBuf {
     place
 }
 
-fn counted_by_spin(place: &Path) -> Counted {
-    let said = verified(place, &[], &["-m20000000", "-w24"]);
+fn counted_by_spin(place: &Path, expected_states: u64) -> Counted {
+    // The verifier allocates its whole stack at startup.
+    let depth = format!("-m{}", (100 * expected_states).clamp(100_000, 20_000_000));
+    let said = verified(place, &[], &[&depth, "-w20"]);
     assert!(said.contains("errors: 0"), "{}: {said}", place.display());
     assert!(!said.contains("max search depth too small"), "{said}");
     let number = |words: &str| -> u64 {
@@ -140,7 +139,7 @@ fn difference(name: &str, model: &Model, engine: &dyn Engine) -> Option<String> 
         counts: Some((ours.states, ours.transitions)),
     };
     let text = export::promela(&program, asked, &head).unwrap();
-    let theirs = counted_by_spin(&written(name, &text));
+    let theirs = counted_by_spin(&written(name, &text), ours.states);
     println!("{name}: {theirs:?}");
     let is_bounded = text.contains("cut_off_");
     let is_same = match is_bounded {
@@ -233,7 +232,7 @@ fn spin_counts_the_catalogue() {
         }
     }
     assert!(differences.is_empty(), "{}", differences.join("\n"));
-    assert!(compared >= 6, "only {compared} were small enough");
+    assert!(compared >= 80, "only {compared} were small enough");
 }
 
 /// A lock whose messages travel, and are given up: an unlock can come too late.

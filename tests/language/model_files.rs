@@ -11,6 +11,8 @@ use fencepost::spec::{
 };
 use proptest::prelude::*;
 
+use crate::common::effort::cases;
+
 /// A model without mistakes, and with every key.
 const VALID: &str = include_str!("../common/valid.toml");
 
@@ -488,7 +490,7 @@ const WORDS: &[&str] = &[
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(512))]
+    #![proptest_config(cases(32, 512))]
 
     #[test]
     fn any_text_is_parsed_or_refused(text in any::<String>()) {

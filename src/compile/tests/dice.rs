@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use crate::effort::scale;
+
 /// Numbers that look random, the same for the same seed.
 #[derive(Clone, Debug)]
 pub(crate) struct Dice(u64);
@@ -29,11 +31,11 @@ impl Dice {
     }
 }
 
-/// The seeds of a test: as many as it usually has, or those that the environment variable
+/// The seeds of a test: as many as the quick or exhaustive run uses, or those that the environment variable
 /// `FENCEPOST_RANDOM` says, for a longer run: the first so many (`10000`), or a range (`5000..6000`).
-pub(crate) fn seeds(usual: u64) -> Range<u64> {
+pub(crate) fn seeds(quick: u64, exhaustive: u64) -> Range<u64> {
     let Ok(asked) = std::env::var("FENCEPOST_RANDOM") else {
-        return 0..usual;
+        return 0..scale(quick, exhaustive);
     };
     let number = |text: &str| {
         let number = text.trim().parse();

@@ -92,13 +92,13 @@ fn equal<T: std::fmt::Debug + PartialEq>(what: &str, one: &T, other: &T) -> Resu
 
 #[test]
 fn all_engines_agree_on_random_programs() {
-    let explored = each(seeds(60), agree);
+    let explored = each(seeds(6, 60), agree);
     assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
 }
 
 #[test]
 fn all_engines_agree_on_random_texts() {
-    let explored = each_seed(seeds(60), |seed| {
+    let explored = each_seed(seeds(6, 60), |seed| {
         let text = text(seed);
         let model = ModelFile::parse("random.toml", &text).and_then(|file| file.model(None, &[]));
         let Ok(model) = model else {

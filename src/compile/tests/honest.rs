@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::dice::Dice;
+use super::dice::{Dice, seeds};
 use super::guide;
 use super::random::{program, show};
 use crate::compile::{Compiled, Options};
@@ -163,7 +163,8 @@ fn the_study_guide_does_what_it_says() {
 #[test]
 fn random_programs_do_what_they_say() {
     let mut states = 0;
-    for seed in 0..300 {
+    let seeds = seeds(12, 300);
+    for seed in seeds.clone() {
         let program = Arc::new(program(seed));
         let options = Options {
             derives_promises: false,
@@ -176,5 +177,8 @@ fn random_programs_do_what_they_say() {
         states += check(&compiled, &mut Dice::new(seed), 150)
             .unwrap_or_else(|wrong| panic!("{seed}: {wrong}\n{}", show(&program)));
     }
-    println!("{states} states");
+    assert!(
+        states > 10 * seeds.count(),
+        "only {states} states were checked"
+    );
 }

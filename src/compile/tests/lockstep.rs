@@ -172,7 +172,7 @@ pub(crate) fn whole() -> Options {
 
 #[test]
 fn random_programs_are_compiled_as_they_are_interpreted() {
-    let seeds = seeds(300);
+    let seeds = seeds(20, 300);
     let count = seeds.clone().count();
     let walked = each(seeds, |program| lockstep(program, all(), whole(), 500));
     let states: usize = walked.iter().sum();

@@ -106,7 +106,7 @@ fn the_fast_search_of_the_guide_finds_what_a_plain_walk_finds() {
 
 #[test]
 fn the_fast_search_of_random_programs_finds_what_a_plain_walk_finds() {
-    let seeds = seeds(150);
+    let seeds = seeds(12, 150);
     let count = seeds.clone().count();
     let found = each(seeds, |program| {
         let options = Options {
@@ -115,5 +115,7 @@ fn the_fast_search_of_random_programs_finds_what_a_plain_walk_finds() {
         };
         differs(Compiled::new(program, violable(), options)?)
     });
+    let compared = found.iter().filter(|states| **states > 0).count();
+    assert!(3 * compared > count, "{compared} of {count}");
     assert!(found.iter().sum::<usize>() > 6 * count);
 }

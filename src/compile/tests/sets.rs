@@ -58,14 +58,14 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
 
 #[test]
 fn sets_of_states_are_the_states_of_random_programs() {
-    let found = each(seeds(150), agrees);
+    let found = each(seeds(12, 150), agrees);
     let compared = found.iter().filter(|states| **states > 1).count();
     assert!(3 * compared > found.len(), "{compared} of {}", found.len());
 }
 
 #[test]
 fn what_random_programs_violate_is_noticed_in_sets_of_states() {
-    let found = each(seeds(150), |program| {
+    let found = each(seeds(12, 150), |program| {
         let suits = sets::explore(&compiled(program, PropertySet::EMPTY)?, &Limits::default());
         let rules = compiled(program, of(|property| !property.is_about_loops()))?;
         let walked = walk(&rules, MOST).ok().filter(|walked| walked.is_complete);
@@ -78,6 +78,8 @@ fn what_random_programs_violate_is_noticed_in_sets_of_states() {
             false => Err(format!("it says {holds}, and {walked:?}")),
         }
     });
+    let compared = found.iter().flatten().count();
+    assert!(3 * compared > found.len(), "{compared} of {}", found.len());
     assert!(found.contains(&Some(true)) && found.contains(&Some(false)));
 }
 

@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 
 use super::*;
+use crate::effort::cases;
 use crate::language::program::{Base, Expr, Line, Type};
 use crate::property::small::{Small, owner, place};
 use crate::search::rules::{Meaning, Owner};
@@ -251,6 +252,8 @@ fn touches_what_it_says(
 }
 
 proptest! {
+    #![proptest_config(cases(64, 256))]
+
     /// A slot that is not among those read makes no difference, and one that is not among those
     /// written stays as it is.
     #[test]

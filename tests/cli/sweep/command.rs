@@ -27,6 +27,7 @@ fn one_axis_is_one_row() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_grid_too_wide_is_folded_into_eighty_columns() {
     let output = fencepost(&["sweep", "B.arrives=1..90", "pauses=1..2"]);
     let text = stdout(&output);

@@ -43,6 +43,7 @@ fn kinds(grid: &Grid) -> Vec<(u16, u16, Kind)> {
 /// With every order inside a tick explored the boundary itself is corrupt, and one tick before it an
 /// update is lost.
 #[test]
+#[ignore = "exhaustive"]
 fn without_fencing_the_dense_grid_is_two_inequalities() {
     let plan = plan(&["pause=1..40", "ttl=1..40"], "off");
     let grid = computed(&plan, None);
@@ -88,6 +89,7 @@ fn without_fencing_the_dense_grid_is_two_inequalities() {
 
 /// Fencing of writes takes the stale writes away, and leaves every lost update.
 #[test]
+#[ignore = "exhaustive"]
 fn fencing_of_writes_leaves_the_lost_updates_and_fencing_of_reads_leaves_nothing() {
     let axes = ["pause=6..20", "ttl=6..20"];
     let fenced = computed(&plan(&axes, "on"), None);
@@ -109,6 +111,7 @@ fn fencing_of_writes_leaves_the_lost_updates_and_fencing_of_reads_leaves_nothing
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_number_of_threads_changes_nothing() {
     let plan = plan(&["pause=9..14", "ttl=11..15"], "off");
     let one = computed(&plan, Some(1));

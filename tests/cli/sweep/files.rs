@@ -144,6 +144,7 @@ fn the_svg_is_xml_with_title_axes_units_legend_and_boundary() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_png_is_a_picture_of_800_pixels() {
     for arguments in [&["pause=8..16", "ttl=10..15"][..], &["B.arrives=1..300"]] {
         let png = written("--png", arguments);

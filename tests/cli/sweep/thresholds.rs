@@ -7,6 +7,7 @@ use fencepost::spec::catalogue;
 use crate::process::{fencepost, stderr, stdout};
 
 #[test]
+#[ignore = "exhaustive"]
 fn where_each_system_begins_to_fail() {
     let mut found = String::new();
     for (name, text) in catalogue::entries() {

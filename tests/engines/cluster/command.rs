@@ -104,6 +104,7 @@ fn two_processes_print_the_report_of_one() {
 
 /// Every variant of two model files: many searches one after another.
 #[test]
+#[ignore = "exhaustive"]
 fn three_processes_print_the_report_of_many_worlds() {
     prints_the_report_of_one(3, &["study-guide", "no-expiry"], 0);
 }

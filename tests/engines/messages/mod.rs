@@ -3,6 +3,7 @@
 mod relays;
 
 use fencepost::property::{Property, PropertySet};
+use fencepost::search::swift::cross_checked;
 use fencepost::search::{self, Fast, Limits, Reference, Stock};
 use fencepost::spec::{Model, ModelFile, Override};
 
@@ -43,7 +44,8 @@ fn finds(model: &Model) -> PropertySet {
     let limits = Limits::default();
     let asked = asked_of(model);
     let plain = search::explore(&Reference, model, asked, &limits).expect("no mistake");
-    let fast = search::explore(&Fast::default(), model, asked, &limits).expect("no mistake");
+    let fast = cross_checked(|| search::explore(&Fast::default(), model, asked, &limits))
+        .expect("no mistake");
     let stock = search::explore(&Stock { threads: 1 }, model, violable(model), &limits);
     let found = violated(&plain);
     assert_eq!(violated(&fast), found);
@@ -249,6 +251,7 @@ fn redlock_keeps_its_promise_and_the_data_are_not_safe() {
 
 /// What it remembers of messages depends on what is asked.
 #[test]
+#[ignore = "exhaustive"]
 fn each_property_alone_has_its_verdict() {
     let text = fencepost::spec::catalogue::text("redis-single").expect("a model of the catalogue");
     let file = ModelFile::parse("redis-single.toml", text).expect("it has no mistake");

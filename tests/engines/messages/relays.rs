@@ -127,6 +127,7 @@ delay = {delay}
 /// An unlock is handed on, and its client has the lock anew when it arrives. It means what it meant when its client
 /// sent it, wherever it has taken its time.
 #[test]
+#[ignore = "exhaustive"]
 fn an_unlock_that_is_handed_on_can_come_too_late() {
     let with = |to_desk: u8, delay: &str| {
         format!(

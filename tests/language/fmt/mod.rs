@@ -12,6 +12,7 @@ use fencepost::spec::formatted::{self, Formatted};
 use proptest::prelude::*;
 use random::Style;
 
+use crate::common::effort::cases;
 use crate::process::{command, fencepost, stderr, stdout};
 
 /// Lays out a code text, and makes sure that it says the same and stays as it is.
@@ -124,6 +125,8 @@ fn whole_files_are_nearly_laid_out() {
 }
 
 proptest! {
+    #![proptest_config(cases(16, 256))]
+
     /// Random programs, messily written.
     #[test]
     fn random_programs_say_the_same_when_they_are_laid_out(program: u64, style: u64) {

@@ -9,6 +9,7 @@ use fencepost::trace::timeline::{Style, draw};
 use proptest::prelude::*;
 
 use super::worlds::*;
+use crate::common::effort::cases;
 
 /// A printed lease: start, end, and the servers that granted it.
 type Printed = (u64, u64, BTreeSet<u64>);
@@ -107,6 +108,8 @@ fn walked(model: &Model, choices: &[u8]) -> Trace {
 }
 
 proptest! {
+    #![proptest_config(cases(16, 256))]
+
     #[test]
     fn the_text_agrees_with_the_monitor_on_any_path(
         is_defective: bool,

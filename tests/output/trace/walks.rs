@@ -10,6 +10,7 @@ use textwrap::core::display_width;
 
 use super::truth;
 use super::worlds::*;
+use crate::common::effort::cases;
 use crate::common::{any_model, any_symmetric_model, asked_of, models_of_the_catalogue};
 
 fn names() -> impl Strategy<Value = Option<String>> {
@@ -45,6 +46,8 @@ fn narrow_enough(text: &str, width: usize) -> Result<(), TestCaseError> {
 }
 
 proptest! {
+    #![proptest_config(cases(12, 256))]
+
     #[test]
     fn every_path_can_be_drawn_and_told(
         model in models(),
