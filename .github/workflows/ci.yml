@@ -17,7 +17,7 @@ jobs:
     name: Everything that must pass
     runs-on: ubuntu-latest
     container: rust:1-bookworm
-    timeout-minutes: 90
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
       - run: rustup component add rustfmt clippy

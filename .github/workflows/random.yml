@@ -13,10 +13,12 @@ jobs:
     name: Property tests with seeds of their own
     runs-on: ubuntu-latest
     container: rust:1-bookworm
-    timeout-minutes: 90
+    timeout-minutes: 180
     env:
       PROPTEST_CASES: 1000
+      PROPTEST_RNG_SEED: ${{ github.run_id }}
       FENCEPOST_RANDOM: 0..2000
     steps:
       - uses: actions/checkout@v4
-      - run: cargo test --locked
+      - run: rustup component add rustfmt clippy
+      - run: bash .ci/run
