@@ -5,7 +5,7 @@ use crate::property::PropertySet;
 use crate::search::{Cause, Failure};
 use crate::spec::Model;
 use crate::trace::{Trace, describe_event};
-use crate::world::{Checked, Event, ModelError};
+use crate::world::{Checked, Event, ModelError, StoppedTime};
 
 /// A mistake that shows only on the way: a bound that is left, an order on `none`, …
 #[derive(Clone, Debug)]
@@ -24,19 +24,27 @@ impl Mistake {
             return None;
         }
         let checked = Checked::new(&model.program, PropertySet::EMPTY);
-        let trace = Trace::of_choices(&checked, &failure.choices, None);
-        let mut path: Vec<String> = (0..trace.steps.len())
-            .map(|position| describe_event(&trace, position))
-            .collect();
-        let Some((event, found)) = last(&checked, &failure.choices) else {
-            let error = SpecError::new(&*failure.message);
-            return Some(Mistake { error, path });
+        let (error, path) = match follow(&checked, &failure.choices) {
+            End::Failed(event, error) => {
+                let mut path = describe(&checked, &failure.choices);
+                path.push(attempted(model, &event));
+                (shown(&error, model), path)
+            }
+            End::Stopped(stopped) => {
+                let mut path =
+                    describe(&checked, &[&failure.choices[..], &stopped.choices].concat());
+                path.push(match stopped.choices.len() - stopped.loop_from {
+                    1 => "the last step repeats forever".to_string(),
+                    steps => format!("the last {steps} steps repeat forever"),
+                });
+                (shown(&stopped.error, model), path)
+            }
+            End::Unexplained => (
+                SpecError::new(&*failure.message),
+                describe(&checked, &failure.choices),
+            ),
         };
-        path.push(attempted(model, &event));
-        Some(Mistake {
-            error: shown(&found, model),
-            path,
-        })
+        Some(Mistake { error, path })
     }
 
     /// The mistake in its place, and the path below it.
@@ -51,17 +59,39 @@ impl Mistake {
     }
 }
 
-/// The event that cannot end, and why.
-fn last(checked: &Checked, choices: &[usize]) -> Option<(Event, ModelError)> {
-    let mut node = checked.initial();
+/// What the interpreter finds at the end of a failure's path.
+enum End {
+    Failed(Event, ModelError),
+    Stopped(StoppedTime),
+    Unexplained,
+}
+
+fn follow(checked: &Checked, choices: &[usize]) -> End {
+    // Errors quote real counter values, but a cycle only closes on renamed ones.
+    let (mut real, mut renamed) = (checked.initial(), checked.initial());
     for choice in choices {
-        let event = checked.events(&node).into_iter().nth(*choice)?;
-        match checked.step_for_people(&node, &event, &mut Vec::new()) {
-            Ok(told) => node = told.node,
-            Err(error) => return Some((event, error)),
+        let Some(event) = checked.events(&real).into_iter().nth(*choice) else {
+            return End::Unexplained;
+        };
+        match (
+            checked.step_for_people(&real, &event, &mut Vec::new()),
+            checked.step(&real, &event),
+        ) {
+            (Ok(told), Ok(node)) => (real, renamed) = (told.node, node),
+            (Err(error), _) | (_, Err(error)) => return End::Failed(event, error),
         }
     }
-    None
+    checked
+        .stopped_time(&renamed)
+        .map_or(End::Unexplained, End::Stopped)
+}
+
+/// One line for each event of a path.
+fn describe(checked: &Checked, choices: &[usize]) -> Vec<String> {
+    let trace = Trace::of_choices(checked, choices, None);
+    (0..trace.steps.len())
+        .map(|position| describe_event(&trace, position))
+        .collect()
 }
 
 fn shown(found: &ModelError, model: &Model) -> SpecError {

@@ -44,7 +44,6 @@ mod up;
 mod value;
 mod world;
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
@@ -62,7 +61,7 @@ use self::world::World;
 use crate::language::program::Program;
 use crate::property::{Monitors, Property, PropertySet, marks};
 use crate::search::rules::{Group, Kind, Loop, Meaning, Part, Rules, Slot, SlotSet, Slots};
-use crate::world::{FOR_EVER, MOST_IN_A_ROW};
+use crate::world::may_stop_time;
 
 pub use cover::Coverage;
 pub use picture::{Described, DescribedGroup, DescribedSlot};
@@ -174,19 +173,24 @@ impl Compiled {
         self.world.underived.load(Ordering::Relaxed)
     }
 
-    /// Shows all transitions of a group, by their choices.
+    /// Visits all transitions of a group in choice order. Returns whether a bound removed a fault-free one.
     fn each(
         &self,
         group: usize,
         state: &Slots,
         visit: &mut dyn FnMut(Kind, &Slots),
-    ) -> Result<(), String> {
+    ) -> Result<bool, String> {
+        let has = |(slot, number): &(u16, u16)| state[usize::from(*slot)] == *number;
+        if !self.groups[group].needs.iter().all(has) {
+            return Ok(false);
+        }
+        let mut is_cut = false;
         let mut script = Script::default();
         let slots = self.world.layout.slots.len();
         loop {
             let mut run = Run::new(&self.world, state, &mut script);
             match run.event(&self.kinds[group], &self.acts[group]) {
-                Ok(false) => return Ok(()),
+                Ok(false) => return Ok(is_cut),
                 Ok(true) if run.is_full => {
                     return Err(
                         "one effect has happened for more jobs than can be remembered".into(),
@@ -197,38 +201,17 @@ impl Compiled {
                         run.cells[usize::from(violated)] = run.violated;
                     }
                     self.check_derived(&mut run.cells);
-                    self.check_end(group, &run.cells[..slots])?;
                     visit(run.kind, &run.cells[..slots]);
                 }
-                Err(Halt::Cut) => {}
+                Err(Halt::Cut) => is_cut |= run.kind.faults == 0,
                 Err(Halt::Wrong(words)) => {
                     return Err(format!("{}: {words}", self.groups[group].label));
                 }
             }
             if !script.next() {
-                return Ok(());
+                return Ok(is_cut);
             }
         }
-    }
-
-    /// Looks whether a server would do for ever what it has just done by itself.
-    fn check_end(&self, group: usize, after: &Slots) -> Result<(), String> {
-        let GroupKind::Serve(act) = self.kinds[group] else {
-            return Ok(());
-        };
-        let mut state = Cow::Borrowed(after);
-        for _ in 0..MOST_IN_A_ROW {
-            let mut script = Script::default();
-            let mut run = Run::new(&self.world, &state, &mut script);
-            let is_due = run.is_act_due(act).unwrap_or(false);
-            // Another mistake is said where it is made.
-            if !is_due || !matches!(run.event(&self.kinds[group], &self.acts[group]), Ok(true)) {
-                return Ok(());
-            }
-            let next = run.cells[..state.len()].to_vec();
-            state = Cow::Owned(next);
-        }
-        Err(format!("{}: {FOR_EVER}", self.groups[group].label))
     }
 
     /// Whether promises are still what the grant fields say.
@@ -483,11 +466,24 @@ impl Rules for Compiled {
         state: &Slots,
         visit: &mut dyn FnMut(Kind, &Slots),
     ) -> Result<(), String> {
-        let has = |(slot, number): &(u16, u16)| state[usize::from(*slot)] == *number;
-        match self.groups[group].needs.iter().all(has) {
-            true => self.each(group, state, visit),
-            false => Ok(()),
+        self.each(group, state, visit).map(|_| ())
+    }
+
+    fn is_cut(&self, state: &Slots) -> bool {
+        (0..self.groups.len()).any(|group| self.each(group, state, &mut |_, _| {}) == Ok(true))
+    }
+
+    fn recurring_dues(&self) -> Vec<usize> {
+        if !may_stop_time(&self.world.program) {
+            return Vec::new();
         }
+        let recurs = |at: &usize| {
+            !matches!(
+                self.dues[*at],
+                Due::Thread(_) | Due::Link(_) | Due::Beginning
+            )
+        };
+        (0..self.dues.len()).filter(recurs).collect()
     }
 
     fn can_tick(&self, state: &Slots) -> bool {

@@ -36,7 +36,8 @@ pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
         was_paused: vec![false; model.program.clients.len()],
         events: Vec::new(),
     };
-    walk.whole()?;
+    walk.whole()
+        .map_err(|obstacle| walk.stopped_time().unwrap_or(obstacle))?;
     Ok(walk.events)
 }
 
@@ -59,11 +60,21 @@ impl Walk<'_> {
                 return Err(self.no_end());
             }
             self.by_themselves();
+            self.stopped_time().map_or(Ok(()), Err)?;
             let clients = self.model.client_ids();
             self.was_paused = clients.map(|client| self.is_paused(client)).collect();
             self.happen(Event::Tick);
             self.tick += 1;
         }
+    }
+
+    /// The model error, if the schedule has run into a cycle in which time cannot pass.
+    fn stopped_time(&self) -> Option<Obstacle> {
+        let stopped = self.checked.stopped_time(&self.node)?;
+        Some(Obstacle {
+            tick: self.tick,
+            ..Obstacle::of_model(self.model, &[], &stopped.error)
+        })
     }
 
     /// Resumes a client whose pause is over, unless it has ended by itself.

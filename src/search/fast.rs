@@ -260,7 +260,13 @@ fn told(task: &Task, failure: Failure) -> Failure {
             };
         }
     }
-    failure
+    match checked.stopped_time(&node) {
+        Some(stopped) => Failure {
+            message: stopped.error.message,
+            ..failure
+        },
+        None => failure,
+    }
 }
 
 /// The first class whose numbers are no ranks.

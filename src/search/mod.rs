@@ -20,6 +20,7 @@ pub mod space;
 pub mod stock;
 pub mod swift;
 mod threads;
+pub(crate) mod trap;
 
 use std::sync::Arc;
 

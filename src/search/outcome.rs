@@ -227,7 +227,7 @@ pub struct Failure {
     /// What is to be said about it.
     pub message: String,
     /// If the model makes a mistake, or the checker panicked: the choices that lead there, the last one to
-    /// the mistake itself.
+    /// the mistake itself. For stopped time they lead to the first state of the cycle.
     pub choices: Vec<usize>,
 }
 

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::space::Space;
+use super::space::{Space, Transition};
 use super::{Extent, Limit};
 use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};
@@ -77,8 +77,8 @@ pub struct Panicked {
 }
 
 impl Panicked {
-    fn mistake(message: String, mut choices: Vec<usize>, last: usize) -> Panicked {
-        choices.push(last);
+    fn mistake(message: String, mut choices: Vec<usize>, last: Option<usize>) -> Panicked {
+        choices.extend(last);
         Panicked {
             message,
             choices,
@@ -203,6 +203,8 @@ pub fn explore<S: Space>(
     let reached = found.reach(initial, Cost::default(), None);
     waiting.entry(Cost::default()).or_default().extend(reached);
     while let Some((cost, numbers)) = waiting.pop_first() {
+        // Of the errors at one cost, the one whose choices come first is reported.
+        let mut errors = Vec::new();
         for number in numbers {
             if found.cost(number) != cost {
                 continue; // A cheaper path was found meanwhile, and the state explored from there.
@@ -210,13 +212,19 @@ pub fn explore<S: Space>(
             explored += 1;
             let before = found.states[number].clone();
             let successors = guarded(|| space.transitions(&before), || found.choices(number))?;
+            let error = guarded(
+                || model_error(space, &before, &successors),
+                || found.choices(number),
+            )?;
+            if let Some((message, last)) = error {
+                errors.push(Panicked::mistake(message, found.choices(number), last));
+                continue;
+            }
             if found.make_room(successors.len()).is_none() {
                 found.cut_off = Some(Limit::NoMemory);
-                return Ok(found);
+                break;
             }
-            for (choice, successor) in successors.into_iter().enumerate() {
-                let (kind, state) = successor
-                    .map_err(|message| Panicked::mistake(message, found.choices(number), choice))?;
+            for (choice, (kind, state)) in successors.into_iter().flatten().enumerate() {
                 found.transitions += 1;
                 let cost = cost.after_so_many(kind.faults.into());
                 if let Some(number) = found.reach(state, cost, Some((number, choice))) {
@@ -229,11 +237,28 @@ pub fn explore<S: Space>(
                 waiting: found.states.len().saturating_sub(explored),
             });
             if found.cut_off.is_some() {
-                return Ok(found);
+                break;
             }
+        }
+        if let Some(first) = errors.into_iter().min_by(|a, b| a.choices.cmp(&b.choices)) {
+            return Err(first);
+        }
+        if found.cut_off.is_some() {
+            break;
         }
     }
     Ok(found)
+}
+
+/// The model error in a state, with the choice of the failing transition. Stopped time has no such choice.
+fn model_error<S: Space>(
+    space: &S,
+    state: &S::State,
+    transitions: &[Transition<S::State>],
+) -> Option<(String, Option<usize>)> {
+    let mut all = transitions.iter().enumerate();
+    let failed = all.find_map(|(choice, it)| Some((it.as_ref().err()?.clone(), Some(choice))));
+    failed.or_else(|| Some((space.stops_time(state, transitions)?, None)))
 }
 
 /// The choices of the cheapest path from one state to another; among paths of equal cost those whose
@@ -292,7 +317,6 @@ mod tests {
     use crate::language::program::ClassId;
     use crate::property::PropertySet;
     use crate::search::rules::{Kind, Loop};
-    use crate::search::space::Transition;
 
     /// Counts to `end` by ones, or by twos at the price of `fault` faults; may make a mistake on the way.
     struct Count {

@@ -144,6 +144,15 @@ pub trait Rules: Send + Sync + std::fmt::Debug {
         let _ = due;
         !self.can_tick(state)
     }
+    /// Indices of the [`Rules::dues`] that can recur without a tick. Time can only stop in a cycle of states
+    /// in each of which one of them is due. If there are none, engines do not look for stopped time.
+    fn recurring_dues(&self) -> Vec<usize> {
+        Vec::new()
+    }
+    /// Whether a bound removes a fault-free transition from this state.
+    fn is_cut(&self, _: &Slots) -> bool {
+        false
+    }
     /// Lets time pass for one part of a state.
     fn tick(&self, part: usize, state: &mut Slots);
     /// What the tick is.

@@ -7,9 +7,10 @@ use std::sync::Arc;
 
 use super::naive;
 use super::rules::{Kind, Loop, Rules};
+use super::trap::{self, Traps};
 use crate::language::program::ClassId;
-use crate::property::{Property, PropertySet};
-use crate::world::{Checked, Event, Node};
+use crate::property::{Property, PropertySet, marks};
+use crate::world::{Checked, Event, Node, may_stop_time};
 
 /// A transition: what it is and where it leads; or the mistake that the model makes in it.
 pub type Transition<S> = Result<(Kind, S), String>;
@@ -32,6 +33,10 @@ pub trait Space {
     /// A class of counters whose numbers turned out not to be ranks: then nothing that was found means
     /// anything.
     fn lagged(&self) -> Option<ClassId>;
+    /// The model error, if a state with these transitions lies on a cycle in which time can never pass.
+    fn stops_time(&self, _: &Self::State, _: &[Transition<Self::State>]) -> Option<String> {
+        None
+    }
 }
 
 /// The interpreter as a space; it notes what it has executed.
@@ -41,6 +46,8 @@ pub struct Interpreted {
     pub checked: Checked,
     lagged: std::sync::OnceLock<ClassId>,
     taken: Arc<super::coverage::Taken>,
+    /// `None` if the program cannot stop time.
+    traps: Option<Traps<Node>>,
 }
 
 impl Interpreted {
@@ -49,6 +56,7 @@ impl Interpreted {
     pub fn new(checked: Checked) -> Interpreted {
         let taken = Arc::new(super::coverage::Taken::of(&checked.world.program));
         Interpreted {
+            traps: may_stop_time(&checked.world.program).then(Traps::default),
             checked,
             lagged: std::sync::OnceLock::new(),
             taken,
@@ -108,6 +116,23 @@ impl Space for Interpreted {
     fn lagged(&self) -> Option<ClassId> {
         self.lagged.get().copied()
     }
+
+    fn stops_time(&self, node: &Node, transitions: &[Transition<Node>]) -> Option<String> {
+        let traps = self.traps.as_ref().filter(|_| self.lagged().is_none())?;
+        // Most states have a tick or a thread step, and need no search.
+        let progress = (0..marks::THREADS)
+            .filter_map(marks::acted)
+            .fold(marks::TICK, |all, it| all | it);
+        let has_progress = transitions
+            .iter()
+            .flatten()
+            .any(|(kind, _)| kind.marks & progress != 0);
+        if has_progress || !self.checked.is_trapped(node, traps) {
+            return None;
+        }
+        let stopped = self.checked.stopped_time(node);
+        Some(stopped.map_or(trap::MESSAGE.into(), |it| it.error.message))
+    }
 }
 
 /// A world of slots and groups as a space.
@@ -153,5 +178,18 @@ impl Space for Laid<'_> {
 
     fn lagged(&self) -> Option<ClassId> {
         None // Whoever compiled it knows.
+    }
+
+    fn stops_time(&self, state: &Vec<u16>, _: &[Transition<Vec<u16>>]) -> Option<String> {
+        let rules = self.rules;
+        let dues = rules.recurring_dues();
+        let trap = Traps::default().find(state, |state| {
+            if !dues.iter().any(|due| rules.is_due(*due, state)) || rules.is_cut(state) {
+                return None;
+            }
+            let all = naive::transitions(rules, state).ok()?.into_iter();
+            Some(all.filter(|it| it.0.faults == 0).map(|it| it.1).collect())
+        });
+        (trap.is_some() && rules.doubts() == 0).then(|| trap::MESSAGE.into())
     }
 }

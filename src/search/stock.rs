@@ -16,12 +16,13 @@ use std::time::Instant;
 use stateright::{Checker, Model, Path};
 
 use super::memory::{self, Lookout};
+use super::trap::{self, Traps};
 use super::{
     Cause, Counterexample, Engine, Failure, Limit, Limits, Outcome, Reference, Task, threads,
 };
 use crate::language::program::ClassId;
 use crate::property::{Property, PropertySet};
-use crate::world::{Checked, Event, Node};
+use crate::world::{Checked, Event, Node, is_progress, may_stop_time};
 
 /// stateright's breadth-first search.
 #[derive(Clone, Copy, Debug)]
@@ -73,7 +74,10 @@ impl Stock {
             time: begin.elapsed(),
         };
         let checked = Checked::new(&task.program, task.asked.union(watched));
-        let met = Arc::<Met>::default();
+        let met = Arc::new(Met {
+            traps: may_stop_time(&task.program).then(Traps::default),
+            ..Met::default()
+        });
         for property in task.asked.iter() {
             let until = Until::new(limits, begin);
             let to_the_end = ToTheEnd {
@@ -87,7 +91,7 @@ impl Stock {
                 .extend(counterexample.map(|found| (property, found)));
             if met.mistake.get().is_some() {
                 // It has no path there, which people want to see.
-                return Reference.explore(task, limits);
+                return Ok(Reference.explore_and_rule_out(task, watched, limits)?.0);
             }
             outcome.lagged = met.lagged.get().copied();
             outcome.cut_off = until.reached.get().copied();
@@ -157,6 +161,8 @@ pub struct ToTheEnd {
 struct Met {
     mistake: OnceLock<String>,
     lagged: OnceLock<ClassId>,
+    /// `None` if stopped time is not looked for.
+    traps: Option<Traps<Node>>,
 }
 
 /// When to end a search, and why it was ended.
@@ -206,6 +212,19 @@ impl ToTheEnd {
             met: Arc::default(),
         }
     }
+
+    /// The events of a node. Records a model error if time stops there.
+    fn events(&self, node: &Node) -> Vec<Event> {
+        let events = self.checked.events(node);
+        if let Some(traps) = &self.met.traps
+            && self.met.mistake.get().is_none()
+            && !events.iter().any(is_progress)
+            && self.checked.is_trapped(node, traps)
+        {
+            let _ = self.met.mistake.set(trap::MESSAGE.into());
+        }
+        events
+    }
 }
 
 impl Model for ToTheEnd {
@@ -218,7 +237,7 @@ impl Model for ToTheEnd {
 
     fn actions(&self, node: &Node, actions: &mut Vec<Event>) {
         if !self.until.as_ref().is_some_and(|until| until.is_over()) {
-            self.checked.actions(node, actions);
+            actions.extend(self.events(node));
         }
     }
 

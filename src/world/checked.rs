@@ -231,7 +231,7 @@ impl Checked {
     }
 
     /// The highest number of each class, monitors included.
-    fn highest(&self, node: &Node) -> Vec<u16> {
+    pub(super) fn highest(&self, node: &Node) -> Vec<u16> {
         let mut highest = node.state.highest(&self.world.program);
         for (slot, meaning) in node.memory.iter().zip(self.meanings.iter()) {
             if let Meaning::Rank(class, offset) = meaning {

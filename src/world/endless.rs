@@ -1,76 +1,115 @@
-//! What servers do by themselves has to come to an end: until then no time passes.
+//! Stopped time in the interpreter: which programs can cycle within a tick, and where they do.
 
-use std::borrow::Cow;
+use indexmap::IndexSet;
 
-use super::World;
-use super::event::{Choices, Event};
-use super::instance::Instance;
-use super::run::{ModelError, Run};
-use super::state::State;
+use super::checked::{Checked, Node};
+use super::event::Event;
+use super::run::ModelError;
+use crate::language::program::{CodeId, Line, Pc, Program};
+use crate::search::trap::{MESSAGE, Traps};
 
-/// So often in a row a server does the same by itself, and then it does so for ever.
-pub(crate) const MOST_IN_A_ROW: usize = 1_000;
+const WAY_OUT: &str =
+    "make one of the repeated steps end the cycle, or let the cycle wait for at least one tick";
 
-/// What is said of it.
-pub(crate) const FOR_EVER: &str =
-    "what it asks for is so again and again after it has happened, and no time can pass";
+/// Whether a program can have a fault-free cycle without a tick.
+///
+/// A thread takes one step per tick and a message travels for at least one. That leaves `when` acts, handlers
+/// that can cause another notice, and operations that wait in a loop.
+pub(crate) fn may_stop_time(program: &Program) -> bool {
+    let lines = |code: CodeId| program.codes[usize::from(code)].lines.iter();
+    let sends = |line: &Line| matches!(line, Line::Call(_) | Line::Send(_) | Line::Notify { .. });
+    let jumps_back = |(pc, line): (usize, &Line)| match line {
+        Line::Jump(to) | Line::Branch(_, to) => usize::from(*to) <= pc,
+        Line::Either(ways) => ways.iter().any(|to| usize::from(*to) <= pc),
+        _ => false,
+    };
+    let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
+    let mut operations = program.services.iter().flat_map(|it| &it.operations);
+    program.services.iter().any(|it| !it.acts.is_empty())
+        || handlers.any(|it| lines(it.code).any(sends))
+        || operations.any(|it| it.waits && lines(it.code).enumerate().any(jumps_back))
+}
 
-const WAY_OUT: &str = "let it change what it asks for, or ask for more";
+/// Whether an event rules out that its source state is in a trap.
+pub(crate) fn is_progress(event: &Event) -> bool {
+    matches!(event, Event::Tick | Event::Act { .. })
+}
 
-impl World {
-    /// Looks whether a server would do for ever what it has just done by itself.
-    ///
-    /// # Errors
-    /// If it would.
-    pub(super) fn check_end(
-        &self,
-        after: &State,
-        event: &Event,
-        highest: &[u16],
-    ) -> Result<(), ModelError> {
-        let Event::Serve {
-            service,
-            server,
-            act,
-            bound,
-            ..
-        } = event
-        else {
-            return Ok(());
+/// A cycle that time cannot get out of.
+#[derive(Debug)]
+pub(crate) struct StoppedTime {
+    /// The error, placed at the first line that the cycle executes.
+    pub(crate) error: ModelError,
+    /// The choices from the trapped state up to the first repeated state.
+    pub(crate) choices: Vec<usize>,
+    /// The position in `choices` at which the cycle starts.
+    pub(crate) loop_from: usize,
+}
+
+/// A fault-free transition within a tick.
+struct Step {
+    choice: usize,
+    line: Option<(CodeId, Pc)>,
+    node: Node,
+}
+
+impl Checked {
+    /// Whether a node is in a trap, as [`crate::search::trap`] defines it.
+    pub(crate) fn is_trapped(&self, node: &Node, traps: &Traps<Node>) -> bool {
+        let successors = |node: &Node| {
+            let steps = self.zero_time_steps(node)?;
+            Some(steps.into_iter().map(|step| step.node).collect())
         };
-        let instance = Instance {
-            service: *service,
-            server: *server,
-            number: *act,
-            bound: bound.clone(),
+        traps.find(node, successors).is_some()
+    }
+
+    /// Describes the trap that results from always taking the first fault-free transition from a node.
+    pub(crate) fn stopped_time(&self, node: &Node) -> Option<StoppedTime> {
+        let mut visited = IndexSet::from([node.clone()]);
+        let (mut choices, mut lines) = (Vec::new(), Vec::new());
+        let loop_from = loop {
+            let step = self.zero_time_steps(visited.last()?)?.into_iter().next()?;
+            choices.push(step.choice);
+            lines.push(step.line);
+            if let (repeated, false) = visited.insert_full(step.node) {
+                break repeated;
+            }
         };
-        if !self.goes_on(after, event, &instance, highest) {
-            return Ok(());
-        }
-        let act = &self.program.services[usize::from(*service)].acts[usize::from(*act)];
-        let name = &self.program.codes[usize::from(act.code)].name;
-        Err(ModelError {
-            message: format!("in `{name}`: {FOR_EVER}"),
-            at: Some((act.code, 0)),
+        let at = *lines[loop_from..].iter().flatten().next()?;
+        let name = &self.world.program.codes[usize::from(at.0)].name;
+        let error = ModelError {
+            message: format!("in `{name}`: {MESSAGE}"),
+            at: Some(at),
             way_out: Some(WAY_OUT),
+        };
+        let is_trapped = self.is_trapped(&visited[loop_from], &Traps::default());
+        is_trapped.then_some(StoppedTime {
+            error,
+            choices,
+            loop_from,
         })
     }
 
-    fn goes_on(&self, after: &State, event: &Event, instance: &Instance, highest: &[u16]) -> bool {
-        let mut state = Cow::Borrowed(after);
-        for _ in 0..MOST_IN_A_ROW {
-            if !self.is_due(&state, instance, highest) {
-                return false;
-            }
-            let mut seen = Vec::new();
-            let mut next = state.into_owned();
-            let mut run = Run::new(self, &mut next, &mut seen, Choices::new(), highest);
-            // Another mistake is said where it is made.
-            if run.happen(event).is_err() || run.is_beyond {
-                return false;
-            }
-            state = Cow::Owned(next);
+    /// The fault-free transitions of a node; `None` if it cannot be in a trap.
+    fn zero_time_steps(&self, node: &Node) -> Option<Vec<Step>> {
+        let (events, is_cut) = self.world.events_and_cut(&node.state, &self.highest(node));
+        if is_cut || events.iter().any(is_progress) {
+            return None;
         }
-        true
+        let mut steps = Vec::new();
+        for (choice, event) in events.iter().enumerate() {
+            let told = self
+                .told(node, event)
+                .ok()
+                .filter(|it| it.lagged.is_none())?;
+            if told.faults == 0 {
+                steps.push(Step {
+                    choice,
+                    line: told.lines.first().copied(),
+                    node: told.node,
+                });
+            }
+        }
+        Some(steps)
     }
 }

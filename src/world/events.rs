@@ -192,17 +192,23 @@ impl World {
     /// that jump; and the tick ends if nobody has a step left and nothing is due.
     #[must_use]
     pub fn events(&self, state: &State, highest: &[u16]) -> Vec<Event> {
+        self.events_and_cut(state, highest).0
+    }
+
+    /// The events of a state, and whether a bound removed a fault-free one.
+    pub(super) fn events_and_cut(&self, state: &State, highest: &[u16]) -> (Vec<Event>, bool) {
         let mut list = List {
             world: self,
             state,
             highest,
             events: Vec::new(),
+            is_cut: false,
         };
         if !state.has_begun {
             list.with_choices(&Event::Begin {
                 choices: Choices::new(),
             });
-            return list.events;
+            return (list.events, list.is_cut);
         }
         let due = list.due_acts();
         if due.is_empty() && state.has_to_arrive(&self.program) {
@@ -229,18 +235,7 @@ impl World {
                 list.serve(&instance);
             }
         }
-        list.events
-    }
-
-    /// Whether a server does this by itself in this state before anything else happens.
-    pub(super) fn is_due(&self, state: &State, instance: &Instance, highest: &[u16]) -> bool {
-        let list = List {
-            world: self,
-            state,
-            highest,
-            events: Vec::new(),
-        };
-        list.is_due(instance)
+        (list.events, list.is_cut)
     }
 
     /// Makes the event happen, and adds what was seen of it to `seen`. `highest` are the highest numbers
@@ -262,7 +257,6 @@ impl World {
             run.happen(event)?;
             (run.faults, run.lagged, run.taken)
         };
-        self.check_end(&next, event, highest)?;
         Ok(Stepped {
             state: next,
             faults,
@@ -447,6 +441,7 @@ struct List<'a> {
     state: &'a State,
     highest: &'a [u16],
     events: Vec<Event>,
+    is_cut: bool,
 }
 
 impl List<'_> {
@@ -468,6 +463,7 @@ impl List<'_> {
                 self.events
                     .push(event.clone().with(run.chooser.chosen.clone()));
             }
+            self.is_cut |= run.is_beyond && run.faults == 0;
             script = run.chooser.next();
         }
     }

@@ -10,7 +10,7 @@
 //! Reading order: `state` (what there is), `event` (what can happen), `events` (when it can), `step` (a
 //! thread's step, line by line), `operation` and `call` (what servers do, and what answers amount to),
 //! `letter` and `relay` (messages that travel), `express` (expressions), `change` (what lines change), `act`
-//! and `endless` (what servers do by themselves), `time` (ticks and pauses), `beginning` (what is settled
+//! (what servers do by themselves), `endless` (stopped time), `time` (ticks and pauses), `beginning` (what is settled
 //! first), `clockwork` (clocks that differ from true time), `crash` (who begins anew), `partition` (who
 //! reaches whom), `forget` (what nothing can read any more), `rename` (why a world whose clients loop for
 //! ever has finitely many states), `checked` (the world together with its monitors).
@@ -47,7 +47,7 @@ mod time;
 
 pub use checked::{Checked, Node, Told};
 pub use clock::{ClockState, ClocksState};
-pub(crate) use endless::{FOR_EVER, MOST_IN_A_ROW};
+pub(crate) use endless::{StoppedTime, is_progress, may_stop_time};
 pub use event::{Choices, Event};
 pub use fixed::World;
 pub use observation::{Answered, By, From, Observation, Shown, Values};

@@ -15,3 +15,4 @@ mod limits;
 mod messages;
 mod ranks;
 mod spin;
+mod stopped_time;

@@ -12,4 +12,5 @@ mod lockstep;
 pub(crate) mod random;
 mod searched;
 mod sets;
+mod stopped;
 mod text;

@@ -49,6 +49,25 @@ impl Walk<'_> {
         Some(open)
     }
 
+    /// Whether some fault-free cycle has a recurring due in every state. Stopped time needs such a cycle.
+    pub(super) fn has_zero_time_cycle(&mut self, all: Set) -> Option<bool> {
+        let idle = self.without_dues(all, self.rules.recurring_dues())?;
+        let mut busy = self.diagrams.minus(all, idle);
+        if busy == NONE {
+            return Some(false);
+        }
+        let (steps, total) = (self.steps(|_| true), self.size(all));
+        loop {
+            self.check(total)?;
+            let next = self.successors(busy, &steps)?;
+            let next = self.diagrams.intersection(next, busy);
+            if next == busy {
+                return Some(busy != NONE);
+            }
+            busy = next;
+        }
+    }
+
     /// The states on a fair cycle or reachable from one. `None` if a limit is reached.
     fn fair_hull(&mut self, wanted: &Loop, all: Set, facts: &mut Relation<u64>) -> Option<Set> {
         let is_allowed = |facts| facts & wanted.with == wanted.with && facts & wanted.without == 0;

@@ -57,6 +57,9 @@ struct Walk<'a> {
 pub(crate) fn explore(rules: &dyn Rules, limits: &Limits) -> Option<Found> {
     let mut walk = Walk::new(rules, limits)?;
     let (all, transitions) = walk.explore()?;
+    if walk.has_zero_time_cycle(all)? {
+        return None; // The explicit search decides whether the cycle can be left.
+    }
     let mut found = Found::nothing(rules.asked());
     found.open = walk.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
@@ -185,9 +188,15 @@ impl<'a> Walk<'a> {
     }
 
     /// Those of these states in which the tick can end.
-    fn can_tick(&mut self, mut set: Set) -> Option<Set> {
+    fn can_tick(&mut self, set: Set) -> Option<Set> {
+        self.without_dues(set, 0..self.dues.len())
+    }
+
+    /// Those of these states in which none of these dues blocks the tick.
+    fn without_dues(&mut self, mut set: Set, dues: impl IntoIterator<Item = usize>) -> Option<Set> {
         let rules = self.rules;
-        for (due, relation) in self.dues.iter_mut().enumerate() {
+        for due in dues {
+            let relation = &mut self.dues[due];
             let both = (&mut self.diagrams, &mut self.blocks);
             let mut stay = |state: &[u16], visit: &mut dyn FnMut((), &[u16])| {
                 let can_tick = match rules.dues() {

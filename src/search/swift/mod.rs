@@ -32,6 +32,7 @@ mod plan;
 mod roots;
 mod sheets;
 mod space;
+mod stopped;
 mod store;
 mod successors;
 mod symmetry;

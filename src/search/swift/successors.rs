@@ -385,27 +385,28 @@ impl Successors {
 
     #[inline]
     fn can_tick<const N: usize>(&mut self, plan: &Plan) -> bool {
+        !(0..plan.dues.len()).any(|number| self.is_due::<N>(plan, number))
+    }
+
+    /// Whether any of these [`Rules::dues`] is due in a packed state.
+    pub(super) fn is_any_due(&mut self, plan: &Plan, dues: &[usize], state: &[u64]) -> bool {
+        self.is_laid_out = false;
+        self.before.copy_from_slice(state);
+        dues.iter().any(|number| self.is_due::<0>(plan, *number))
+    }
+
+    #[inline]
+    fn is_due<const N: usize>(&mut self, plan: &Plan, number: usize) -> bool {
         let words = if N == 0 { self.before.len() } else { N };
-        for (number, due) in plan.dues.iter().enumerate() {
-            let is_due = match due.dense {
-                Some(dense) => {
-                    let place = dense.place(&self.before[..words]);
-                    match self.due[number][place] {
-                        0 => {
-                            let is_due = self.ask_due(number);
-                            self.due[number][place] = 1 + u8::from(is_due);
-                            is_due
-                        }
-                        known => known == 2,
-                    }
-                }
-                None => self.find_due(plan, number, due),
-            };
-            if is_due {
-                return false;
-            }
+        let due = &plan.dues[number];
+        let Some(dense) = due.dense else {
+            return self.find_due(plan, number, due);
+        };
+        let place = dense.place(&self.before[..words]);
+        if self.due[number][place] == 0 {
+            self.due[number][place] = 1 + u8::from(self.ask_due(number));
         }
-        true
+        self.due[number][place] == 2
     }
 
     fn find_due(&mut self, plan: &Plan, number: usize, due: &Due) -> bool {

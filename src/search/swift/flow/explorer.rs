@@ -16,11 +16,13 @@ use crate::search::swift::expand::Expander;
 use crate::search::swift::moment::Moment;
 use crate::search::swift::order::{Order, PART};
 use crate::search::swift::pack::Misfit;
+use crate::search::swift::stopped::TimeCheck;
 use crate::search::swift::store::{Root, Store};
 
 /// One worker of the search.
 pub(super) struct Explorer {
     expander: Expander,
+    time_check: Option<TimeCheck>,
     sink: Sink,
     level: Option<Level>,
     order: Order,
@@ -51,6 +53,7 @@ impl Explorer {
         let properties = job.violable.len();
         Explorer {
             expander: job.expander(),
+            time_check: TimeCheck::new(job),
             sink: Sink::new(job, store, worker, workers),
             level: None,
             order: Order::default(),
@@ -201,7 +204,7 @@ impl Explorer {
     fn expand_one(&mut self, root: Root, cost: Cost) {
         self.sink.store.stand_at(root, &mut self.state);
         self.note_violations(cost);
-        let message = match guarded(|| self.expander.open(&self.state), Vec::new) {
+        let message = match guarded(|| self.open_state(), Vec::new) {
             Ok(Ok(())) => {
                 self.transitions += self.expander.kinds().len() as u64;
                 self.note_steps(root);
@@ -220,6 +223,16 @@ impl Explorer {
             is_of_model: message.0,
             message: message.1,
         });
+    }
+
+    /// Computes the successors of the current state and checks it for stopped time.
+    #[inline]
+    fn open_state(&mut self) -> Result<(), Misfit> {
+        self.expander.open(&self.state)?;
+        match &mut self.time_check {
+            Some(time) => time.check(&self.sink.job, &self.state, &self.expander),
+            None => Ok(()),
+        }
     }
 
     /// Notes where the state leads that was expanded, if somebody will want to know.
