@@ -60,6 +60,7 @@ use self::time::Time;
 use self::world::World;
 use crate::language::program::Program;
 use crate::property::{Monitors, Property, PropertySet, marks};
+use crate::search::cancel;
 use crate::search::rules::{Group, Kind, Loop, Meaning, Part, Rules, Slot, SlotSet, Slots};
 use crate::world::may_stop_time;
 
@@ -187,7 +188,10 @@ impl Compiled {
         let mut is_cut = false;
         let mut script = Script::default();
         let slots = self.world.layout.slots.len();
+        let mut outcomes = 0;
         loop {
+            cancel::checkpoint_growing(outcomes, size_of_val(state));
+            outcomes += 1;
             let mut run = Run::new(&self.world, state, &mut script);
             match run.event(&self.kinds[group], &self.acts[group]) {
                 Ok(false) => return Ok(is_cut),
@@ -360,6 +364,7 @@ fn finish(world: World, judged: Vec<Property>) -> Compiled {
     let mut all = Vec::new();
     let mut acts = Vec::new();
     for kind in &kinds {
+        cancel::checkpoint_now();
         let sets = sets::sets_of(&world, kind);
         all.push(Group {
             label: groups::label(&world, kind),

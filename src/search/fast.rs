@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Instant;
 
+use super::cancel::Deadline;
 use super::found::{Choices, Found};
 use super::plain::guarded;
 pub use super::reductions::Reductions;
@@ -47,7 +48,9 @@ impl Engine for Fast {
             })?;
             Ok((outcome, PropertySet::EMPTY))
         };
-        let (outcome, _) = self.or_by_sets(task, limits, PropertySet::EMPTY, search)?;
+        let (outcome, _) = cancellable(task, limits, || {
+            self.or_by_sets(task, limits, PropertySet::EMPTY, search)
+        })?;
         Ok(outcome)
     }
 
@@ -68,7 +71,9 @@ impl Engine for Fast {
             })?;
             Ok((outcome, open.get()))
         };
-        let (outcome, open) = self.or_by_sets(&both, limits, endless, search)?;
+        let (outcome, open) = cancellable(&both, limits, || {
+            self.or_by_sets(&both, limits, endless, search)
+        })?;
         let ruled_out = match outcome.is_whole() {
             true => endless.iter().filter(|it| !open.contains(*it)).collect(),
             false => PropertySet::EMPTY,
@@ -214,6 +219,25 @@ impl Fast {
         };
         self.swift(reductions).explore(rules, limits)
     }
+}
+
+/// Applies the limits to the work on the calling thread: compiling, decision diagrams and replaying an error.
+fn cancellable(
+    task: &Task,
+    limits: &Limits,
+    search: impl FnOnce() -> Result<(Outcome, PropertySet), Failure>,
+) -> Result<(Outcome, PropertySet), Failure> {
+    let begin = Instant::now();
+    let deadline = Deadline::new(limits, begin).with_grace();
+    deadline.run(search).unwrap_or_else(|limit| {
+        let outcome = Outcome {
+            asked: task.asked,
+            cut_off: Some(limit),
+            time: begin.elapsed(),
+            ..Outcome::default()
+        };
+        Ok((outcome, task.asked))
+    })
 }
 
 /// What is known of all states together, if nothing is violated, and the properties that are left open.

@@ -4,7 +4,7 @@
 //! connected part of the graph of the transitions that its loop may have. If such a part has all that the
 //! loop has to have, it is a counterexample, and without one there is none.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -68,7 +68,7 @@ pub fn find(
 
 /// The parts that have every mark that the loop needs, and in which every slow thread goes on or has
 /// nothing to do.
-fn parts_with_all(part: &[usize], inside: &[Edge], facts: &[u64], wanted: &Loop) -> Vec<usize> {
+fn parts_with_all(part: &[usize], inside: &[Edge], facts: &[u64], wanted: &Loop) -> HashSet<usize> {
     let mut marks: HashMap<usize, Vec<u32>> = HashMap::new();
     for edge in inside {
         marks.entry(part[edge.from]).or_default().push(edge.marks);

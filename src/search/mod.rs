@@ -4,6 +4,7 @@
 //! is one, of slots and groups ([`rules`]), and the fast search knows nothing else. An [`Engine`] turns a
 //! program into an [`Outcome`].
 
+pub(crate) mod cancel;
 pub mod coverage;
 pub mod fast;
 pub mod found;

@@ -10,7 +10,7 @@ use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::space::{Space, Transition};
-use super::{Extent, Limit};
+use super::{Extent, Limit, cancel};
 use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};
 
@@ -144,6 +144,7 @@ impl<S: Eq + Hash> Explored<S> {
     #[must_use]
     pub fn best(&self, numbers: impl IntoIterator<Item = usize>) -> Option<usize> {
         numbers.into_iter().min_by(|one, other| {
+            cancel::checkpoint();
             let by_cost = self.cost(*one).cmp(&self.cost(*other));
             by_cost.then_with(|| self.choices(*one).cmp(&self.choices(*other)))
         })
@@ -157,6 +158,7 @@ impl<S: Eq + Hash> Explored<S> {
 
     /// Notes a path to a state. The answer is the state's number if it is cheaper than all before.
     fn reach(&mut self, state: S, cost: Cost, from: Option<(usize, usize)>) -> Option<usize> {
+        cancel::checkpoint();
         let (number, is_new) = self.states.insert_full(state);
         let arrival = Arrival { cost, from };
         if is_new {
@@ -197,6 +199,18 @@ pub fn explore<S: Space>(
     stop: impl Fn(Extent) -> Option<Limit>,
 ) -> Result<Explored<S::State>, Panicked> {
     let mut found = Explored::new();
+    match cancel::catch(|| explore_into(&mut found, space, stop)) {
+        Ok(result) => result?,
+        Err(limit) => found.cut_off = Some(limit),
+    }
+    Ok(found)
+}
+
+fn explore_into<S: Space>(
+    found: &mut Explored<S::State>,
+    space: &S,
+    stop: impl Fn(Extent) -> Option<Limit>,
+) -> Result<(), Panicked> {
     let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
     let mut explored: usize = 0;
     let initial = guarded(|| space.initial(), Vec::new)?;
@@ -247,7 +261,7 @@ pub fn explore<S: Space>(
             break;
         }
     }
-    Ok(found)
+    Ok(())
 }
 
 /// The model error in a state, with the choice of the failing transition. Stopped time has no such choice.
@@ -298,6 +312,7 @@ pub(super) fn guarded<T>(
     path: impl FnOnce() -> Vec<usize>,
 ) -> Result<T, Panicked> {
     catch_unwind(AssertUnwindSafe(run)).map_err(|payload| {
+        let payload = cancel::pass_through(payload);
         let message = payload
             .downcast_ref::<String>()
             .cloned()

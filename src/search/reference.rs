@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use super::cancel::{self, Deadline};
 use super::coverage::Coverage;
 use super::lasso::{self, Edge};
 use super::memory::{self, Lookout};
@@ -40,11 +41,18 @@ pub fn walk<S: Space>(space: &S, asked: PropertySet, limits: &Limits) -> Result<
         let limit = limits.exceeded(begin, extent);
         limit.or_else(|| lookout.limit(|| 0))
     };
+    let deadline = Deadline::new(limits, begin);
+    let _scope = deadline.enter();
     let found = plain::explore(space, stop).map_err(|panicked| failure(&panicked))?;
-    let mut violations = first_violations(space, &found, asked);
-    let mut cut_off = found.cut_off;
+    let rebuilt = deadline
+        .with_grace()
+        .run(|| first_violations(space, &found, asked));
+    let (mut violations, mut cut_off) = match rebuilt {
+        Ok(violations) => (violations, found.cut_off),
+        Err(limit) => (BTreeMap::new(), Some(limit)),
+    };
     if cut_off.is_none() {
-        match endless(space, &found, begin, limits) {
+        match cancel::catch(|| endless(space, &found, begin, limits)).and_then(|it| it) {
             Ok(more) => violations.extend(more),
             Err(limit) => cut_off = Some(limit),
         }
@@ -114,6 +122,7 @@ fn endless<S: Space>(
         .collect();
     let edges = edges(space, found, begin, limits)?;
     for wanted in &loops {
+        limits.is_over(begin).map_or(Ok(()), Err)?;
         let lasso = lasso::find(&facts, &of(wanted, &edges, &facts), wanted, |states| {
             found.best(states)
         });

@@ -5,6 +5,7 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
+use super::cancel;
 use super::naive;
 use super::rules::{Kind, Loop, Rules};
 use super::trap::{self, Traps};
@@ -97,8 +98,12 @@ impl Space for Interpreted {
     }
 
     fn transitions(&self, node: &Node) -> Vec<Transition<Node>> {
-        let events = self.checked.events(node).into_iter();
-        events.map(|event| self.transition(node, &event)).collect()
+        let mut transitions = Vec::new();
+        for event in self.checked.events(node) {
+            cancel::checkpoint_growing(transitions.len(), size_of::<Transition<Node>>());
+            transitions.push(self.transition(node, &event));
+        }
+        transitions
     }
 
     fn violated(&self, node: &Node) -> PropertySet {

@@ -15,6 +15,7 @@ use std::time::Instant;
 
 use stateright::{Checker, Model, Path};
 
+use super::cancel::{Deadline, MEMORY_STRIDE};
 use super::memory::{self, Lookout};
 use super::trap::{self, Traps};
 use super::{
@@ -121,9 +122,14 @@ impl Stock {
         outcome.states = checker.unique_state_count();
         outcome.transitions = checker.state_count() - 1; // It counts the initial state among them.
         outcome.depth = checker.max_depth() - 1;
-        Ok(checker
-            .discovery(to_the_end.property.name())
-            .map(|path| counterexample(to_the_end, path)))
+        let rebuild = || {
+            let path = checker.discovery(to_the_end.property.name());
+            path.map(|path| counterexample(to_the_end, path))
+        };
+        Ok(match &to_the_end.until {
+            Some(until) => until.run(&until.deadline().with_grace(), rebuild).flatten(),
+            None => rebuild(),
+        })
     }
 }
 
@@ -174,6 +180,8 @@ struct Until {
     reached: OnceLock<Limit>,
     /// Whether the search is over, so that nothing has to end any more.
     is_walked: AtomicBool,
+    /// Set once a state has so many events that limits must be checked between them.
+    is_wide: AtomicBool,
 }
 
 impl Until {
@@ -184,7 +192,20 @@ impl Until {
             lookout: Lookout::default(),
             reached: OnceLock::new(),
             is_walked: AtomicBool::new(false),
+            is_wide: AtomicBool::new(false),
         })
+    }
+
+    fn deadline(&self) -> Deadline {
+        Deadline::new(&self.limits, self.begin)
+    }
+
+    /// Runs `work`, and records the limit if it is cancelled.
+    fn run<T>(&self, deadline: &Deadline, work: impl FnOnce() -> T) -> Option<T> {
+        deadline
+            .run(work)
+            .map_err(|limit| self.reached.set(limit))
+            .ok()
     }
 
     fn is_over(&self) -> bool {
@@ -236,12 +257,30 @@ impl Model for ToTheEnd {
     }
 
     fn actions(&self, node: &Node, actions: &mut Vec<Event>) {
-        if !self.until.as_ref().is_some_and(|until| until.is_over()) {
-            actions.extend(self.events(node));
+        let searching = self
+            .until
+            .as_ref()
+            .filter(|it| !it.is_walked.load(Ordering::Relaxed));
+        let Some(until) = searching else {
+            return self.checked.actions(node, actions);
+        };
+        if !until.is_over()
+            && let Some(events) = until.run(&until.deadline(), || self.events(node))
+        {
+            if events.len() > MEMORY_STRIDE {
+                until.is_wide.store(true, Ordering::Relaxed);
+            }
+            actions.extend(events);
         }
     }
 
     fn next_state(&self, node: &Node, event: Event) -> Option<Node> {
+        if let Some(until) = &self.until
+            && until.is_wide.load(Ordering::Relaxed)
+            && until.is_over()
+        {
+            return None;
+        }
         match self.checked.told(node, &event) {
             Ok(told) => {
                 if let Some(class) = told.lagged {

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError, RwLock, mpsc};
 use std::thread;
 
+use super::cancel::Deadline;
 use super::{Cause, Failure};
 
 /// The most threads that were seen to run at once.
@@ -81,7 +82,9 @@ pub(crate) fn each<T: Send, R: Send>(
     let places = places.map(|item| (Mutex::new(Some(item)), Mutex::new(None)));
     let places: Vec<_> = places.collect();
     let next = AtomicUsize::new(0);
+    let deadline = Deadline::current();
     let help = || {
+        let _scope = deadline.as_ref().map(Deadline::enter);
         while let Some((item, done)) = places.get(next.fetch_add(1, Ordering::Relaxed)) {
             let item = item.lock().unwrap_or_else(PoisonError::into_inner).take();
             let result = item.map(|item| catch_unwind(AssertUnwindSafe(|| work(item))));

@@ -12,6 +12,8 @@ use indexmap::IndexSet;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 
+use super::cancel;
+
 /// The error message, without a source place.
 pub(crate) const MESSAGE: &str = "this repeats forever within one tick, so no time can pass";
 
@@ -60,6 +62,7 @@ impl<S: Clone + Eq + Hash> Traps<S> {
                 break std::iter::successors(Some(from), |at| parents[*at]).collect();
             };
             for state in next {
+                cancel::checkpoint_growing(edges.len(), size_of::<S>());
                 let (to, is_new) = states.insert_full(state);
                 edges.push((from, to));
                 if is_new {

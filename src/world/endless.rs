@@ -6,6 +6,7 @@ use super::checked::{Checked, Node};
 use super::event::Event;
 use super::run::ModelError;
 use crate::language::program::{CodeId, Line, Pc, Program};
+use crate::search::cancel;
 use crate::search::trap::{MESSAGE, Traps};
 
 const WAY_OUT: &str =
@@ -98,6 +99,7 @@ impl Checked {
         }
         let mut steps = Vec::new();
         for (choice, event) in events.iter().enumerate() {
+            cancel::checkpoint_growing(choice, size_of::<Step>());
             let told = self
                 .told(node, event)
                 .ok()

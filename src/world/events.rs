@@ -9,6 +9,7 @@ use super::{Observation, Stepped, World};
 use crate::language::program::{
     ClientId, Line, Link, PauseOf, Program, ServerId, ServiceId, ThreadId,
 };
+use crate::search::cancel;
 
 impl State {
     /// Whether a thread has a step to take in this tick and has not taken it. Such a thread holds up
@@ -454,6 +455,7 @@ impl List<'_> {
     fn with_choices(&mut self, event: &Event) {
         let mut script = Some(Choices::new());
         while let Some(next) = script {
+            cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
             let mut state = self.state.clone();
             let mut seen = Vec::new();
             let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);

@@ -8,6 +8,7 @@ mod common;
 mod process;
 
 mod against_stateright;
+mod cancellation;
 mod catalogue;
 mod cluster;
 mod fast;

@@ -13,6 +13,7 @@ use indexmap::IndexSet;
 
 use super::blocks::Blocks;
 use super::diagram::{Diagrams, END, NONE, Set};
+use crate::search::cancel;
 use crate::search::rules::SlotSet;
 
 /// Enumerates the successors of a state, each with the label of its transition.
@@ -211,6 +212,7 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         diagrams: &mut Diagrams,
         blocks: &mut Blocks,
     ) -> Result<Set, String> {
+        cancel::checkpoint();
         let looked_at = self.parts.iter().enumerate();
         let looked_at = looked_at.filter_map(|(block, parts)| Some((block, parts.as_ref()?)));
         let looked_at: Vec<(usize, &Parts)> = looked_at.collect();
@@ -271,6 +273,7 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         if let Some(known) = self.led.get(&(set, leads, at)) {
             return *known;
         }
+        cancel::checkpoint();
         let edges = diagrams.edges(set).to_vec();
         let mut after = Vec::with_capacity(edges.len());
         for (value, rest) in edges {

@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::search::cancel::Deadline;
 use crate::search::{Extent, Limit, Limits, memory};
 
 /// What all workers of one process may use together.
@@ -38,6 +39,11 @@ impl Budget {
             granted: AtomicUsize::new(granted),
             begin: Instant::now(),
         }
+    }
+
+    /// The same limits, for checkpoints.
+    pub(super) fn deadline(&self) -> Deadline {
+        Deadline::new(&self.limits, self.begin)
     }
 
     /// How long the search has run.

@@ -3,6 +3,7 @@
 use super::expand::Expander;
 use super::graph::Traits;
 use super::space::{Space, Walker};
+use crate::search::cancel;
 use crate::search::plain::guarded;
 use crate::search::rules::Kind;
 
@@ -52,6 +53,7 @@ impl<'a> Guide<'a> {
     /// Shows the transitions of a state: what each is, and the number of the state that it leads to.
     #[inline]
     pub(super) fn steps(&mut self, number: u32, mut visit: impl FnMut(Kind, u32)) {
+        cancel::checkpoint();
         if let Some(graph) = self.space.graph() {
             return graph.steps(number, visit);
         }

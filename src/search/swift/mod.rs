@@ -226,6 +226,7 @@ impl Job {
         let job = Arc::clone(self);
         let begins = Mutex::new(begins);
         let work = move |worker: &mut timely::worker::Worker| {
+            let _scope = job.budget.deadline().enter();
             let begin = begins.lock().ok().and_then(|mut begins| begins.pop());
             let whole = |worker: &mut _| {
                 let share = flow::explore(worker, &job, begin.unwrap_or_default())?;
@@ -298,12 +299,15 @@ impl Job {
         };
         match Space::new(self, stores) {
             Some(space) => {
-                if let Some(failure) = paths::to_trouble(&space, summaries, threads) {
-                    return Err(failure);
-                }
-                self.look_for_violations(&space, summaries, threads, &mut found)?;
-                if found.cut_off.is_none() {
-                    self.look_for_loops(&space, threads, endings, &mut found)?;
+                let deadline = self.budget.deadline().with_grace();
+                let rebuilt = deadline.run(|| {
+                    paths::to_trouble(&space, summaries, threads).map_or(Ok(()), Err)?;
+                    self.look_for_violations(&space, summaries, threads, &mut found)?;
+                    self.look_for_loops(&space, threads, endings, &mut found)
+                });
+                match rebuilt {
+                    Ok(result) => result?,
+                    Err(limit) => found.cut_off = Some(limit),
                 }
             }
             None => found.cut_off = Some(Limit::States(states)),
@@ -321,7 +325,15 @@ impl Job {
         found: &mut Found,
     ) -> Result<(), Failure> {
         let first = first(summaries, self.violable.len());
-        if !first.is_empty() {
+        if self.budget.is_over().is_some() {
+            // The grace period may not suffice for all of them, so the shortest go first.
+            let mut goals: Vec<_> = first.clone().into_iter().collect();
+            goals.sort_by_key(|(_, cost)| cost.steps);
+            for goal in goals {
+                let path = paths::to_violations(space, &BTreeMap::from([goal]), threads);
+                found.violations.extend(path);
+            }
+        } else if !first.is_empty() {
             found.violations = paths::to_violations(space, &first, threads);
         }
         let mut violated = first.keys().map(|bit| self.violable[*bit]);

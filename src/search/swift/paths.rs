@@ -19,7 +19,7 @@ use super::sheets::Sheets;
 use super::space::Space;
 use crate::search::found::{Choices, Property};
 use crate::search::plain::{Cost, guarded};
-use crate::search::{Cause, Failure, threads};
+use crate::search::{Cause, Failure, cancel, threads};
 
 /// Which goals a state leads to, one bit each.
 type Marks = u32;
@@ -353,6 +353,7 @@ impl<'a> Marked<'a> {
             end: job.real_initial.clone(),
         };
         while path.cost != to {
+            cancel::checkpoint();
             steps.open(&path.end).ok()?;
             let step = steps
                 .steps()

@@ -62,7 +62,7 @@ impl Alive {
     }
 }
 
-/// How many transitions a bundle may have.
+/// How many transitions of a bundle can be cached.
 const MOST_MOVES: usize = u16::MAX as usize;
 
 impl Successors {
@@ -161,7 +161,9 @@ impl Successors {
                 if !bundle.needs.iter().all(has) {
                     continue;
                 }
-                let moves = self.moves_of::<N>(*number, bundle)?;
+                let Some(moves) = self.moves_of::<N>(*number, bundle)? else {
+                    return self.by_the_rules(state);
+                };
                 self.apply::<N>(moves, bundle);
             }
         }
@@ -191,9 +193,13 @@ impl Successors {
         fit
     }
 
-    /// The moves of a bundle in the opened state.
+    /// The moves of a bundle in the opened state; `None` if there are too many to cache.
     #[inline]
-    fn moves_of<const N: usize>(&mut self, number: u16, bundle: &Bundle) -> Result<Moves, Misfit> {
+    fn moves_of<const N: usize>(
+        &mut self,
+        number: u16,
+        bundle: &Bundle,
+    ) -> Result<Option<Moves>, Misfit> {
         let words = if N == 0 { self.before.len() } else { N };
         let key = &mut self.key;
         let seen = self.before.iter().zip(&bundle.mask);
@@ -206,7 +212,7 @@ impl Successors {
             key[words + alive.word] |= alive.bit;
         }
         match self.learned.find(number, key) {
-            Some(moves) => Ok(moves),
+            Some(moves) => Ok(Some(moves)),
             None => self.learn(number, bundle),
         }
     }
@@ -235,7 +241,7 @@ impl Successors {
     }
 
     #[cold]
-    fn learn(&mut self, number: u16, bundle: &Bundle) -> Result<Moves, Misfit> {
+    fn learn(&mut self, number: u16, bundle: &Bundle) -> Result<Option<Moves>, Misfit> {
         self.lay_out();
         let mut moves = std::mem::take(&mut self.moves);
         moves.clear();
@@ -244,16 +250,11 @@ impl Successors {
             count += self.learn_group((*group).into(), bundle, &mut moves)?;
         }
         if count > MOST_MOVES {
-            let label = self.rules.groups()[usize::from(bundle.groups[0])]
-                .label
-                .clone();
-            return Err(Misfit::Model(format!(
-                "`{label}` can happen in too many ways"
-            )));
+            return Ok(None);
         }
         let found = self.learned.insert(number, &self.key, count, &moves);
         self.moves = moves;
-        found.ok_or_else(|| Misfit::Model("there is too much to remember".to_string()))
+        Ok(found)
     }
 
     /// Writes down the moves of a group. The answer is how many there are.
@@ -556,6 +557,8 @@ impl Successors {
     /// The transitions by the rules alone.
     fn by_the_rules(&mut self, state: &[u64]) -> Result<(), Misfit> {
         let (kinds, all) = (&mut self.kinds, &mut self.next);
+        kinds.clear();
+        all.clear();
         self.whole.all(state, &mut self.packed, |kind, next| {
             kinds.push(kind);
             all.extend_from_slice(next);

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::names::{Names, Ranks};
 use super::pack::{Misfit, Packing};
+use crate::search::cancel;
 use crate::search::rules::{Kind, Rules, SlotSet, Slots};
 
 /// Takes transitions as the rules have them, one state after another.
@@ -76,6 +77,7 @@ impl Whole {
 
     /// Where one of the transitions leads, packed, and the numbers that were renamed.
     pub(super) fn take(&mut self, number: usize, packed: &mut [u64]) -> Result<&Ranks, Misfit> {
+        cancel::checkpoint_growing(number, size_of_val(packed));
         let mut next = std::mem::take(&mut self.next);
         next.clear();
         next.extend_from_slice(self.after(number));

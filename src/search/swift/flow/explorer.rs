@@ -9,7 +9,6 @@ use super::level::Level;
 use super::relay::{Begin, MANY, Waiting};
 use super::share::{Share, Summary, Trouble};
 use super::sink::Sink;
-use crate::search::Extent;
 use crate::search::plain::{Cost, guarded};
 use crate::search::swift::Job;
 use crate::search::swift::expand::Expander;
@@ -18,6 +17,7 @@ use crate::search::swift::order::{Order, PART};
 use crate::search::swift::pack::Misfit;
 use crate::search::swift::stopped::TimeCheck;
 use crate::search::swift::store::{Root, Store};
+use crate::search::{Extent, cancel};
 
 /// One worker of the search.
 pub(super) struct Explorer {
@@ -161,6 +161,9 @@ impl Explorer {
             if self.sink.is_full {
                 self.sink.send(&level.capability, LETTER, None, output);
             }
+            if self.sink.limit.is_some() {
+                break;
+            }
         }
         self.sink.put_away(&level.capability, cost);
         if level.left() == 0 {
@@ -204,7 +207,14 @@ impl Explorer {
     fn expand_one(&mut self, root: Root, cost: Cost) {
         self.sink.store.stand_at(root, &mut self.state);
         self.note_violations(cost);
-        let message = match guarded(|| self.open_state(), Vec::new) {
+        let opened = match cancel::catch(|| guarded(|| self.open_state(), Vec::new)) {
+            Ok(opened) => opened,
+            Err(limit) => {
+                self.sink.limit = Some(limit);
+                return;
+            }
+        };
+        let message = match opened {
             Ok(Ok(())) => {
                 self.transitions += self.expander.kinds().len() as u64;
                 self.note_steps(root);

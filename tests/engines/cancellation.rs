@@ -1,0 +1,96 @@
+//! Limits hold inside a single step. These searches would otherwise not finish.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost::search::{self, Engine, Fast, Limit, Limits, Outcome, Reference, Stock, Verdict};
+use fencepost::spec::Model;
+
+use crate::common::{asked_of, model};
+
+/// A model whose only step has `2^choices` outcomes.
+fn wide(choices: usize) -> Model {
+    let choices = "  either\n    n = 1\n  or\n    n = 2\n".repeat(choices);
+    model(&format!(
+        "name = 'wide'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  n: 0..3\n\
+         operation acquire\n  refuse unless n is 0\n{choices}  owner = caller for 3\n'''\n\
+         [client.worker]\ncopies = 2\ncode = 'acquire: lock.acquire'\n"
+    ))
+}
+
+fn assert_unknown(outcome: &Outcome, limit: Limit) {
+    assert!(!outcome.asked.is_empty());
+    for property in outcome.asked.iter() {
+        assert_eq!(outcome.verdict(property, &[]), Verdict::Unknown(limit));
+    }
+}
+
+fn assert_all_stop(limits: &Limits, limit: Limit) {
+    let model = wide(40);
+    let parallel = Fast {
+        threads: 2,
+        ..Fast::default()
+    };
+    let engines: [&dyn Engine; 4] = [
+        &Reference,
+        &Stock { threads: 2 },
+        &Fast::default(),
+        &parallel,
+    ];
+    for engine in engines {
+        assert_unknown(
+            &search::explore(engine, &model, asked_of(&model), limits).unwrap(),
+            limit,
+        );
+    }
+}
+
+#[test]
+fn a_timeout_ends_a_step() {
+    let time = Duration::from_millis(300);
+    assert_all_stop(
+        &Limits {
+            time: Some(time),
+            ..Limits::default()
+        },
+        Limit::Time(time),
+    );
+}
+
+#[test]
+fn an_interrupt_ends_a_step() {
+    let interrupt = Some(Arc::new(true.into()));
+    assert_all_stop(
+        &Limits {
+            interrupt,
+            ..Limits::default()
+        },
+        Limit::Interrupted,
+    );
+}
+
+#[test]
+fn a_memory_limit_ends_a_step() {
+    assert_all_stop(
+        &Limits {
+            memory: Some(1),
+            ..Limits::default()
+        },
+        Limit::Memory(1),
+    );
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_step_too_wide_for_the_transition_cache_is_still_explored() {
+    let model = wide(16);
+    let outcome = search::explore(
+        &Fast::default(),
+        &model,
+        asked_of(&model),
+        &Limits::default(),
+    )
+    .unwrap();
+    assert!(outcome.is_whole() && outcome.violations.is_empty());
+    assert!(outcome.transitions > 2 << 16, "each client can be first");
+}
