@@ -5,6 +5,9 @@ use super::fields::Fields;
 use super::keys::Key;
 use super::node::Node;
 
+/// The most errors reported for one file.
+const MAX_REPORTED: usize = 100;
+
 /// Mistakes found so far.
 #[derive(Debug, Default)]
 pub(crate) struct Errors(Vec<SpecError>);
@@ -46,8 +49,15 @@ impl Errors {
         let first = self.0.iter().find_map(SpecError::origin);
         let first = first.map(ToString::to_string);
         let mut errors: Vec<SpecError> = Vec::new();
+        let mut omitted = None;
         for error in self.0 {
             if !errors.contains(&error) {
+                if errors.len() == MAX_REPORTED {
+                    omitted = Some(SpecError::new(format!(
+                        "more than {MAX_REPORTED} errors; fix these to see the rest"
+                    )));
+                    break;
+                }
                 errors.push(error);
             }
         }
@@ -55,6 +65,7 @@ impl Errors {
             let origin = error.origin().map(ToString::to_string);
             (origin != first, origin, error.span().map(|span| span.start))
         });
+        errors.extend(omitted);
         errors
     }
 

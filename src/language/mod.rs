@@ -11,6 +11,7 @@ pub mod clocks;
 pub mod diagnostic;
 pub(crate) mod foreign;
 pub mod format;
+mod limits;
 pub mod liveness;
 pub mod network;
 pub mod page;

@@ -11,3 +11,4 @@ mod fmt;
 mod language_page;
 mod model_files;
 mod schema;
+mod size_limits;

@@ -3,7 +3,7 @@
 use super::token::{Piece, Token};
 use crate::language::ast::{At, Name, Span};
 use crate::language::diagnostic::Diagnostic;
-use crate::language::foreign;
+use crate::language::{foreign, limits};
 
 /// How deep expressions and blocks can lie in one another.
 pub(super) const MOST_DEPTH: usize = 64;
@@ -17,6 +17,8 @@ pub(super) struct Cursor<'a> {
     at: usize,
     /// How deep the expression is that is being read.
     pub(super) depth: usize,
+    /// The most levels of operators, indexes and fields in any operand of the current chain.
+    pub(super) height: usize,
 }
 
 impl<'a> Cursor<'a> {
@@ -26,6 +28,7 @@ impl<'a> Cursor<'a> {
             pieces,
             at: 0,
             depth: 0,
+            height: 0,
         }
     }
 
@@ -184,6 +187,12 @@ impl<'a> Cursor<'a> {
             _ => return None,
         };
         Some(way.to_string())
+    }
+
+    /// Accounts for tree levels that a loop builds above the operands parsed so far.
+    pub(super) fn add_height(&mut self, levels: usize) -> Read<()> {
+        self.height += levels;
+        limits::EXPRESSION_DEPTH.check(self.height, &self.here())
     }
 
     /// Goes one level deeper; too deep is a mistake.

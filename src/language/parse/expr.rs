@@ -31,29 +31,11 @@ impl Cursor<'_> {
 
     /// An expression that is no choice: in front of `if` and the like.
     pub(super) fn or(&mut self) -> Read<ExprAt> {
-        self.left("or", BinaryOp::Or, Cursor::and)
+        self.chain(&[("or", BinaryOp::Or)], Cursor::and)
     }
 
     fn and(&mut self) -> Read<ExprAt> {
-        self.left("and", BinaryOp::And, Cursor::not)
-    }
-
-    fn left(
-        &mut self,
-        word: &str,
-        op: BinaryOp,
-        side: fn(&mut Self) -> Read<ExprAt>,
-    ) -> Read<ExprAt> {
-        let start = self.start();
-        let mut value = side(self)?;
-        while self.is_at(&[word]) {
-            let span = self.here();
-            self.advance();
-            let other = side(self)?;
-            let binary = Expr::Binary(Box::new(value), at(op, span), Box::new(other));
-            value = at(binary, self.since(start));
-        }
-        Ok(value)
+        self.chain(&[("and", BinaryOp::And)], Cursor::not)
     }
 
     fn not(&mut self) -> Read<ExprAt> {
@@ -139,34 +121,17 @@ impl Cursor<'_> {
 
     /// A sum: what stands in bounds, times, and sides of comparisons.
     pub(super) fn sum(&mut self) -> Read<ExprAt> {
-        self.signs(
+        self.chain(
             &[("+", BinaryOp::Plus), ("-", BinaryOp::Minus)],
             Cursor::product,
         )
     }
 
     fn product(&mut self) -> Read<ExprAt> {
-        self.signs(
+        self.chain(
             &[("*", BinaryOp::Times), ("/", BinaryOp::Over)],
             Cursor::unary,
         )
-    }
-
-    fn signs(
-        &mut self,
-        signs: &[(&str, BinaryOp)],
-        side: fn(&mut Self) -> Read<ExprAt>,
-    ) -> Read<ExprAt> {
-        let start = self.start();
-        let mut value = side(self)?;
-        while let Some((_, op)) = signs.iter().find(|(sign, _)| self.is_at_sign(sign)) {
-            let span = self.here();
-            self.advance();
-            let other = side(self)?;
-            let binary = Expr::Binary(Box::new(value), at(*op, span), Box::new(other));
-            value = at(binary, self.since(start));
-        }
-        Ok(value)
     }
 
     fn unary(&mut self) -> Read<ExprAt> {
@@ -193,7 +158,7 @@ impl Cursor<'_> {
             return Ok(value);
         }
         let mut call = into_call(value)?;
-        self.suffixes(&mut call)?;
+        self.deeper(|line| line.suffixes(&mut call))?;
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
     }
 
@@ -201,6 +166,7 @@ impl Cursor<'_> {
     /// pushed, sent.
     pub(super) fn place(&mut self) -> Read<ExprAt> {
         let start = self.start();
+        let siblings = std::mem::take(&mut self.height);
         let mut value = self.primary()?;
         loop {
             if self.take_sign(".") {
@@ -217,8 +183,10 @@ impl Cursor<'_> {
             {
                 value = self.arguments(value, start)?;
             } else {
+                self.height = self.height.max(siblings);
                 return Ok(value);
             }
+            self.add_height(1)?;
         }
     }
 
@@ -324,11 +292,11 @@ impl Cursor<'_> {
         // `first` alone is a name like any other.
         let is_first = self.word_ahead(1) == Some("of") || self.word_ahead(2) == Some("in");
         if self.is_at(&["any"]) || is_first && self.is_at(&["first"]) {
-            return self.pick(start);
+            return self.deeper(|line| line.pick(start));
         }
         // A variable may be named so, too.
         if self.word_ahead(2) == Some("with") && self.take(&["record"]) {
-            return self.record_with(start);
+            return self.deeper(|line| line.record_with(start));
         }
         if super::cursor::is_reserved(word) {
             return Err(self.unexpected(BEGINNING));
@@ -357,7 +325,7 @@ impl Cursor<'_> {
         self.advance();
         let gather_span = gather_span.start..self.since(start).end;
         let Some(gather) = gather else {
-            let inner = Box::new(self.place()?);
+            let inner = Box::new(self.deeper(Cursor::place)?);
             let found = match word {
                 Some("left") => Expr::LeftOf(inner),
                 Some("version") => Expr::VersionOf(inner),
@@ -365,7 +333,7 @@ impl Cursor<'_> {
             };
             return Ok(Some(at(found, self.since(start))));
         };
-        let inner = self.called()?;
+        let inner = self.deeper(Cursor::called)?;
         if gather == Gather::Count && matches!(inner.node, Expr::Name(_) | Expr::Index(..)) {
             return Ok(Some(at(Expr::LengthOf(Box::new(inner)), self.since(start))));
         }

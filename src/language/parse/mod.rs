@@ -6,6 +6,7 @@
 //! declarations at the left margin are put together.
 
 pub(super) mod block;
+mod chain;
 mod cursor;
 mod expr;
 pub(super) mod indent;

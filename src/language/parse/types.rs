@@ -4,6 +4,7 @@ use super::cursor::{Cursor, Read};
 use super::expr::at;
 use super::token::Token;
 use crate::language::ast::{At, Declaration, Param, TypeExpr};
+use crate::language::limits;
 
 /// The words that types begin with.
 const TYPE_WORDS: [&str; 12] = [
@@ -29,6 +30,7 @@ impl Cursor<'_> {
         if is_choice {
             let mut words = vec![self.name("a word to choose")?];
             while self.take(&["or"]) {
+                limits::WORDS.check(words.len() + 1, &self.here())?;
                 words.push(self.name("a word to choose")?);
             }
             return Ok(at(TypeExpr::Choice(words), self.since(start)));
@@ -124,6 +126,7 @@ impl Cursor<'_> {
         let ty = self.type_()?;
         let mut per = Vec::new();
         while self.take(&["per"]) {
+            limits::DIMENSIONS.check(per.len() + 1, &self.here())?;
             per.push(self.type_()?);
         }
         let guarded_by = match self.take(&["guarded", "by"]) {

@@ -3,9 +3,9 @@
 use crate::document::words::quoted;
 use crate::language::program::{Type, Value};
 
-use super::env::{Env, Variable, VariableEnv, beginnings, members};
+use super::env::{Env, VariableEnv, beginnings, declared, members};
 use super::report::Report;
-use super::unread::declared;
+use super::size::owners;
 
 /// All are explored, so they have to be few.
 const MOST_WAYS: usize = 65_536;
@@ -44,18 +44,6 @@ fn ways_of(env: &Env<'_>, ty: &Type, initial: &Value) -> usize {
             ways_of(env, of, each).saturating_pow(exponent)
         }
         (ty, Value::Any) => beginnings(env, ty).unwrap_or(1),
-        _ => 1,
-    }
-}
-
-/// How many servers or clients have a variable of their own.
-fn owners(env: &Env<'_>, variable: &Variable) -> usize {
-    match variable {
-        Variable::State(service, _) => env.services[*service].servers.into(),
-        Variable::Client(kind, _) => {
-            let clients = env.clients.iter().filter(|client| client.kind == *kind);
-            clients.count()
-        }
         _ => 1,
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::document::words::{listed, quoted};
 use crate::language::ast::{self, Item, Span, StateKind};
+use crate::language::limits;
 use crate::language::page::{Page, Parameter};
 use crate::language::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Type};
 
@@ -13,6 +14,7 @@ use super::env::{
 };
 use super::number::number_of;
 use super::report::Report;
+use super::size;
 use super::spelled::{self, Owner};
 use super::types::initial;
 
@@ -49,10 +51,20 @@ pub(super) fn declare<'p>(page: &'p Page, report: &mut Report) -> Env<'p> {
         promises: Vec::new(),
         changed: false,
         shift: 0,
+        code_size: 0,
+        state_size: 0,
         crashes: Vec::new(),
         partition: None,
     };
     for parameter in all_parameters(page) {
+        if let Some(words) = &parameter.one_of
+            && let Err(error) = limits::WORDS.check(words.len(), &(0..0))
+        {
+            report
+                .in_page(parameter.place, error.title)
+                .note(error.notes.concat())
+                .help(error.help.concat());
+        }
         if RESERVED.contains(&parameter.name.as_str()) {
             let title = format!("{} cannot be a name", quoted(&parameter.name));
             report.in_page(parameter.place, title).note(format!(
@@ -339,7 +351,7 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
             _ => {}
         }
     }
-    let limit = usize::from(u8::MAX);
+    let limit = usize::from(u8::MAX) - 1;
     if env.locks.len() > limit || env.data.len() > limit {
         report.nowhere(format!(
             "there are more than {limit} locks or protected values"
@@ -422,7 +434,7 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
             continue;
         };
         // Locks and protected values are numbered in the order of the text.
-        let places = table_size(env, &variable.ty);
+        let places = size::values(env, &variable.ty);
         match innermost_mut(&mut variable.ty) {
             Type::Grant(lock) => {
                 *lock = number_of(locks);
@@ -460,13 +472,6 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
 
 fn first_of(mut services: impl Iterator<Item = usize>, service: usize) -> usize {
     services.position(|one| one == service).unwrap_or(0)
-}
-
-fn table_size(env: &Env<'_>, ty: &Type) -> usize {
-    match ty {
-        Type::Table(domain, member) => super::env::members(env, domain) * table_size(env, member),
-        _ => 1,
-    }
 }
 
 fn innermost_mut(ty: &mut Type) -> &mut Type {
@@ -511,6 +516,13 @@ fn variable(
     for per in field.per.iter().rev() {
         let domain = spelled::domain(env, owner, per, report)?;
         ty = Type::Table(domain, Box::new(ty));
+    }
+    let values = size::values(env, &ty);
+    env.state_size = env.state_size.saturating_add(values);
+    if !report.within(limits::TYPE_SIZE, values, &field.name.span)
+        || !report.within(limits::STATE_SIZE, env.state_size, &field.name.span)
+    {
+        return None;
     }
     let value = match &field.initial {
         None => initial(&ty),
@@ -634,6 +646,11 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Report) {
         match &item.node {
             Item::Operation { name, params, body } => {
                 let known = &env.services[service].operations;
+                if !report.within(limits::DECLARATIONS, known.len() + 1, &name.span)
+                    || !report.within(limits::ARGUMENTS, params.len(), &name.span)
+                {
+                    return;
+                }
                 if known.iter().any(|other| other.name.node == name.node) {
                     twice(name, "operation", report);
                     continue;

@@ -4,10 +4,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::language::ast::Span;
+use crate::language::limits;
 use crate::language::program::{Line, Pc};
-
-/// The most lines that one code can have.
-const MOST: usize = 60_000;
 
 /// A place in code that lines can go to, known or not.
 pub(super) type Mark = Pc;
@@ -74,7 +72,7 @@ impl Emit {
     }
 
     fn add(&mut self, line: Line, span: &Span, bounded: bool) {
-        if self.lines.len() >= MOST {
+        if self.lines.len() >= limits::INSTRUCTIONS.max {
             self.too_long = true;
             return;
         }
@@ -128,7 +126,12 @@ impl Emit {
                 ..Finished::default()
             };
         }
-        self.line(ending, &(0..0));
+        self.lines.push(Emitted {
+            line: ending,
+            span: 0..0,
+            label: None,
+            bounded: false,
+        });
         let targets = self.resolved();
         let reached = self.reached(&targets);
         // A jump to what follows anyway is left out.

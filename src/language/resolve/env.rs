@@ -52,6 +52,10 @@ pub(super) struct Env<'p> {
     pub promises: Vec<(Ticks, bool)>,
     /// The most ticks by which an instant is moved.
     pub shift: Ticks,
+    /// The statements and expression nodes lowered in this pass.
+    pub code_size: usize,
+    /// The values of the variables declared so far, each counted once.
+    pub state_size: usize,
     /// What may crash and restart.
     pub crashes: Vec<CrashRule>,
     /// How the network may part.
@@ -177,6 +181,28 @@ pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
         Domain::Choice(words) => usize::from(*words),
         Domain::YesNo => 2,
     }
+}
+
+/// All variables that are declared, with the text in which they are.
+pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e VariableEnv)> {
+    let mut all = Vec::new();
+    for (position, service) in env.services.iter().enumerate() {
+        let own = |(index, one)| (service.text.source, Variable::State(position, index), one);
+        all.extend(service.state.iter().enumerate().map(own));
+        let common = |(index, one)| (service.text.source, Variable::Shared(position, index), one);
+        all.extend(service.shared.iter().enumerate().map(common));
+    }
+    for (position, kind) in env.kinds.iter().enumerate() {
+        let own = |(index, one)| (kind.text.source, Variable::Client(position, index), one);
+        all.extend(kind.state.iter().enumerate().map(own));
+    }
+    for (position, node) in env.nodes.iter().enumerate() {
+        let source = env.page.nodes.iter().find(|page| page.name == node.name);
+        let source = source.map_or(0, |page| page.source);
+        let own = |(index, one)| (source, Variable::Node(position, index), one);
+        all.extend(node.state.iter().enumerate().map(own));
+    }
+    all
 }
 
 /// How many values a variable can begin with that can begin with any; `None` if they have no bounds.

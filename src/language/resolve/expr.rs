@@ -7,7 +7,7 @@ use crate::language::program::{Base, Domain, Expr, Place, ServerId, Type, Value}
 
 use super::clocks;
 use super::constant;
-use super::lower::{Bound, Context, Found, Lower, Meant, Typed};
+use super::lower::{Bound, Context, Found, Lower, Meant, Typed, with_stack};
 use super::number::number_of;
 use super::spelled;
 use super::types::{Ty, can_be_none, fits, in_words, number, optional};
@@ -16,6 +16,11 @@ use super::walk;
 impl Lower<'_, '_> {
     /// An expression; `expected` is the type that is expected where it stands, if there is one.
     pub(super) fn expr(&mut self, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+        self.env.code_size += 1;
+        with_stack(|| self.expr_node(expr, expected))
+    }
+
+    fn expr_node(&mut self, expr: &ExprAt, expected: Option<&Type>) -> Typed {
         let span = &expr.span;
         match &expr.node {
             ast::Expr::Number(value) => self.constant_number(*value, span),

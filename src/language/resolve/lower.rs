@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::document::words::quoted;
 use crate::language::ast::{self, ExprAt, Span};
+use crate::language::limits;
 use crate::language::page::{Constant, Parameter};
 use crate::language::program::{self, Base, Expr, Place, Type, Value};
 
@@ -15,6 +16,11 @@ use super::number::number_of;
 use super::report::Report;
 use super::spelled::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};
+
+/// Runs one level of a recursion, on a new stack segment if little stack is left.
+pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {
+    stacker::maybe_grow(512 << 10, 4 << 20, recurse)
+}
 
 /// What kind of code it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,6 +130,10 @@ pub(super) struct Lower<'a, 'p> {
     pub returns: bool,
     /// How often text stood for its lines once more.
     pub copies: usize,
+    /// The number of enclosing blocks, including those of inlined procedures.
+    pub depth: usize,
+    /// The number of labels so far, including inlined ones.
+    pub label_count: usize,
 }
 
 /// What a name of a scope stands for.
@@ -203,6 +213,8 @@ impl<'a, 'p> Lower<'a, 'p> {
             moved: Vec::new(),
             returns: false,
             copies: 0,
+            depth: 0,
+            label_count: 0,
         };
         lower.report.source = Some(lower.text().source);
         lower
@@ -449,8 +461,9 @@ impl<'a, 'p> Lower<'a, 'p> {
     pub(super) fn finish(mut self, ending: program::Line) -> (Finished, Vec<program::Variable>) {
         self.resolve_gotos();
         if self.emit.too_long {
-            self.report.error(&(0..0), "this code is too long");
+            self.report.exceed(limits::INSTRUCTIONS, &(0..0));
         }
+        self.emit.too_long |= self.report.has_exceeded_limit();
         let locals = self.locals.iter().map(|local| {
             let known = local
                 .variable

@@ -21,6 +21,7 @@ pub(super) mod paths;
 mod place;
 mod program;
 mod report;
+mod size;
 mod spelled;
 mod statement;
 pub(super) mod summary;
@@ -57,6 +58,9 @@ pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
         return Err(report.into_found());
     }
     learn(&mut env, &mut report);
+    if report.has_exceeded_limit() {
+        return Err(report.into_found());
+    }
     let classes = close(&mut env);
     env.used_procedures.clear();
     env.assigned.clear();
@@ -78,6 +82,9 @@ pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
     program.delay_notices();
     if let Err(why) = program.make_links() {
         report.nowhere(why);
+    }
+    size::check_state(&env, &program, &mut report);
+    if !report.is_empty() {
         return Err(report.into_found());
     }
     Ok(program)
@@ -116,7 +123,7 @@ fn learn(env: &mut Env<'_>, report: &mut Report) {
         env.changed = false;
         env.growing = None;
         program::program(env, report);
-        if !env.changed {
+        if !env.changed || report.has_exceeded_limit() {
             break;
         }
         if round == ROUNDS {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::document::words::quoted;
 use crate::language::ast::{self, At, Item};
+use crate::language::limits;
 use crate::language::page::OWN_FAULTS;
 use crate::language::program::{
     Act, Client, ClientKind, Code, CodeId, Delay, Domain, Expr, Fault, Forget, Handler, Line,
@@ -34,6 +35,7 @@ struct Made<'e, 'p, 'r> {
 /// Lowers all code. Mistakes are reported unless the report is quiet.
 pub(super) fn program(env: &mut Env<'_>, report: &mut Report) -> Program {
     let page = env.page;
+    env.code_size = 0;
     let mut made = Made {
         env,
         report,
@@ -202,6 +204,10 @@ impl Made<'_, '_, '_> {
                 }
                 _ => {}
             }
+            let rules = made.acts.len().max(made.faults.len());
+            if !self.report.within(limits::DECLARATIONS, rules, &item.span) {
+                break;
+            }
         }
         self.one_restart(items, source);
         let known = &self.env.services[service];
@@ -301,6 +307,7 @@ impl Made<'_, '_, '_> {
             lower.block(body);
         });
         let (domains, condition, within) = head;
+        self.check_bindings(&domains, &item.span);
         let code_made = &self.codes[usize::from(code)];
         let known = Service {
             state: self.env.services[service]
@@ -319,6 +326,12 @@ impl Made<'_, '_, '_> {
             code,
             span: item.span.start..end,
         });
+    }
+
+    fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
+        let sizes = domains.iter().map(|domain| env::members(self.env, domain));
+        self.report
+            .within(limits::BINDINGS, sizes.fold(1, usize::saturating_mul), span);
     }
 
     fn fault(
@@ -352,6 +365,7 @@ impl Made<'_, '_, '_> {
             head = lower.act_head(binders, condition, None);
             lower.block(body);
         });
+        self.check_bindings(&head.0, &name.span);
         let always = Expr::Value(crate::language::program::Value::YesNo(true));
         let condition = Some(head.1).filter(|condition| *condition != always);
         let known = Service {

@@ -1,8 +1,11 @@
 //! The mistakes that are found.
 
+use std::collections::HashSet;
+
 use crate::document::words::did_you_mean;
 use crate::language::ast::Span;
 use crate::language::diagnostic::Diagnostic;
+use crate::language::limits::Limit;
 use crate::language::page::Located;
 
 /// Gathers mistakes. While it is quiet, nothing is kept: types are still being worked out then.
@@ -13,9 +16,33 @@ pub(super) struct Report {
     /// The code text that is being looked at.
     pub source: Option<u16>,
     found: Vec<Located>,
+    /// The first exceeded limit, kept even while quiet. It stops the resolver and replaces all other
+    /// errors, which may result from stopping.
+    exceeded: Option<Located>,
 }
 
 impl Report {
+    /// Whether `count` is within the limit. If not, this is reported.
+    pub(super) fn within(&mut self, limit: Limit, count: usize, span: &Span) -> bool {
+        if count > limit.max {
+            self.exceed(limit, span);
+        }
+        count <= limit.max
+    }
+
+    pub(super) fn exceed(&mut self, limit: Limit, span: &Span) {
+        self.exceeded.get_or_insert_with(|| Located {
+            source: self.source,
+            diagnostic: limit.error(span),
+            beside: None,
+            parameter: None,
+        });
+    }
+
+    pub(super) fn has_exceeded_limit(&self) -> bool {
+        self.exceeded.is_some()
+    }
+
     /// A mistake at this place of the code text.
     pub(super) fn error(&mut self, span: &Span, title: impl Into<String>) -> Mistake<'_> {
         let source = self.source;
@@ -60,26 +87,23 @@ impl Report {
 
     /// Whether nothing was found.
     pub(super) fn is_empty(&self) -> bool {
-        self.found.is_empty()
+        self.found.is_empty() && self.exceeded.is_none()
     }
 
     /// All that was found, in the order of the texts. Copies of a client share their text: what is wrong
     /// in it is said once.
     pub(super) fn into_found(mut self) -> Vec<Located> {
+        if let Some(exceeded) = self.exceeded {
+            return vec![exceeded];
+        }
         self.found
             .sort_by_key(|one| (one.source, one.diagnostic.span.start));
-        let mut kept: Vec<Located> = Vec::new();
-        for one in self.found {
-            let known = kept.iter().any(|other| {
-                (other.source, other.parameter) == (one.source, one.parameter)
-                    && other.diagnostic.span == one.diagnostic.span
-                    && other.diagnostic.title == one.diagnostic.title
-            });
-            if !known {
-                kept.push(one);
-            }
-        }
-        kept
+        let mut seen = HashSet::new();
+        self.found.retain(|one| {
+            let Diagnostic { span, title, .. } = &one.diagnostic;
+            seen.insert((one.source, one.parameter, span.clone(), title.clone()))
+        });
+        self.found
     }
 }
 

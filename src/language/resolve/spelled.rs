@@ -2,14 +2,15 @@
 
 use crate::document::words::{listed, quoted};
 use crate::language::ast::{self, At, Expr, ExprAt, TypeExpr};
-use crate::language::foreign;
 use crate::language::page::Constant;
 use crate::language::program::{DataId, Domain, LockId, Type, Value};
+use crate::language::{foreign, limits};
 
 use super::constant::{self, Parameters};
 use super::env::{Env, Text, beginnings, innermost, members};
 use super::number::number_of;
 use super::report::Report;
+use super::size;
 use super::types::{can_be_none, in_words, initial, number};
 
 /// Whose declaration it is.
@@ -72,7 +73,10 @@ pub(super) fn type_of(
     name: &str,
     report: &mut Report,
 ) -> Option<Type> {
-    match &ty.node {
+    if report.has_exceeded_limit() {
+        return None;
+    }
+    let resolved = match &ty.node {
         TypeExpr::YesNo => Some(Type::YesNo),
         TypeExpr::Range(low, high) => {
             let low = constant_number(env, owner, low, report)?;
@@ -119,7 +123,10 @@ pub(super) fn type_of(
             Some(Type::Set(Box::new(member), most?))
         }
         TypeExpr::Named(word) => record(env, owner, ty, word, name, report),
-    }
+    }?;
+    report
+        .within(limits::TYPE_SIZE, size::values(env, &resolved), &ty.span)
+        .then_some(resolved)
 }
 
 fn server(
@@ -209,6 +216,13 @@ fn record(
             .nearest(word, known);
         return None;
     };
+    let depth = name.matches('.').count() + 1;
+    if !report.within(limits::FIELDS, fields.len(), &ty.span)
+        || !report.within(limits::RECORD_DEPTH, depth, &ty.span)
+    {
+        return None;
+    }
+    let mut values = 0;
     let mut resolved = Vec::new();
     for field in fields {
         if let Some(per) = field.per.first() {
@@ -217,14 +231,20 @@ fn record(
         let nested = format!("{name}.{}", field.name.node);
         // A record that contains itself would have no end.
         if let TypeExpr::Named(inner) = &field.ty.node
-            && nested.matches('.').count() > 4
+            && depth > 4
         {
-            report.error(&field.ty.span, format!("{} contains itself", quoted(inner)));
+            report
+                .error(&field.ty.span, format!("{} contains itself", quoted(inner)))
+                .note("or more than 5 records are nested directly, which is the limit");
             return None;
         }
         let field_type = type_of(env, owner, &field.ty, &nested, report)?;
         if let Type::Grant(_) | Type::Data(_) = field_type {
             report.error(&field.ty.span, "grants and data are variables of their own");
+            return None;
+        }
+        values += size::values(env, &field_type);
+        if !report.within(limits::TYPE_SIZE, values, &field.name.span) {
             return None;
         }
         resolved.push((field.name.node.clone(), field_type));

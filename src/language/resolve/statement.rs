@@ -10,18 +10,40 @@ mod ways;
 
 use crate::document::words::{listed, quoted};
 use crate::language::ast::{self, At, Block, Expr as Ast, ExprAt, Span, Stmt};
+use crate::language::limits;
 use crate::language::program::{Basis, Expr, Line, Type, Value};
 
 use super::env::{Part, Variable};
-use super::lower::{Context, Found, GoTo, Lower};
+use super::lower::{Context, Found, GoTo, Lower, with_stack};
 use super::number::number_of;
 use super::types::{Ty, fits, in_words};
 
 impl Lower<'_, '_> {
     /// Statements, one after another.
     pub(super) fn block(&mut self, block: &Block) {
+        self.depth += 1;
         for statement in block {
-            self.statement(statement);
+            self.report
+                .within(limits::INLINED_DEPTH, self.depth, &statement.span);
+            if self.report.has_exceeded_limit() {
+                break;
+            }
+            self.env.code_size += 1;
+            with_stack(|| self.statement(statement));
+            self.check_limits(&statement.span);
+        }
+        self.depth -= 1;
+    }
+
+    /// Reports a limit that the statement just lowered has exceeded.
+    fn check_limits(&mut self, span: &Span) {
+        let names = self.env.effects.len().max(self.env.notices.len());
+        self.report.within(limits::NAMES, names, span);
+        self.report.within(limits::LABELS, self.label_count, span);
+        self.report
+            .within(limits::CODE_SIZE, self.env.code_size, span);
+        if self.emit.too_long {
+            self.report.exceed(limits::INSTRUCTIONS, span);
         }
     }
 
@@ -149,6 +171,7 @@ impl Lower<'_, '_> {
         self.labels[self.label_scope]
             .known
             .insert(name.node.clone(), (mark, name.span.clone()));
+        self.label_count += 1;
         self.emit.label = Some(name.node.as_str().into());
         self.emit.line(Line::Step, &name.span);
         self.block(body);

@@ -7,7 +7,7 @@ use crate::document::words::quoted;
 use crate::language::ast::Span;
 use crate::language::program::Type;
 
-use super::env::{Assigned, Env, Variable, VariableEnv, innermost};
+use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
 use super::lower::{Found, Lower};
 use super::report::Report;
 
@@ -84,28 +84,6 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
     } else {
         mistake.help("leave it out, or look at it somewhere");
     }
-}
-
-/// All variables that are declared, with the text in which they are.
-pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e VariableEnv)> {
-    let mut all = Vec::new();
-    for (position, service) in env.services.iter().enumerate() {
-        let own = |(index, one)| (service.text.source, Variable::State(position, index), one);
-        all.extend(service.state.iter().enumerate().map(own));
-        let common = |(index, one)| (service.text.source, Variable::Shared(position, index), one);
-        all.extend(service.shared.iter().enumerate().map(common));
-    }
-    for (position, kind) in env.kinds.iter().enumerate() {
-        let own = |(index, one)| (kind.text.source, Variable::Client(position, index), one);
-        all.extend(kind.state.iter().enumerate().map(own));
-    }
-    for (position, node) in env.nodes.iter().enumerate() {
-        let source = env.page.nodes.iter().find(|page| page.name == node.name);
-        let source = source.map_or(0, |page| page.source);
-        let own = |(index, one)| (source, Variable::Node(position, index), one);
-        all.extend(node.state.iter().enumerate().map(own));
-    }
-    all
 }
 
 /// Whether an onlooker reads it.

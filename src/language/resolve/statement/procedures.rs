@@ -2,6 +2,7 @@
 
 use crate::document::words::{counted, quoted};
 use crate::language::ast::{self, ExprAt, Span};
+use crate::language::limits;
 use crate::language::program::{Expr, Line};
 use crate::language::resolve::declare::arguments;
 use crate::language::resolve::lower::{Bound, Labels, Lower};
@@ -86,13 +87,10 @@ impl Lower<'_, '_> {
     /// measure.
     pub(super) fn has_room(&mut self, span: &Span) -> bool {
         self.copies += 1;
-        let room = self.emit.len() <= 20_000 && self.copies <= 5_000;
-        if !room {
-            self.report
-                .error(span, "this code is too long")
-                .note("procedures, `repeat` and `for each` stand for their text");
-        }
-        room
+        self.report.within(limits::EXPANSIONS, self.copies, span)
+            && self
+                .report
+                .within(limits::INSTRUCTIONS_BEFORE_EXPANSION, self.emit.len(), span)
     }
 
     pub(super) fn bind_arguments(

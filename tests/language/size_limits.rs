@@ -1,0 +1,187 @@
+//! Oversized programs get one error that names a documented limit, and large ones keep their meaning.
+
+use fencepost::property::Property;
+use fencepost::spec::ModelFile;
+
+use crate::common;
+
+const DOCUMENTED: &str = include_str!("../../docs/limits.md");
+
+/// A lock with extra declarations, statements before its grant, and client steps.
+fn model(declarations: &str, statements: &str, steps: &str) -> String {
+    format!(
+        "name = 'large'\n[service.lock]\ncode = '''\n{declarations}\n\
+         state\n  owner: grant\n  n: 0..1 = 1\n  b: yes/no\n\
+         operation acquire\n  refuse if b or n is 0\n  {statements}\n  owner = caller\n'''\n\
+         [client.worker]\ncopies = 2\ncode = '''\nlock.acquire\n{steps}\n'''\n"
+    )
+}
+
+/// Repeats the text with `#` replaced by 0, 1, … and `@` by the following number.
+fn numbered(count: usize, text: &str) -> String {
+    let copy = |index: usize| {
+        text.replace('#', &index.to_string())
+            .replace('@', &(index + 1).to_string())
+    };
+    (0..count).map(copy).collect()
+}
+
+/// A chain of procedures with this body, the last of which makes the lock exclusive.
+fn procedures(count: usize, body: &str) -> String {
+    let chain = numbered(count, &format!("procedure p#\n{body}"));
+    model(
+        &format!("{chain}procedure p{count}\n  refuse unless owner is nobody"),
+        "p0",
+        "",
+    )
+}
+
+fn only_error(text: &str) -> String {
+    let errors = ModelFile::parse("large.toml", text).map(drop).unwrap_err();
+    assert_eq!(errors.len(), 1, "{}", errors[0].title());
+    assert!(errors[0].line_and_column().is_some());
+    errors[0].title().to_string()
+}
+
+#[track_caller]
+fn exceeds(text: &str, limit: &str) {
+    let title = only_error(text);
+    assert!(title.contains(limit), "{title}");
+    let row = title.replace("more than ", "").replacen(' ', " | ", 1);
+    assert!(DOCUMENTED.contains(&format!("| {row} |")), "{row}");
+}
+
+fn is_exclusive(text: &str) -> bool {
+    !common::violated(&common::explore(&common::model(text))).contains(Property::DoubleGrant)
+}
+
+#[test]
+fn long_expressions_are_rejected() {
+    for (link, count, limit) in [
+        (" + n", 4_000, "operands"),
+        (" and b", 20_000, "operands"),
+        (" / 1", 1_000, "levels"),
+        ("[0]", 20_000, "levels"),
+        (".f", 20_000, "levels"),
+    ] {
+        exceeds(
+            &model("", &format!("refuse if n{}", link.repeat(count)), ""),
+            limit,
+        );
+    }
+    let nested = "(".repeat(20) + "n" + &(" + n".repeat(50) + ")").repeat(20);
+    exceeds(&model("", &format!("n = {nested}"), ""), "levels");
+    for prefix in [
+        "left of ",
+        "count of ",
+        "any x in ",
+        "a.b at ",
+        "record r with f = ",
+    ] {
+        let title = only_error(&model("", &format!("n = {}n", prefix.repeat(2_000)), ""));
+        assert!(title.contains("more than 64 levels"), "{title}");
+    }
+}
+
+#[test]
+fn long_code_is_rejected() {
+    exceeds(&procedures(5_000, "  p@\n"), "nested blocks");
+    exceeds(&procedures(40, "  p@\n  p@\n"), "unrolled iterations");
+    exceeds(&model("", "", &numbered(20_000, "a#: want\n")), "labels");
+    let branches = "if b\n    refuse\n  else ".repeat(20_000);
+    exceeds(
+        &model("", &format!("{branches}\n    refuse"), ""),
+        "instructions",
+    );
+    let unrolled = format!(
+        "repeat 64\n    repeat 64\n      refuse if no{}",
+        " or no".repeat(200)
+    );
+    exceeds(&model("", &unrolled, ""), "after inlining");
+}
+
+#[test]
+fn oversized_declarations_are_rejected() {
+    let variable = |ty: &str| format!("state\n  t: {ty}\n");
+    let records = numbered(
+        4,
+        &format!(
+            "record r#\n{}",
+            numbered(50, "  f#: T\n").replace('T', "r@")
+        ),
+    );
+    for (declarations, limit) in [
+        (
+            variable(&format!("yes/no{}", " per 0..9".repeat(9))),
+            "values in one",
+        ),
+        (
+            variable(&format!("data{}", " per 0..9999".repeat(9))),
+            "values in one",
+        ),
+        (variable(&format!("id{}", " per 0..0".repeat(300))), "`per`"),
+        (
+            variable(&("queue of ".repeat(3) + "id" + &" at most 64".repeat(3))),
+            "values in one",
+        ),
+        (
+            variable("r0") + &records + "record r4\n  f: id",
+            "values in one",
+        ),
+        (
+            variable("r") + "record r\n  f: queue of r at most 1",
+            "records nested",
+        ),
+        (
+            variable("r") + "record r\n" + &numbered(257, "  f#: id\n"),
+            "fields",
+        ),
+        (variable(&(numbered(255, "w# or ") + "last")), "words"),
+        (
+            numbered(7, "state\n  t#: id per 0..9999\n"),
+            "state of the model",
+        ),
+        (numbered(254, "operation o#\n"), "in one service"),
+        (numbered(255, "fault f#\n  b = no\n"), "in one service"),
+        (
+            format!("operation o({})", numbered(255, "a#: id, ")),
+            "arguments",
+        ),
+        (
+            numbered(5, "for any 0..9 x#, ") + "when b\n  b = no",
+            "combinations",
+        ),
+    ] {
+        exceeds(&model(&declarations, "", ""), limit);
+    }
+    exceeds(&model("", "", &numbered(255, "effect e#\n")), "effects");
+    let per_client = "wait until t[1][1]\nstate\n  t: yes/no per 1..200 per 1..200";
+    exceeds(&model("", "", per_client), "state of the model");
+}
+
+#[test]
+fn long_chains_within_the_limits_keep_their_meaning() {
+    let guarded = |condition: &str| {
+        model(
+            "",
+            &format!("refuse if owner is not nobody and ({condition})"),
+            "",
+        )
+    };
+    for count in [22, 100, 1_000] {
+        // With n = 1, each repetition adds 1.
+        let sum = format!("0{}", " - n + 3 - n".repeat(count));
+        assert!(is_exclusive(&guarded(&format!("{sum} is {count}"))));
+        assert!(!is_exclusive(&guarded(&format!("{sum} > {count}"))));
+    }
+    assert!(is_exclusive(&guarded(&("b or ".repeat(3_000) + "not b"))));
+    assert!(is_exclusive(&procedures(1_000, "  p@\n")));
+}
+
+#[test]
+fn a_flood_of_errors_is_cut_short_with_a_notice() {
+    let text = model("", &numbered(300, "refuse if unknown#\n  "), "");
+    let errors = ModelFile::parse("large.toml", &text).map(drop).unwrap_err();
+    assert_eq!(errors.len(), 101);
+    assert!(errors[100].title().starts_with("more than 100 errors"));
+}
