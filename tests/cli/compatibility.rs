@@ -296,3 +296,15 @@ fn released_flags_still_exist() {
         }
     }
 }
+
+#[test]
+fn a_property_that_format_2_did_not_ask_does_not_fail_its_files() {
+    expect_exit(
+        0,
+        &check_text(include_str!("models/format-2-stuck-trylock.toml"), &[]),
+    );
+    expect_exit(
+        0,
+        &check_text(include_str!("models/format-2-too-many-jobs.toml"), &[]),
+    );
+}
