@@ -119,7 +119,7 @@ impl Layout {
         for row in rows {
             match row {
                 Row::Code { line, .. } => {
-                    placed.push(builder.line(line, &lines[placed.len() + 1..]))
+                    placed.push(builder.line(line, &lines[placed.len() + 1..]));
                 }
                 Row::Comment(comment) if comment.is_heading() => {
                     let next = lines.get(placed.len()).map(|line| line.indent);
