@@ -277,6 +277,7 @@ fn the_text_in_full_is_the_same_model() {
 
 /// Any program of steps under any rule becomes code without a mistake.
 #[test]
+#[ignore = "exhaustive"]
 fn every_short_form_can_be_written_in_full() {
     let steps = [
         "read",

@@ -389,6 +389,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn the_simplest_formula_is_proposed() {
         let axes = ["pause=1..20", "ttl=1..20"];
         assert_eq!(shape(&axes, |v| v[0] > 7), place("pause >= 8"));
@@ -456,6 +457,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(crate::effort::cases(4, 256))]
+
         /// Whatever is proposed is true of every cell; and what lies in the family is found.
         #[test]
         fn a_proposal_matches_every_cell(

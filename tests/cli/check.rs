@@ -149,6 +149,7 @@ fn a_limit_of_nothing_is_no_limit() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_violation_found_before_the_cut_is_a_violation() {
     let output = fencepost(&[
         "check",
@@ -201,6 +202,7 @@ fn the_same_command_prints_the_same_but_for_the_time() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn nothing_is_wider_than_eighty_columns_but_commands_and_addresses() {
     let worlds: [&[&str]; 5] = [
         &["--fencing", "off"],

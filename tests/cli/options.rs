@@ -126,6 +126,7 @@ fn the_study_guide_is_told_alike_by_all_engines() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_sweep_says_the_same_with_any_number_of_threads() {
     let told = |options: &[&str]| {
         let output = fencepost(&[&["sweep", "pause=11..14", "ttl=12..14"], options].concat());

@@ -54,6 +54,7 @@ fn the_commands_of_the_table_run() {
 
 /// The table of the properties that decide is that of the code.
 #[test]
+#[ignore = "exhaustive"]
 fn the_table_of_what_decides_is_true() {
     use fencepost::property::Property;
     use fencepost::spec::Fencing;

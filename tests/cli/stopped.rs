@@ -84,6 +84,7 @@ fn a_timeout_is_that_of_the_command_and_not_of_each_world() {
 
 /// The three worlds of the study guide have some hundreds of states each.
 #[test]
+#[ignore = "exhaustive"]
 fn states_are_counted_in_all_worlds_together() {
     let report = |options: &[&str]| {
         let output = crate::process::fencepost(&[&["check", "--format", "json"], options].concat());
@@ -101,6 +102,7 @@ fn states_are_counted_in_all_worlds_together() {
 
 /// In the order of the cells, however many threads there are.
 #[test]
+#[ignore = "exhaustive"]
 fn a_sweep_counts_the_states_of_its_cells() {
     let told = |options: &[&str]| {
         let sweep = ["sweep", "ttl=3..12", "--csv", "-"];

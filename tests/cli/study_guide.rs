@@ -294,6 +294,7 @@ fn b_waits_a_tick_for_each_tick_of_the_lease_until_a_has_finished() {
 
 // 6.5: the grid of 140 runs and its inequality, with A first within a tick.
 #[test]
+#[ignore = "exhaustive"]
 fn the_inequality_holds_in_each_of_the_140_cells() {
     let cells = grid::written(Fencing::Off).unwrap();
     assert_eq!(cells.len(), 140);
@@ -501,6 +502,7 @@ fn the_comparison_matters_for_two_writes_under_one_lease_only() {
 
 // 9: no run of the guide has leases that overlap, the corrupted one included.
 #[test]
+#[ignore = "exhaustive"]
 fn no_run_of_the_grid_has_overlapping_leases() {
     for ttl in grid::TTLS {
         for pause in grid::PAUSES {

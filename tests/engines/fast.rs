@@ -9,7 +9,7 @@ use fencepost::search::{self, Engine, Limits, Outcome, Reference};
 use fencepost::spec::{Fencing, Model};
 use proptest::prelude::*;
 
-use crate::common::effort::{cases, sample, scale};
+use crate::common::effort::{cases, scale};
 use crate::common::{
     any_model, any_symmetric_model, asked_of, max_states, model, models_of_the_catalogue,
     short_form, study_guide, study_guide_with, task, workers,
@@ -168,8 +168,9 @@ fn ids_that_no_client_has_made() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_study_guide_under_every_rule() {
-    for fencing in sample(Fencing::ALL) {
+    for fencing in Fencing::ALL {
         compare(&study_guide(fencing));
     }
 }
@@ -213,7 +214,7 @@ fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
 }
 
 proptest! {
-    #![proptest_config(cases(4, 96))]
+    #![proptest_config(cases(2, 96))]
 
     #[test]
     fn arbitrary_models(model in any_model()) {

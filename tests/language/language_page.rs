@@ -4,10 +4,10 @@
 use std::fs;
 
 use fencepost::property::Property;
-use fencepost::search::Outcome;
+use fencepost::search::{self, Fast, Limits, Outcome};
 use fencepost::spec::{Model, ModelFile, Override};
 
-use crate::common::{explore, model};
+use crate::common::{asked_of, explore, model};
 
 const PAGE: &str = include_str!("../../docs/language.md");
 const YOUR_SYSTEM: &str = include_str!("../../docs/your-system.md");
@@ -73,6 +73,7 @@ fn one_pause_is_enough_to_lose_an_update() {
 
 /// Every model of the pages that says what it expects gets that, and says something of every property.
 #[test]
+#[ignore = "exhaustive"]
 fn every_expectation_of_the_pages_is_met() {
     let mut variants = 0;
     for text in [samples(PAGE, "toml"), samples(YOUR_SYSTEM, "toml")].concat() {
@@ -82,7 +83,13 @@ fn every_expectation_of_the_pages_is_met() {
             let model = file
                 .model(Some(&variant.name), &[])
                 .unwrap_or_else(|mistakes| panic!("{}", mistakes[0]));
-            let outcome = explore(&model);
+            let outcome = search::explore(
+                &Fast::default(),
+                &model,
+                asked_of(&model),
+                &Limits::default(),
+            )
+            .unwrap();
             for property in outcome.asked.iter() {
                 let expected = variant.expect.get(&property).map(|it| it.verdict.word());
                 assert_eq!(
@@ -156,6 +163,7 @@ fn without_the_fence_the_second_model_is_the_first() {
 
 /// The parts of models are parts: of a service, or of a client of the second model.
 #[test]
+#[ignore = "exhaustive"]
 fn every_fragment_is_a_part_of_a_model() {
     let fragments = samples(PAGE, "fence");
     assert_eq!(fragments.len(), 2, "those of the page");

@@ -97,6 +97,7 @@ fn all_engines_agree_on_random_programs() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn all_engines_agree_on_random_texts() {
     let explored = each_seed(seeds(6, 60), |seed| {
         let text = text(seed);

@@ -80,6 +80,7 @@ const FOUND: [(&str, &str, &str, &str); 10] = [
 ];
 
 #[test]
+#[ignore = "exhaustive"]
 fn engines_agree_on_what_has_been_found() {
     for (what, servers, lock, client) in FOUND {
         let text = text(servers, lock, client);

@@ -7,6 +7,7 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::*;
+use crate::effort::scale;
 use crate::search::found::{Property, PropertySet};
 use crate::search::plain;
 use crate::search::rules::{Group, Kind, Loop, Meaning, Owner, Part, Slot, SlotSet, Slots};
@@ -733,8 +734,13 @@ fn compare(
 
 #[test]
 fn random_programs_are_searched_as_the_naive_walk_does() {
-    let sizes: Vec<_> = (0..150).map(check).collect();
-    assert!(sizes.iter().any(|states| *states > 1_000), "{sizes:?}");
+    let sizes: Vec<_> = (0..scale(12, 150)).map(check).collect();
+    let compared = sizes.iter().filter(|states| **states > 0).count();
+    assert!(3 * compared > sizes.len(), "{sizes:?}");
+    assert!(
+        sizes.iter().any(|states| *states > scale(10, 1_000)),
+        "{sizes:?}"
+    );
 }
 
 /// Random rules with several families of loops per property, one of them with a fact per client.

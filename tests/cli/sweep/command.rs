@@ -15,6 +15,7 @@ fn a_grid_its_legend_and_its_boundary() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn fencing_of_writes_leaves_a_third_kind_of_cell() {
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15", "--fencing", "on"]);
     insta::assert_snapshot!(stdout(&output));
@@ -38,6 +39,7 @@ fn a_grid_too_wide_is_folded_into_eighty_columns() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_formula_that_is_right_succeeds() {
     let axes = ["sweep", "pause=8..16", "ttl=10..15", "--formula"];
     let output = fencepost(&[&axes[..], &["pause >= max(12, ttl)"]].concat());
@@ -53,6 +55,7 @@ fn a_formula_that_is_right_succeeds() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_formula_off_by_one_is_caught_and_its_cells_are_listed() {
     let formula = "pause > max(12, ttl) or pause = 8 and ttl > 13";
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15", "--formula", formula]);

@@ -96,6 +96,7 @@ fn the_json_says_everything() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_svg_is_xml_with_title_axes_units_legend_and_boundary() {
     let arguments = [
         "pause=8..16",

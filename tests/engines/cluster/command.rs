@@ -96,6 +96,7 @@ fn prints_the_report_of_one(processes: usize, arguments: &[&str], expected: i32)
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn two_processes_print_the_report_of_one() {
     for (fencing, expected) in [("off", 1), ("on", 0), ("reads", 0)] {
         prints_the_report_of_one(2, &["study-guide", "--fencing", fencing], expected);
@@ -111,6 +112,7 @@ fn three_processes_print_the_report_of_many_worlds() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "exhaustive"]
 fn ctrl_c_on_one_process_makes_the_verdicts_unknown() {
     let model = large();
     for pressed in [0, 1] {
@@ -151,6 +153,7 @@ fn ctrl_c_ends_the_wait_for_others() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_killed_process_is_noticed() {
     let model = large();
     for victim in [0, 1] {

@@ -222,6 +222,7 @@ delay = [1, 1]
 /// its promise for executions of any length, and who stops in time believes nothing wrong. The data are not
 /// safe all the same.
 #[test]
+#[ignore = "exhaustive"]
 fn redlock_keeps_its_promise_and_the_data_are_not_safe() {
     let found = |set: &[&str]| {
         let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));

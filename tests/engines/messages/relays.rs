@@ -84,6 +84,7 @@ fn a_message_between_servers_can_be_lost() {
 /// A gateway hands writes on. Each client asks in time, and what it has asked for may be done when its lease of four
 /// ticks is over, and another client's write before it. Through one gateway they keep their order.
 #[test]
+#[ignore = "exhaustive"]
 fn a_write_that_is_handed_on_is_judged_by_when_its_client_asked() {
     let with = |gateways: u8, delay: &str| {
         format!(

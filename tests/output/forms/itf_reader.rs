@@ -114,6 +114,7 @@ fn a_lasso_says_where_its_loop_begins() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_long_trace_is_read() {
     let trace = read(&first(Form::Itf, wandering(&["lock.servers=51"], 200)));
     assert_eq!(trace.states.len(), 201);

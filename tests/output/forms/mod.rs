@@ -70,6 +70,7 @@ fn files_of_several_worlds_are_named_after_them() {
 
 // Issue 4: a 200-step trace stays usable in every form. What that means in a browser is tried there.
 #[test]
+#[ignore = "exhaustive"]
 fn a_long_trace_has_every_form() {
     for servers in ["lock.servers=5", "lock.servers=51"] {
         let settings = ["resource.fencing=on", servers];

@@ -90,6 +90,7 @@ fn the_cheapest_overlap_can_be_worked_out_from_the_text() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_corrupted_run_with_an_innocent_lock_can_be_worked_out_from_the_text() {
     for fencing in [Fencing::Off, Fencing::On] {
         assert!(!agrees(&violation(

@@ -41,6 +41,7 @@ fn the_violation_is_named_and_painted_apart() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn servers_that_behave_alike_share_a_lane() {
     let model = study_guide_with(&["lock.servers=51"]);
     let texts = text_of(&svg::draw(&violation(&model, Property::StaleOverwrite)));
@@ -67,6 +68,7 @@ fn a_loop_is_marked() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn messages_are_arrows_from_lane_to_lane() {
     let trace = violation(
         &of_catalogue("redis-single", "as-documented", &[]),

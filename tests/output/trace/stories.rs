@@ -19,9 +19,10 @@ fn told(model: &Model, property: Property) -> String {
 }
 
 macro_rules! stories {
-    ($($name:ident: $property:expr, $world:expr;)*) => {
+    ($($(#[$attribute:meta])* $name:ident: $property:expr, $world:expr;)*) => {
         $(
             #[test]
+            $(#[$attribute])*
             fn $name() {
                 insta::assert_snapshot!(told(&$world, $property));
             }
@@ -39,6 +40,7 @@ stories! {
     stale_overwrite_in_spite_of_a_check: StaleOverwrite, with_program(Fencing::Off, CHECK);
     stale_overwrite_past_the_wrong_fence: StaleOverwrite, study_guide(Fencing::Ask);
     stale_overwrite_past_a_forgotten_bar: StaleOverwrite, with_fault("forgets-bar");
+    #[ignore = "exhaustive"]
     stale_overwrite_by_drifting_counters: StaleOverwrite, counters_that_drift(Fencing::On);
     stale_overwrite_by_a_message: StaleOverwrite, of_catalogue("redis-single", "as-documented", &[]);
     lost_update_without_fencing: LostUpdate, study_guide(Fencing::Off);
@@ -49,6 +51,7 @@ stories! {
     unlocked_write: UnlockedWrite, study_guide(Fencing::On);
     unlocked_write_by_one_that_ignores_denial: UnlockedWrite, with_fault("ignores-denial");
     false_rejection: FalseRejection, with_program(Fencing::Strict, TWO_WRITES);
+    #[ignore = "exhaustive"]
     false_rejection_by_drifting_counters: FalseRejection, counters_that_drift(Fencing::On);
     foreign_release: ForeignRelease, with_fault("releases-anyones");
     grant_overlap: GrantOverlap, with_fault("grants-while-held");
@@ -56,6 +59,7 @@ stories! {
     duplicate_effect: DuplicateEffect, with_fault("pays-twice");
     stale_read: StaleRead, with_fault("shows-it-again");
     token_order: TokenOrder, with_fault("repeats-token");
+    #[ignore = "exhaustive"]
     token_order_by_drifting_counters: TokenOrder, counters_that_drift(Fencing::On);
     stuck_lock: StuckLock, without_expiry();
     stuck_lock_without_a_release: StuckLock,

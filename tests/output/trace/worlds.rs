@@ -1,7 +1,7 @@
 //! Small models, and the paths that a search finds in them.
 
 use fencepost::property::Property;
-use fencepost::search::{self, Counterexample, Limits, Reference};
+use fencepost::search::{self, Counterexample, Fast, Limits};
 use fencepost::spec::{Fencing, Model, Override, catalogue};
 use fencepost::trace::Trace;
 use fencepost::world::{Checked, Event};
@@ -77,7 +77,7 @@ pub(crate) fn without_expiry() -> Model {
 /// The cheapest path that violates the property.
 pub(crate) fn counterexample(model: &Model, property: Property) -> Option<Counterexample> {
     let asked = [property].into_iter().collect();
-    let outcome = search::explore(&Reference, model, asked, &Limits::default());
+    let outcome = search::explore(&Fast::default(), model, asked, &Limits::default());
     outcome
         .expect("the model makes no mistake")
         .violations
