@@ -130,6 +130,7 @@ mod effort;
 pub mod explore;
 pub mod export;
 pub mod language;
+mod oracle;
 pub mod property;
 pub mod report;
 pub mod schedule;

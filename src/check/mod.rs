@@ -95,13 +95,22 @@ impl Run {
     ///
     /// # Errors
     /// If the model makes a mistake, or the checker has a defect.
-    pub fn of(job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
+    pub fn of(mut job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
         let asked: PropertySet = job.asked.iter().copied().collect();
-        let outcome = search::explore(engine, &job.model, asked, limits)?;
+        let (outcome, program) =
+            search::explore_widened(engine, &job.model.program, asked, limits)?;
+        crate::oracle::confirm_all(&program, &outcome)?;
+        job.model.program = program;
         let bounds = outcome.bounds(&job.model);
         let row = |property| {
             let verdict = outcome.verdict(property, &bounds);
+            let is_accepted = matches!(
+                (&verdict, &job.judge),
+                (Verdict::Unknown(_), Judge::Expectations(_))
+            ) && outcome.cut_off.is_none()
+                && job.model.expected_unknown.contains(property);
             let standing = match job.only_warns(property, &verdict) {
+                _ if is_accepted => Standing::Good,
                 true => Standing::Note,
                 false => job.judge.standing(&job.model, property, &verdict),
             };
@@ -172,7 +181,7 @@ impl Run {
 
     /// Why the row is a vacuous proof, if it is one.
     pub(crate) fn vacuity(&self, row: &Row) -> Option<String> {
-        vacuity::reason(&self.job.model, &self.outcome, row.property, &row.verdict)
+        vacuity::reason(&self.outcome, row.property, &row.verdict)
     }
 
     /// The error message if the run checked nothing, which fails it: no property applies to the model, or
@@ -224,9 +233,25 @@ impl Job {
             Standing::Violated | Standing::Unknown => {
                 !self.asked_by_name && !self.model.expected.contains(property)
             }
-            Standing::Good | Standing::Finding | Standing::Note | Standing::Unexpected(_) => false,
+            Standing::Unexpected(_) => return self.expects_older_work_done(property, verdict),
+            Standing::Good | Standing::Finding | Standing::Note => false,
         };
-        is_unrequested && !self.model.format_asks(property)
+        is_unrequested
+            && !self.model.format_asks(property)
+            && !self.model.expected_unknown.contains(property)
+    }
+
+    /// In format 2, `work-done` ignores an attempt that stays open, so a variant can expect it to hold although
+    /// it expects a stuck lock.
+    fn expects_older_work_done(&self, property: Property, verdict: &Verdict) -> bool {
+        let Judge::Expectations(expected) = &self.judge else {
+            return false;
+        };
+        let stuck = expected.get(&Property::StuckLock);
+        self.model.format.number == 2
+            && property == Property::WorkDone
+            && matches!(verdict, Verdict::Violated(_))
+            && stuck.is_some_and(|it| it.verdict.word() == verdict.word())
     }
 }
 

@@ -9,6 +9,7 @@ use super::run::{Done, Run, wrong};
 use super::value::Val;
 use crate::language::program::{Answer, Lost, Machine, Pc};
 use crate::world::observation::Observation;
+use crate::world::signal::Signal;
 
 /// How an operation ended at one server.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,7 +56,7 @@ impl Run<'_> {
         call: &CallOp,
         args: &[Val],
         servers: &[u8],
-        _sent: bool,
+        sent: bool,
     ) -> Done<Vec<(u8, Outcome)>> {
         let world = self.world;
         let thread = self.thread_of(caller);
@@ -63,6 +64,14 @@ impl Run<'_> {
             None => self.loss(call.service, call.operation, servers.len(), Lost::Request)?,
             Some(_) => vec![true; servers.len()],
         };
+        let operation = &world.program.services[usize::from(call.service)].operations
+            [usize::from(call.operation)];
+        let needs_answer = !(sent && operation.can_write.is_empty());
+        if needs_answer {
+            for data in world.instant_reads(caller, call) {
+                self.signal(&Signal::ReadBegins(thread, *data));
+            }
+        }
         let mut outcomes = Vec::with_capacity(servers.len());
         for (server, reached) in servers.iter().zip(reached) {
             if !reached {
@@ -85,11 +94,31 @@ impl Run<'_> {
         if caller.is.server.is_none() {
             self.lose_answers(thread, call, &mut outcomes)?;
         }
+        if sent && needs_answer {
+            self.end_reads(caller, call, &[]);
+        }
         Ok(outcomes)
     }
 
+    /// Tells the monitors which reads of a call on the instant network were answered.
+    fn end_reads(&mut self, caller: &Routine, call: &CallOp, outcomes: &[(u8, Outcome)]) {
+        let world = self.world;
+        for data in world.instant_reads(caller, call) {
+            let home = world.program.data[usize::from(*data)].server;
+            let mut answers = outcomes
+                .iter()
+                .filter(|(_, it)| matches!(it, Outcome::Yes(_) | Outcome::No));
+            let is_answered = answers.any(|(server, _)| home.is_none_or(|home| home == *server));
+            self.signal(&Signal::ReadEnds(
+                world.thread_of(caller),
+                *data,
+                is_answered,
+            ));
+        }
+    }
+
     /// Which answers arrive.
-    fn lose_answers(
+    pub(super) fn lose_answers(
         &mut self,
         thread: u8,
         call: &CallOp,
@@ -416,7 +445,13 @@ impl Run<'_> {
     }
 
     /// What answers amount to goes where it belongs.
-    pub(super) fn answer(&mut self, call: &CallOp, outcomes: &[(u8, Outcome)]) -> Done<()> {
+    pub(super) fn answer(
+        &mut self,
+        caller: &Routine,
+        call: &CallOp,
+        outcomes: &[(u8, Outcome)],
+    ) -> Done<()> {
+        self.end_reads(caller, call, outcomes);
         let positive: Vec<&Vec<Val>> = outcomes
             .iter()
             .filter_map(|(_, outcome)| match outcome {

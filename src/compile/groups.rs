@@ -284,7 +284,10 @@ fn own_needs(world: &World, kind: &GroupKind) -> Vec<(u16, u16)> {
         GroupKind::Pause(pause) => {
             let pause = &world.layout.pauses[*pause];
             let mut needs = vec![(pause.paused, 0)];
-            if let [thread] = world.paused_by[&pause.of].as_slice() {
+            if let [thread] = world.paused_by[&pause.of].as_slice()
+                && world.handlers_stopped_by(pause.of).is_empty()
+                && !world.idles_as_holder[usize::from(*thread)].contains(&true)
+            {
                 needs.extend(free(*thread));
             }
             needs
@@ -688,6 +691,35 @@ pub(super) fn promises(program: &Program, layout: &Layout, monitors: &Monitors) 
             promised: promised.map(|slot| layout.monitors.start + slot),
         })
         .collect()
+}
+
+/// For each lock, the slot of its holder at each server.
+pub(super) fn grant_fields(program: &Program, layout: &Layout) -> Vec<Vec<u16>> {
+    let mut fields = vec![Vec::new(); program.locks.len()];
+    for (number, service) in program.services.iter().enumerate() {
+        let servers = layout.servers[number]
+            .iter()
+            .flat_map(|column| service.state.iter().zip(column));
+        for (variable, var) in servers.chain(service.shared.iter().zip(&layout.shared[number])) {
+            for field in grants(&variable.ty, &var.shape, var.at) {
+                fields[usize::from(field.lock)].push(field.to);
+            }
+        }
+    }
+    fields
+}
+
+/// For each thread and rest, whether it can wait there for ever as a holder.
+pub(super) fn idles_as_holder(program: &Program) -> Vec<Vec<bool>> {
+    let of = |thread| {
+        program
+            .thread_code(thread)
+            .rests
+            .iter()
+            .map(|rest| program.may_idle_as_holder(thread, rest.pc))
+            .collect()
+    };
+    (0..).take(program.threads.len()).map(of).collect()
 }
 
 /// A grant field: its lock and its slots.

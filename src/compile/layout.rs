@@ -169,8 +169,19 @@ pub(super) struct MachineSlots {
 #[derive(Clone, Debug)]
 pub(super) enum Timed {
     Timer(u16),
-    Grant { to: u16, left: u16 },
+    Grant {
+        to: u16,
+        left: u16,
+    },
     Instant(u16),
+    /// An instant whose order among all others is kept.
+    OrderedInstant(u16, super::value::Scalar),
+}
+
+impl NoticeSlots {
+    pub(super) fn all(&self) -> impl Iterator<Item = u16> {
+        std::iter::once(self.state).chain(self.value.iter().flat_map(Var::slots))
+    }
 }
 
 /// A belief that ends with a timer.

@@ -7,6 +7,7 @@
 //! Time passes in parts (`time`). The interpreter says the same about the same program, shares no code
 //! with this, and is held against it by random programs.
 
+mod activity;
 mod agree;
 mod beginning;
 mod bounds;
@@ -50,7 +51,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use self::forgets::Forgets;
-use self::kind::{Due, GroupKind, Ready};
+use self::kind::{Due, GroupKind};
 use self::layout::Layout;
 use self::lower::Lower;
 use self::restarts::Restarts;
@@ -62,6 +63,7 @@ use crate::language::program::Program;
 use crate::property::{Monitors, Property, PropertySet, marks};
 use crate::search::cancel;
 use crate::search::rules::{Group, Kind, Loop, Meaning, Part, Rules, Slot, SlotSet, Slots};
+use crate::world::cutoff::{Cutoff, Cutoffs};
 use crate::world::may_stop_time;
 
 pub use cover::Coverage;
@@ -195,11 +197,6 @@ impl Compiled {
             let mut run = Run::new(&self.world, state, &mut script);
             match run.event(&self.kinds[group], &self.acts[group]) {
                 Ok(false) => return Ok(is_cut),
-                Ok(true) if run.is_full => {
-                    return Err(
-                        "one effect has happened for more jobs than can be remembered".into(),
-                    );
-                }
                 Ok(true) => {
                     if let Some(violated) = self.world.layout.violated {
                         run.cells[usize::from(violated)] = run.violated;
@@ -233,37 +230,9 @@ impl Compiled {
         }
     }
 
-    /// Whether a thread has nothing to do, so that it need not take a step for ever.
-    fn has_nothing_to_do(&self, thread: u8, state: &Slots) -> bool {
-        let world = &self.world;
-        let at = usize::from(thread);
-        let pc = usize::from(state[usize::from(world.layout.threads[at].pc)]);
-        let is_paused = world.pauses_of[at]
-            .iter()
-            .any(|slot| state[usize::from(*slot)] > 0);
-        match world.ready[at].get(pc) {
-            None | Some(Ready::Free) => true,
-            Some(Ready::Now) => is_paused,
-            Some(Ready::When(is_so)) => {
-                let mut script = Script::default();
-                let so = Run::new(world, state, &mut script).is_yes(is_so);
-                is_paused || !so.unwrap_or(false)
-            }
-            Some(Ready::Notice(slot, has_end)) => {
-                is_paused || state[usize::from(*slot)] != 1 && !has_end
-            }
-            Some(Ready::Letters { links, has_end, .. }) => {
-                let mut script = Script::default();
-                let is_open = Run::new(world, state, &mut script).is_anything_open(links);
-                is_paused || is_open && !has_end
-            }
-            Some(Ready::Answers(slots, _)) => {
-                is_paused
-                    || slots
-                        .iter()
-                        .any(|slot| state[usize::from(*slot)] >= layout::CALL_WAITS)
-            }
-        }
+    /// The guards that have tripped so far.
+    pub(crate) fn cutoffs(&self) -> &Cutoffs {
+        &self.world.cutoffs
     }
 }
 
@@ -326,6 +295,18 @@ fn world(
             .map(|_| AtomicBool::new(false))
             .collect(),
         underived: AtomicBool::new(false),
+        cutoffs: Cutoffs::default(),
+        queues: (0..)
+            .take(program.clients.len())
+            .map(|client| {
+                (0..)
+                    .take(program.notices.len())
+                    .map(|it| program.notice_queue(client, it))
+                    .collect()
+            })
+            .collect(),
+        grant_fields: groups::grant_fields(&program, &layout),
+        idles_as_holder: groups::idles_as_holder(&program),
         promise_at,
         promises,
         first_rests,
@@ -531,10 +512,14 @@ impl Rules for Compiled {
         };
         let memory =
             usize::from(world.layout.monitors.start)..usize::from(world.layout.monitors.end);
-        let facts = world.monitors.facts(&state[memory], &is_running);
+        let facts = world
+            .monitors
+            .facts_with(&state[memory], &is_running, &|thread| {
+                world.activity(thread, state)
+            });
         let idle = slow(world).zip(world.monitors.facts_used()..);
         idle.fold(facts, |facts, (thread, bit)| {
-            facts | u64::from(self.has_nothing_to_do(thread, state)) << bit
+            facts | u64::from(world.has_nothing_to_do(thread, state)) << bit
         })
     }
 
@@ -544,8 +529,13 @@ impl Rules for Compiled {
         let remembered = remembered.map(|slot| first + slot);
         // Whether a client is running.
         let pauses = self.world.pauses_of.iter().flatten().copied();
+
         let idle = slow(&self.world).flat_map(|thread| sets::readiness_reads(&self.world, thread));
-        let all: BTreeSet<u16> = remembered.chain(pauses).chain(idle).collect();
+        let all: BTreeSet<u16> = remembered
+            .chain(pauses)
+            .chain(idle)
+            .chain(self.world.activity_reads())
+            .collect();
         all.into_iter().collect()
     }
 
@@ -599,10 +589,30 @@ impl Rules for Compiled {
     }
 
     fn executed(&self) -> Vec<u8> {
-        self.world.coverage.all()
+        [
+            &self.world.cutoffs.bits().to_le_bytes()[..],
+            &self.world.coverage.all(),
+        ]
+        .concat()
     }
 
     fn execute(&self, executed: &[u8]) {
-        self.world.coverage.add_all(executed);
+        if let Some((cutoffs, lines)) = executed.split_first_chunk() {
+            self.world.cutoffs.merge(u16::from_le_bytes(*cutoffs));
+            self.world.coverage.add_all(lines);
+        }
+    }
+
+    fn note_live_ids(&self, count: usize) {
+        if count
+            >= self
+                .world
+                .layout
+                .shapes(&self.world.program)
+                .fresh_id()
+                .into()
+        {
+            self.world.cutoffs.note(Cutoff::LiveIds);
+        }
     }
 }

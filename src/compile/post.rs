@@ -7,7 +7,7 @@ use super::layout::{
     Stage, UNWANTED, YES_COMES,
 };
 use super::lower::address;
-use super::run::{Done, Halt, Run, wrong};
+use super::run::{Done, Run, wrong};
 use super::value::Val;
 use crate::language::program::{Answer, Delay, Lost, Machine, Sender};
 use crate::world::observation::{Observation, Values};
@@ -40,11 +40,6 @@ impl<'a> Run<'a> {
 
     fn is_open(&self, letter: &LetterSlots) -> bool {
         !matches!(self.cell(letter.stage), LETTER_NO | LETTER_YES)
-    }
-
-    /// Whether an answer is still to come.
-    pub(super) fn is_anything_open(&self, links: &'a [usize]) -> bool {
-        self.awaited(links).any(|letter| self.is_open(letter))
     }
 
     /// Whether the answers that are there are enough, or can no longer be enough; `counts` are calls that
@@ -120,7 +115,7 @@ impl<'a> Run<'a> {
     pub(super) fn has_no_room<T>(&self, service: u8) -> Done<T> {
         let delay = self.world.program.network.delay(service);
         match delay.and_then(|delay| delay.under_way) {
-            Some(_) => Err(Halt::Cut),
+            Some(_) => self.cut(crate::world::cutoff::Cutoff::InFlightBound),
             None => wrong("more messages are under way than there can be"),
         }
     }

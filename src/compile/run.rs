@@ -7,12 +7,14 @@ use super::value::{Scalar, Shape, Sort, Val, many};
 use super::world::World;
 use crate::language::program::Machine;
 use crate::search::rules::{IDS_PER_POOL, Kind};
+use crate::world::cutoff::Cutoff;
 use crate::world::observation::{By, From, Observation, Shown};
+use crate::world::signal::Signal;
 
 /// Why a transition does not come to its end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Halt {
-    /// It is not explored: a counter is at its bound.
+    /// It is not explored: it is beyond a bound, or a guard has tripped.
     Cut,
     /// The model does what is an error of the model.
     Wrong(String),
@@ -41,8 +43,7 @@ pub(super) struct Run<'a> {
     pub(super) violated: u16,
     /// Which loss rules have been used, one bit each: however much is lost, it is one fault.
     pub(super) lost: u64,
-    /// Whether monitors have more to remember than there is room for.
-    pub(super) is_full: bool,
+
     /// How many ids were made.
     fresh: u16,
     lines: u32,
@@ -67,7 +68,7 @@ impl<'a> Run<'a> {
             kind: Kind::default(),
             violated: 0,
             lost: 0,
-            is_full: false,
+
             fresh: 0,
             lines: 0,
             depth: 0,
@@ -105,12 +106,34 @@ impl<'a> Run<'a> {
 
     /// Shows an observation to the monitors.
     pub(super) fn see(&mut self, observation: &Observation) {
-        let memory = self.world.layout.monitors.clone();
-        let memory = &mut self.cells[usize::from(memory.start)..usize::from(memory.end)];
-        let judged = self.world.monitors.observe(memory, observation);
+        self.see_with(observation, false);
+    }
+
+    pub(super) fn signal(&mut self, signal: &Signal) {
+        self.world.monitors.signal(self.memory(), signal);
+    }
+
+    /// Removes the transition from the search.
+    pub(super) fn cut<T>(&self, cutoff: Cutoff) -> Done<T> {
+        self.world.cutoffs.note(cutoff);
+        Err(Halt::Cut)
+    }
+
+    fn memory(&mut self) -> &mut [u16] {
+        let memory = &self.world.layout.monitors;
+        &mut self.cells[usize::from(memory.start)..usize::from(memory.end)]
+    }
+
+    fn see_with(&mut self, observation: &Observation, is_new: bool) {
+        let judged = self
+            .world
+            .monitors
+            .observe_with(self.memory(), observation, is_new);
         self.kind.marks |= judged.marks;
         self.violated |= self.world.bits(judged.violated);
-        self.is_full |= judged.is_full;
+        if judged.is_full {
+            self.world.cutoffs.note(Cutoff::Jobs);
+        }
     }
 
     pub(super) fn is_yes(&mut self, term: &Term) -> Done<bool> {
@@ -277,9 +300,10 @@ impl<'a> Run<'a> {
         let (at, _) = self.find(addr)?;
         match addr.shape.encode(value, &mut self.cells[at..]) {
             Ok(()) => Ok(()),
+            Err(super::value::TOO_FAR_AHEAD) => self.cut(Cutoff::InstantRange),
             Err(what) => match &*addr.shape {
                 // A counter without ranks ends at its bound, and with it what is explored.
-                Shape::Scalar(scalar) if is_beyond(scalar, value) => Err(Halt::Cut),
+                Shape::Scalar(scalar) if is_beyond(scalar, value) => self.cut(Cutoff::CounterBound),
                 _ => wrong(format!("`{}` {what}", addr.name)),
             },
         }
@@ -483,6 +507,11 @@ impl<'a> Run<'a> {
         if length == Some(0) {
             return self.clear(routine, place, false);
         }
+        let names_client = |slot: usize| i32::from(self.cells[slot]) == client + 1;
+        let fields = self.world.grant_fields[usize::from(lock)].iter();
+        let named = fields.filter(|slot| names_client((**slot).into())).count();
+        let quorum = self.world.program.locks[usize::from(lock)].quorum.max(1);
+        let is_new = !joins && !names_client(at) && named + 1 == usize::from(quorum);
         self.store(place, to)?;
         if let Shape::Grant { longest, .. } = &*place.shape {
             match length {
@@ -514,7 +543,7 @@ impl<'a> Run<'a> {
                 thread: self.world.caller_of(routine),
             },
         };
-        self.see(&observation);
+        self.see_with(&observation, is_new);
         Ok(())
     }
 
@@ -581,7 +610,7 @@ impl<'a> Run<'a> {
             Val::None | Val::Many(_) => 0,
         };
         if number >= i32::from(known.bound) {
-            return Err(Halt::Cut);
+            return self.cut(Cutoff::CounterBound);
         }
         self.store(addr, &Val::Int(number + 1))
     }
@@ -656,8 +685,19 @@ impl<'a> Run<'a> {
             return Ok(());
         }
         self.see(&Observation::Notified(client, notice));
-        let slots = &world.layout.notices[usize::from(client)][usize::from(notice)];
-        if let Some(slots) = slots {
+        let queue = world.notice_queue(client, notice);
+        let cell = |slot: u16| self.cells[usize::from(slot)];
+        let session = world.session_slot(client, notice);
+        let free = queue.iter().find(|slots| {
+            let is_void = session
+                .zip(slots.value.as_ref())
+                .is_some_and(|(id, it)| cell(it.at) != 0 && cell(it.at) != cell(id));
+            cell(slots.state) == 0 || is_void
+        });
+        if free.is_none() && !world.queues[usize::from(client)][usize::from(notice)].merges {
+            return self.cut(Cutoff::NoticeQueue);
+        }
+        if let Some(slots) = free.or(queue.last()) {
             self.cells[usize::from(slots.state)] = if within == 0 { 1 } else { 2 + within };
             if let Some(var) = &slots.value {
                 self.store(&super::lower::address(var), value.unwrap_or(&Val::None))?;

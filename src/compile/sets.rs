@@ -324,9 +324,7 @@ impl<'a> Walk<'a> {
     /// What decides whether a thread has to take its step, wherever it is.
     fn dueness(&mut self, thread: u8) {
         let world = self.world;
-        if world.any_pace[usize::from(thread)] {
-            return;
-        }
+
         self.may_act(thread);
         for rest in 0..world.ready[usize::from(thread)].len() {
             if world.ready[usize::from(thread)][rest] != Ready::Free {
@@ -363,6 +361,11 @@ impl<'a> Walk<'a> {
         self.read(pause.paused, known);
         for thread in &world.paused_by[&pause.of] {
             self.dueness(*thread);
+        }
+        for (client, handler) in world.handlers_stopped_by(pause.of) {
+            self.sets
+                .reads
+                .extend(due_reads(world, Due::Handler(client, handler)));
         }
         for thread in &world.paused_by[&pause.of] {
             self.may_write(world.layout.threads[usize::from(*thread)].acted, known);

@@ -197,7 +197,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn is_answered(&self, servers: &[u16], enough: u8) -> bool {
+    pub(super) fn is_answered(&self, servers: &[u16], enough: u8) -> bool {
         let states = || servers.iter().map(|slot| self.cells[usize::from(*slot)]);
         let positive = states().filter(|state| *state == CALL_YES).count();
         positive >= usize::from(enough) || states().all(|state| state < CALL_WAITS)
@@ -205,26 +205,42 @@ impl<'a> Run<'a> {
 
     /// Whether a thread has to take its step before the tick ends.
     pub(super) fn is_due(&mut self, thread: u8) -> Done<bool> {
+        Ok(!self.world.any_pace[usize::from(thread)] && self.is_ready(thread)?)
+    }
+
+    /// Whether a thread can take a step that it may not put off for ever.
+    fn is_ready(&mut self, thread: u8) -> Done<bool> {
         let world = self.world;
         let pc = self.cells[usize::from(world.layout.threads[usize::from(thread)].pc)];
         match world.ready[usize::from(thread)].get(usize::from(pc)) {
             None | Some(Ready::Free) => Ok(false),
-            Some(_) if world.any_pace[usize::from(thread)] => Ok(false),
+
             Some(_) => self.can_act(thread, pc),
         }
     }
 
     fn can_pause(&mut self, pause: usize) -> Done<bool> {
-        let pause = &self.world.layout.pauses[pause];
-        if self.is(pause.paused) || self.pause_rule(&pause.rules).is_none() {
+        let world = self.world;
+        let pause = &world.layout.pauses[pause];
+        let Some(rule) = self
+            .pause_rule(&pause.rules)
+            .filter(|_| !self.is(pause.paused))
+        else {
             return Ok(false);
-        }
-        for thread in &self.world.paused_by[&pause.of] {
-            if self.is_due(*thread)? {
+        };
+        let is_endless = world.program.adversary.pauses[rule].length.is_none();
+        for thread in &world.paused_by[&pause.of] {
+            let rest = self.cells[usize::from(world.layout.threads[usize::from(*thread)].pc)];
+            let idles =
+                world.idles_as_holder[usize::from(*thread)].get(usize::from(rest)) == Some(&true);
+            if is_endless && idles || self.is_ready(*thread)? {
                 return Ok(true);
             }
         }
-        Ok(false)
+        Ok(world
+            .handlers_stopped_by(pause.of)
+            .into_iter()
+            .any(|(client, handler)| self.can_handle(client, handler)))
     }
 
     /// The first of these rules that may be used once more.
@@ -311,7 +327,13 @@ impl<'a> Run<'a> {
         if outcome != Outcome::Waits && !self.gets_to(routine, world.program.home(thread)) {
             outcome = Outcome::Silence;
         }
-        self.note_answer(slots, &outcome)
+        let mut outcomes = [(server, outcome)];
+        if let Op::Call(call) =
+            &world.routines[world.threads[usize::from(thread)]].lines[usize::from(call)]
+        {
+            self.lose_answers(thread, call, &mut outcomes)?;
+        }
+        self.note_answer(slots, &outcomes[0].1)
     }
 
     /// An act of a server, or a fault: code that nobody calls.
@@ -486,7 +508,7 @@ impl<'a> Run<'a> {
             }
             Op::Call(call) if leaving && self.is_under_way(&call.links) => {
                 let outcomes = self.hear(thread, call);
-                self.answer(call, &outcomes)?;
+                self.answer(routine, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
             Op::Call(call) if call.travels => {
@@ -494,7 +516,7 @@ impl<'a> Run<'a> {
                     let within = call.within.as_ref().map(|term| self.ticks(term));
                     return Ok(Next::Rest(pc, within.transpose()?.unwrap_or(0)));
                 }
-                self.answer(call, &[])?;
+                self.answer(routine, call, &[])?;
                 stepped.effective = true;
                 Next::Line(pc + 1)
             }
@@ -507,7 +529,7 @@ impl<'a> Run<'a> {
                 let slots = &self.world.layout.threads[usize::from(thread)].calls[&pc];
                 let outcomes = self.noted_answers(slots);
                 slots.iter().for_each(|slots| self.forget_call(slots));
-                self.answer(call, &outcomes)?;
+                self.answer(routine, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
             Op::Call(call) => {
@@ -526,7 +548,7 @@ impl<'a> Run<'a> {
                 {
                     slots.iter().for_each(|slots| self.forget_call(slots));
                 }
-                self.answer(call, &outcomes)?;
+                self.answer(routine, call, &outcomes)?;
                 stepped.effective = true;
                 Next::Line(pc + 1)
             }
@@ -558,16 +580,20 @@ impl<'a> Run<'a> {
         if self.cells[usize::from(slots.state)] != 1 {
             return None;
         }
-        self.cells[usize::from(slots.state)] = 0;
         self.see(&Observation::TookNotice(client, notice));
-        match &slots.value {
-            None => Some(Val::yes_no(true)),
-            Some(var) => {
-                let value = var.shape.decode(&self.cells[usize::from(var.at)..]);
-                self.reset(var);
-                Some(value)
+        let value = slots.value.as_ref().map_or(Val::yes_no(true), |var| {
+            var.shape.decode(&self.cells[usize::from(var.at)..])
+        });
+        let queue = world.notice_queue(client, notice);
+        for pair in queue.windows(2) {
+            for (to, from) in pair[0].all().zip(pair[1].all()) {
+                self.cells[usize::from(to)] = self.cells[usize::from(from)];
             }
         }
+        for slot in queue.last()?.all() {
+            self.cells[usize::from(slot)] = world.layout.initial[usize::from(slot)];
+        }
+        Some(value)
     }
 
     fn store_notice(&mut self, place: &super::code::Addr, value: Option<&Val>) -> Done<()> {
@@ -615,7 +641,7 @@ impl<'a> Run<'a> {
                     let is_call = matches!(op, Op::Call(_));
                     let outcomes = self.ask(routine, call, !is_call)?;
                     if is_call {
-                        self.answer(call, &outcomes)?;
+                        self.answer(routine, call, &outcomes)?;
                     }
                     pc += 1;
                 }

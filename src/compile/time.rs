@@ -7,7 +7,9 @@ use super::layout::{Layout, Timed};
 use super::run::Run;
 use super::script::Script;
 use super::sets::condition_reads;
+use super::value::{Scalar, Val};
 use super::world::World;
+use crate::language::instants::shrink_gaps;
 use crate::search::rules::Part;
 use crate::world::observation::Observation;
 
@@ -22,6 +24,8 @@ enum Hand {
     Timer(u16),
     /// A reading of a clock is further in the past.
     Instant(u16),
+    /// Wide gaps between these instants shrink.
+    Gaps(Vec<(u16, Scalar)>),
     /// A belief may end with its timer.
     Belief(usize),
     /// A thread can act again.
@@ -96,8 +100,16 @@ fn hands(world: &World) -> Vec<Hand> {
             left: *left,
         },
         Timed::Timer(slot) => Hand::Timer(*slot),
-        Timed::Instant(slot) => Hand::Instant(*slot),
+        Timed::Instant(slot) | Timed::OrderedInstant(slot, _) => Hand::Instant(*slot),
     }));
+    let ordered = layout.timed.iter().filter_map(|timed| match timed {
+        Timed::OrderedInstant(slot, scalar) => Some((*slot, *scalar)),
+        _ => None,
+    });
+    let ordered: Vec<_> = ordered.collect();
+    if !ordered.is_empty() {
+        hands.push(Hand::Gaps(ordered));
+    }
     hands.extend((0..layout.on_clocks.len()).map(Hand::OnClock));
     hands.extend((0..layout.clocks.len()).map(Hand::Beat));
     hands.extend((0..layout.beliefs.len()).map(Hand::Belief));
@@ -155,6 +167,7 @@ fn slots(world: &World, hand: &Hand) -> BTreeSet<u16> {
                 .map(|slot| layout.monitors.start + slot)
                 .collect()
         }
+        Hand::Gaps(instants) => instants.iter().map(|(slot, _)| *slot).collect(),
         Hand::Grant { to, left } => BTreeSet::from([*to, *left]),
         Hand::Timer(slot)
         | Hand::Instant(slot)
@@ -264,6 +277,22 @@ fn tick(world: &World, hand: &Hand, state: &mut [u16]) {
                     &mut state[memory],
                     &Observation::Believes { client, lock, now },
                 );
+            }
+        }
+        Hand::Gaps(instants) => {
+            let scalar = instants[0].1;
+            let values = instants.iter().filter_map(|(slot, _)| {
+                match scalar.decode(state[usize::from(*slot)]) {
+                    Val::Int(at) => Some((usize::from(*slot), at)),
+                    _ => None,
+                }
+            });
+            let values: Vec<_> = values.collect();
+            let shrunk = shrink_gaps(values.iter().map(|(_, at)| *at), scalar.high);
+            for (slot, at) in values {
+                state[slot] = scalar
+                    .encode(&Val::Int(shrunk[&at]))
+                    .expect("it moves towards now");
             }
         }
         Hand::Acted(slot) => state[usize::from(*slot)] = 0,

@@ -30,6 +30,9 @@ impl Val {
     }
 }
 
+/// Why an instant cannot be stored. It is a limit of the checker, and no error of the model.
+pub(super) const TOO_FAR_AHEAD: &str = "is too far ahead";
+
 /// What a number in a slot stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sort {
@@ -78,11 +81,12 @@ impl Scalar {
             Val::None if self.none => return Ok(0),
             Val::None => return Err("cannot be `none`"),
             Val::Many(_) => return Err("cannot hold something of several parts"),
-            Val::Int(number) if self.sort == Sort::Instant => (*number).clamp(self.low, self.high),
+            Val::Int(number) if self.sort == Sort::Instant => (*number).max(self.low),
             Val::Int(number) => *number,
         };
         if number < self.low || number > self.high {
             return Err(match self.sort {
+                Sort::Instant => TOO_FAR_AHEAD,
                 Sort::Timer => "is started for longer than its bound",
                 _ => "leaves its bounds",
             });

@@ -61,6 +61,13 @@ pub(super) struct World {
     pub(super) promises: Vec<Promise>,
     pub(super) promise_at: BTreeMap<u16, usize>,
     pub(super) underived: AtomicBool,
+    pub(super) cutoffs: crate::world::cutoff::Cutoffs,
+    /// For each lock, the slot of its holder at each server.
+    pub(super) grant_fields: Vec<Vec<u16>>,
+    /// By client and notice.
+    pub(super) queues: Vec<Vec<crate::language::notices::NoticeQueue>>,
+    /// For each thread and rest, whether it can wait there for ever as a holder.
+    pub(super) idles_as_holder: Vec<Vec<bool>>,
 }
 
 /// An act of a server, for one server and what its binders stand for.
@@ -115,6 +122,48 @@ impl World {
     /// The promise that has this slot, if it is worked out from others.
     pub(super) fn promise_at(&self, slot: u16) -> Option<&Promise> {
         self.promise_at.get(&slot).map(|at| &self.promises[*at])
+    }
+
+    /// The slots of a client's queue for a notice, the head first.
+    pub(super) fn notice_queue(&self, client: u8, notice: u8) -> Vec<&super::layout::NoticeSlots> {
+        let places = self.queues[usize::from(client)][usize::from(notice)]
+            .places
+            .iter()
+            .copied();
+        places
+            .flat_map(|at| &self.layout.notices[usize::from(client)][usize::from(at)])
+            .collect()
+    }
+
+    /// The slot of the id without which a client ignores a notice, if there is one.
+    pub(super) fn session_slot(&self, client: u8, notice: u8) -> Option<u16> {
+        let variable = self.queues[usize::from(client)][usize::from(notice)].session?;
+        Some(self.layout.clients[usize::from(client)][usize::from(variable)].at)
+    }
+
+    /// The handlers that a pause stops, each with its client.
+    pub(super) fn handlers_stopped_by(&self, of: PauseOf) -> Vec<(u8, u8)> {
+        let PauseOf::Node(node) = of else {
+            return Vec::new();
+        };
+        let handlers = |client: u8| {
+            (0..)
+                .take(self.handlers_of(client.into()).len())
+                .map(move |it| (client, it))
+        };
+        self.program.inhabitants(node).flat_map(handlers).collect()
+    }
+
+    /// The values that a client's call reads on the instant network.
+    pub(super) fn instant_reads(&self, caller: &Routine, call: &super::code::CallOp) -> &[u8] {
+        match call.travels || caller.is.server.is_some() {
+            true => &[],
+            false => {
+                &self.program.services[usize::from(call.service)].operations
+                    [usize::from(call.operation)]
+                .can_read
+            }
+        }
     }
 
     pub(super) fn handlers_of(&self, client: usize) -> &[Handler] {

@@ -24,7 +24,7 @@ pub struct Finding {
     pub property: Property,
     /// What the search found out about it.
     pub verdict: Verdict,
-    /// The counterexample in words, if there is one. Line breaks are kept.
+    /// The counterexample in words, or why the verdict is unknown. Line breaks are kept.
     pub explanation: Option<String>,
 }
 
@@ -42,7 +42,8 @@ impl Listing {
             let verdict = outcome.verdict(property, &bounds);
             let explanation = verdict
                 .counterexample()
-                .map(|found| explain(property, found));
+                .map(|found| explain(property, found))
+                .or_else(|| outcome.undecided(property).map(str::to_owned));
             Finding {
                 property,
                 verdict,
@@ -126,7 +127,10 @@ fn meaning(finding: &Finding) -> String {
             )
         }
         Verdict::Violated(_) | Verdict::Reached(_) => property.violation().to_string(),
-        Verdict::Unknown(limit) => format!("{limit} stopped the search before it knew"),
+        Verdict::Unknown(limit) => finding
+            .explanation
+            .clone()
+            .unwrap_or_else(|| format!("{limit} stopped the search before it knew")),
     }
 }
 

@@ -6,7 +6,7 @@ use super::kept::Bearer;
 use super::shape::{Scalar, What};
 use super::world::{Maker, codes_of_client};
 use crate::language::program::{
-    Basis, Call, CodeId, DataId, DataPlace, Expr, Line, Link, Place, Program, Snapshot, Type,
+    Basis, Call, CodeId, DataId, DataPlace, Expr, Line, Link, Program, Snapshot,
 };
 use crate::property::Property;
 
@@ -102,6 +102,7 @@ impl Maker<'_> {
             Property::BeliefOverlap,
             Property::BeliefWithoutEnd,
             Property::StuckLock,
+            Property::WorkDone,
         ]);
         let wants = self.asks(&[Property::StuckLock, Property::WorkDone]);
         for (client, who) in (0u8..).zip(&program.clients) {
@@ -148,8 +149,7 @@ impl Maker<'_> {
                     super::world::thread_words(program, thread),
                     program.data[usize::from(data)].name
                 );
-                let name = self.one(&words, 2, 0);
-                self.books.lasts.insert((thread, data), name);
+                self.open_reads_of(thread, data, &words);
             }
             for letter in self.letters_that(&|link| can_touch(program, link, data, false)) {
                 let words = format!(
@@ -157,7 +157,7 @@ impl Maker<'_> {
                     self.letter_words(letter),
                     program.data[usize::from(data)].name
                 );
-                let name = self.one(&words, 2, 0);
+                let name = self.one(&words, 5, 0);
                 self.books.lasts.insert((letter, data), name);
             }
         }
@@ -182,22 +182,12 @@ impl Maker<'_> {
             if tokens.is_empty() {
                 continue;
             }
-            let class = tokens.iter().find_map(|token| match token {
-                Expr::Load(Place {
-                    ty: Type::Counter(class),
-                    ..
-                }) => Some(*class),
-                _ => None,
-            });
+            let class = tokens.iter().find_map(|token| token.counter_class());
             let highest = match class {
                 Some(class) => Scalar::plain(What::Counter(class), 0, 1),
                 None => Scalar::plain(What::Number, 0, i32::from(i16::MAX)),
             };
-            let words = format!("highest token of {}", known.name);
-            let highest = self.one_of(&words, highest, 0);
-            let shown = format!("newest grant of {} has shown its token", known.name);
-            let shown = self.one(&shown, 1, 0);
-            self.books.tokens.insert(lock, (highest, shown));
+            self.open_tokens_of(lock, &known.name, highest);
         }
     }
 

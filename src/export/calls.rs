@@ -159,6 +159,7 @@ impl<'a> Maker<'a> {
         block: &mut Block,
     ) -> Result<Vec<Outcome>, Unsupported> {
         let outcomes = self.outcomes(call, servers);
+        block.extend(self.begin_reads(caller, call));
         let mut lost = BTreeMap::new();
         if caller.server.is_none() {
             for outcome in &outcomes {
@@ -193,25 +194,30 @@ impl<'a> Maker<'a> {
             block.push(when(asked.clone(), executed));
         }
         if caller.server.is_none() {
-            let given: Vec<(u8, String)> = outcomes
-                .iter()
-                .map(|outcome| {
-                    let state = &outcome.state;
-                    (
-                        outcome.server,
-                        format!("({state} == {YES} || {state} == {NO})"),
-                    )
-                })
-                .collect();
-            let lost = self.loss(call, &given, Lost::Answer, block);
-            for outcome in &outcomes {
-                if let Some(lost) = lost.get(&outcome.server) {
-                    let silence = set(&outcome.state, &SILENCE.to_string());
-                    block.push(when(lost.clone(), vec![silence]));
-                }
-            }
+            self.lose_answers(call, &outcomes, block);
         }
         Ok(outcomes)
+    }
+
+    /// The answers that are lost: a free choice.
+    pub(super) fn lose_answers(&mut self, call: &Call, outcomes: &[Outcome], block: &mut Block) {
+        let given: Vec<(u8, String)> = outcomes
+            .iter()
+            .map(|outcome| {
+                let state = &outcome.state;
+                (
+                    outcome.server,
+                    format!("({state} == {YES} || {state} == {NO})"),
+                )
+            })
+            .collect();
+        let lost = self.loss(call, &given, Lost::Answer, block);
+        for outcome in outcomes {
+            if let Some(lost) = lost.get(&outcome.server) {
+                let silence = set(&outcome.state, &SILENCE.to_string());
+                block.push(when(lost.clone(), vec![silence]));
+            }
+        }
     }
 
     pub(super) fn outcomes(&mut self, call: &Call, servers: &[(u8, String)]) -> Vec<Outcome> {
@@ -621,7 +627,8 @@ impl<'a> Maker<'a> {
             .map(|outcome| format!("({} == {YES})", outcome.state))
             .collect();
         let enough = format!("({} >= {})", sum(&positive), call.enough);
-        let mut block = Vec::new();
+        let states: Vec<_> = outcomes.iter().map(|it| (it.server, &it.state)).collect();
+        let mut block = self.end_reads(scope, call, &states);
         for (at, place) in call.into.iter().enumerate() {
             let addr = self.place(scope, place)?;
             let value = match &call.answer {

@@ -36,7 +36,10 @@ impl Maker<'_> {
 
     /// A message knows what its sender knows.
     pub(super) fn sent(&self, letter: u8, thread: u8, operation: u8) -> Block {
-        let mut block = self.knows(thread, letter);
+        let lasts = self.books.lasts.iter().filter(|((of, _), _)| *of == letter);
+        let mut block: Block = lasts
+            .map(|((_, data), last)| set(last, &self.basis(thread, *data)))
+            .collect();
         block.extend(self.acts_under(self.bearer(thread), Bearer::Letter(letter)));
         block.extend(self.gives_back(letter, operation));
         block
@@ -44,7 +47,10 @@ impl Maker<'_> {
 
     /// A thread knows what its message has learned.
     pub(super) fn heard(&self, letter: u8, thread: u8) -> Block {
-        self.knows(letter, thread)
+        let lasts = self.books.lasts.iter().filter(|((of, _), _)| *of == letter);
+        lasts
+            .map(|((_, data), last)| self.hands_over(last, thread, *data))
+            .collect()
     }
 
     /// What is remembered of a message is forgotten.

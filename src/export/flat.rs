@@ -298,7 +298,8 @@ impl Flat {
             false => way,
         };
         if to.what == What::Instant {
-            return (clamped(&number, &own, to), None);
+            let too_far = (own.high > to.high).then(|| is_there(format!("{number} > {}", to.high)));
+            return (clamped(&number, &own, to), too_far);
         }
         if !self.is_none() && own.low < to.low {
             ways.push(is_there(format!("{number} < {}", to.low)));

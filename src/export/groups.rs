@@ -148,7 +148,7 @@ impl Maker<'_> {
                 self.proceedings(thread, made)?;
             }
             for pause in pauses {
-                let group = self.pause_group(pause, made);
+                let group = self.pause_group(pause, made)?;
                 made.groups.push(group);
             }
         }
@@ -231,7 +231,7 @@ impl Maker<'_> {
         Ok(())
     }
 
-    fn pause_group(&mut self, number: usize, made: &Groups) -> Group {
+    fn pause_group(&mut self, number: usize, made: &Groups) -> Result<Group, Unsupported> {
         let program = self.program;
         let pause = self.world.pauses[number].clone();
         let stopped: Vec<u8> = self
@@ -244,7 +244,6 @@ impl Maker<'_> {
                     program.clients[usize::from(client)].node == node
                 }
             })
-            .filter(|thread| made.has(&due_name(*thread)))
             .collect();
         let room = |rule: &usize| match &self.world.pause_budgets[*rule] {
             Some(left) => format!("{left} > 0"),
@@ -255,12 +254,37 @@ impl Maker<'_> {
         if !rooms.contains(&"true".to_owned()) {
             so.push(any(&rooms));
         }
-        so.push(any(&stopped
+        let mut delays = Vec::new();
+        let lengths = pause
+            .rules
             .iter()
-            .map(|thread| due_name(*thread))
-            .collect::<Vec<_>>()));
+            .map(|rule| program.adversary.pauses[*rule].length);
+        let is_endless = lengths
+            .zip(&rooms)
+            .rfold("false".to_owned(), |otherwise, (length, room)| {
+                format!("({room} -> {} : {otherwise})", length.is_none())
+            });
+        for &thread in &stopped {
+            delays.push(if made.has(&due_name(thread)) {
+                due_name(thread)
+            } else {
+                self.is_ready(thread)?
+            });
+            let at = &self.world.threads[usize::from(thread)].at;
+            let rests = self.code_of(thread).rests.iter().enumerate();
+            let idle = rests.filter(|(_, rest)| program.may_idle_as_holder(thread, rest.pc));
+            delays.extend(idle.map(|(rest, _)| format!("({at} == {rest} && {is_endless})")));
+        }
+        for (number, client) in (0..)
+            .zip(&program.clients)
+            .filter(|(_, it)| pause.of == PauseOf::Node(it.node))
+        {
+            let handlers = program.kinds[usize::from(client.kind)].handlers.iter();
+            delays.extend(handlers.map(|handler| self.can_handle(number, handler)));
+        }
+        so.push(any(&delays));
         let mut block = Vec::new();
-        for thread in &stopped {
+        for thread in stopped.iter().filter(|it| made.has(&due_name(**it))) {
             let acted = &self.world.threads[usize::from(*thread)].acted;
             block.push(when(due_name(*thread), vec![set(acted, "1")]));
         }
@@ -278,12 +302,12 @@ impl Maker<'_> {
             }
         }
         block.push(Stmt::If(ways, Vec::new()));
-        Group {
+        Ok(Group {
             label: format!("{} pauses (a fault)", pause.words),
             guard: all(&so),
             block,
             executes: false,
-        }
+        })
     }
 
     fn arrivals(&self, made: &mut Groups) {
@@ -463,6 +487,7 @@ impl Maker<'_> {
         }
         let mut block = self.promises_tick();
         block.extend(self.clocks_tick());
+        block.extend(self.shrink_gaps());
         block.extend(self.letters_tick());
         for belief in self.world.beliefs.clone() {
             for (number, timer) in (1..).zip(&belief.timers) {
@@ -513,6 +538,48 @@ impl Maker<'_> {
             block,
             executes: false,
         })
+    }
+
+    /// Where the order of instants is kept, each gap that is wider than the horizon shrinks to it.
+    fn shrink_gaps(&mut self) -> Block {
+        let all = self.decls.iter().flat_map(|decl| {
+            decl.numbers
+                .iter()
+                .enumerate()
+                .map(|(at, it)| (decl.number(at), *it))
+        });
+        let instants: Vec<_> = all
+            .filter(|(_, it)| it.what == What::Instant && -it.low > it.high)
+            .collect();
+        if instants.is_empty() {
+            return Vec::new();
+        }
+        let (old, gap) = (self.temp(), self.temp());
+        let mut block = Vec::new();
+        for (own, scalar) in &instants {
+            let mut shrinks = vec![set(&old, own), set(&gap, &format!("0 - {own}"))];
+            for (other, _) in &instants {
+                let is_nearer =
+                    format!("({other} != none && {other} > {old} && {other} - {old} < {gap})");
+                shrinks.push(when(
+                    is_nearer,
+                    vec![set(&gap, &format!("{other} - {old}"))],
+                ));
+            }
+            for (other, _) in &instants {
+                let moves = format!(
+                    "({other} != none && {other} <= {old} && {gap} > {})",
+                    scalar.high
+                );
+                shrinks.push(when(
+                    moves,
+                    vec![set(other, &format!("{other} + {gap} - {}", scalar.high))],
+                ));
+            }
+            block.push(when(format!("({own} != none && {own} < 0)"), shrinks));
+        }
+        block.extend([set(&old, "0"), set(&gap, "0")]);
+        block
     }
 
     /// Timers, grants and readings of clocks.

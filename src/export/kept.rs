@@ -29,8 +29,16 @@ pub(super) struct Books {
     pub(super) overtaken: BTreeMap<(u8, Bearer), String>,
     /// Which promise a message gives back, by lock and message: see `letters`.
     pub(super) late: BTreeMap<(u8, u8), String>,
-    /// The highest token, and whether the newest grant has shown its own; by lock.
-    pub(super) tokens: BTreeMap<u8, (String, String)>,
+    /// The latest read of any thread of a client, by client and protected value.
+    pub(super) client_reads: BTreeMap<(u8, u8), String>,
+    /// What an unanswered instant call has read, by thread and protected value.
+    pub(super) call_reads: BTreeMap<(u8, u8), String>,
+    /// The highest token, by lock.
+    pub(super) tokens: BTreeMap<u8, String>,
+    /// By lock and client: whether its token is still to be shown, the highest earlier and the lowest later token.
+    pub(super) unshown: BTreeMap<(u8, u8), [String; 3]>,
+    /// The highest counter for which an effect has happened.
+    pub(super) highest_jobs: BTreeMap<u8, String>,
     /// For what an effect has happened, by effect and the kind of its job.
     pub(super) done: BTreeMap<(u8, String), Done>,
     /// What says that a property was violated.

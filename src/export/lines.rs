@@ -396,6 +396,17 @@ impl Maker<'_> {
         if let Some(bad) = &addr.bad {
             block.push(when(bad.clone(), vec![wrong("no such index")]));
         }
+        let named = self.fields_naming(scope, place, &to.number())?;
+        let is_new = self.temp();
+        let quorum = self.program.locks[usize::from(addr.lock)].quorum.max(1);
+        block.push(set(
+            &is_new,
+            &format!(
+                "({} != {} && {named} + 1 == {quorum})",
+                addr.number(0),
+                to.number()
+            ),
+        ));
         block.push(set(&addr.number(0), &to.number()));
         let mut locks = Vec::new();
         for (is_it, lock) in self.locks(&addr) {
@@ -404,13 +415,41 @@ impl Maker<'_> {
             let each = self.each_client(&to, Vec::new(), &mut |maker, client| {
                 Ok(match joins {
                     true => maker.joined(lock, server, client),
-                    false => maker.granted(lock, server, client, lease, scope.thread),
+                    false => maker.granted(lock, server, client, lease, scope.thread, &is_new),
                 })
             })?;
             locks.push((is_it, each));
         }
         block.push(Stmt::If(locks, Vec::new()));
         Ok(block)
+    }
+
+    /// At how many servers a `grant` field names a client.
+    fn fields_naming(
+        &mut self,
+        scope: &Scope,
+        place: &Place,
+        client: &str,
+    ) -> Result<String, Unsupported> {
+        let own = self.place(scope, place)?;
+        let mut fields = vec![own.number(0)];
+        if let (crate::language::program::Base::Server(variable), Some((service, _))) =
+            (place.base, scope.server)
+        {
+            let columns = self.world.servers[usize::from(service)].iter();
+            fields = columns
+                .map(|column| {
+                    let mut field = own.clone();
+                    field.var = column[usize::from(variable)].addr().var;
+                    field.number(0)
+                })
+                .collect();
+        }
+        let names: Vec<String> = fields
+            .iter()
+            .map(|field| format!("({field} == {client})"))
+            .collect();
+        Ok(super::text::sum(&names))
     }
 
     fn clear(
@@ -689,17 +728,56 @@ impl Maker<'_> {
     ) -> Result<Block, Unsupported> {
         let value = value.clone();
         self.each_client(client, Vec::new(), &mut |maker, client| {
-            let slots = maker.world.notices[usize::from(client)][usize::from(notice)].clone();
-            let Some(slots) = slots else {
-                return Ok(Vec::new());
-            };
             let state = if within == 0 { 1 } else { 2 + within };
-            let mut block = vec![set(&slots.state, &state.to_string())];
-            if let Some(var) = &slots.value {
-                block.extend(maker.store(&var.addr(), &value)?);
+            let mut ways = Vec::new();
+            for slots in maker.notice_queue(client, notice) {
+                let mut block = vec![set(&slots.state, &state.to_string())];
+                if let Some(var) = &slots.value {
+                    block.extend(maker.store(&var.addr(), &value)?);
+                }
+                let mut is_free = vec![format!("({} == 0)", slots.state)];
+                if let (Some(session), Some(var)) = (
+                    maker.program.notice_queue(client, notice).session,
+                    &slots.value,
+                ) {
+                    let [id, session] = [
+                        var,
+                        &maker.world.clients[usize::from(client)][usize::from(session)],
+                    ]
+                    .map(|it| it.addr().number(0));
+                    is_free.push(format!("({id} != none && {id} != {session})"));
+                }
+                ways.push((any(&is_free), block));
             }
-            Ok(block)
+            let last = ways.pop_if(|_| maker.program.notice_queue(client, notice).merges);
+            let full = last.map_or(vec![wrong("too many notices wait")], |(_, block)| block);
+            Ok(ways
+                .into_iter()
+                .rfold(full, |otherwise, way| vec![Stmt::If(vec![way], otherwise)]))
         })
+    }
+
+    fn notice_queue(&self, client: u8, notice: u8) -> Vec<super::world::NoticeVars> {
+        let places = self.program.notice_queue(client, notice).places.into_iter();
+        places
+            .filter_map(|at| self.world.notices[usize::from(client)][usize::from(at)].clone())
+            .collect()
+    }
+
+    /// Removes the head of a queue of notices.
+    pub(super) fn pop_notice(&self, client: u8, notice: u8) -> Block {
+        let queue = self.notice_queue(client, notice);
+        let mut block = Vec::new();
+        for pair in queue.windows(2) {
+            block.push(set(&pair[0].state, &pair[1].state));
+            let [to, from] = [0, 1].map(|at| pair[at].value.iter().flat_map(Var::numbers));
+            block.extend(to.zip(from).map(|(to, from)| set(&to, &from)));
+        }
+        if let Some(last) = queue.last() {
+            block.push(set(&last.state, "0"));
+            block.extend(last.value.iter().flat_map(reset));
+        }
+        block
     }
 
     /// Starts a thread; its first step is in the next tick.
@@ -724,6 +802,12 @@ impl Maker<'_> {
         for call in vars.calls.values().flatten() {
             block.extend(forget_call(call));
         }
+        let reads = self
+            .books
+            .call_reads
+            .iter()
+            .filter(|((of, _), _)| *of == thread);
+        block.extend(reads.map(|(_, read)| set(read, "0")));
         if self.wants(thread) {
             let client = self.program.threads[usize::from(thread)].client;
             block.extend(self.rests_now(client));

@@ -23,12 +23,14 @@ mod names;
 mod place;
 mod post;
 mod promela;
+mod reads;
 mod scope;
 mod shape;
 mod steps;
 #[cfg(test)]
 mod tests;
 mod text;
+mod tokens;
 mod unsupported;
 mod value;
 mod watch;
@@ -75,6 +77,9 @@ pub fn promela(program: &Program, asked: PropertySet, head: &Head) -> Result<Str
     if !program.adversary.clocks.all.is_empty() {
         let why = "its clocks differ from true time; without `[clock]` it can be";
         return Err(Unsupported(why.into()));
+    }
+    if program.has_ambiguous_snapshots() {
+        return Err(Unsupported("it keeps snapshots of a table or of replicated data; use `read` and `write` without `from`".into()));
     }
     promela::export(program, asked, head)
 }

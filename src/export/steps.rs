@@ -9,7 +9,7 @@ use super::scope::{Local, Scope};
 use super::shape::unsupported;
 use super::text::{Block, Stmt, all, any, not, set, sum, when, wrong};
 use super::world::{CallVars, Maker, WAITS, YES, rest_at};
-use crate::language::program::{Expr, Handler, Line, PauseOf, Pc};
+use crate::language::program::{Expr, Forget, Handler, Line, PauseOf, Pc};
 
 /// A place in a step of a thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -148,6 +148,11 @@ impl Maker<'_> {
         if self.program.kinds[usize::from(kind)].any_pace {
             return Ok("false".to_owned());
         }
+        self.is_ready(thread)
+    }
+
+    /// When a thread can take a step that it may not put off for ever.
+    pub(super) fn is_ready(&mut self, thread: u8) -> Result<String, Unsupported> {
         let mut ways = Vec::new();
         for rest in 0..self.rests(thread) {
             if !self.is_free(thread, rest) {
@@ -280,6 +285,7 @@ impl Maker<'_> {
             }
             Line::Send(call) => {
                 self.ask(scope, call, None, &mut block)?;
+                block.extend(self.end_reads(scope, call, &[]));
                 (block, Next::To(at.effective(next)))
             }
             Line::Stop | Line::End => (self.stop(thread), Next::Done),
@@ -318,9 +324,7 @@ impl Maker<'_> {
             format!("({} == 1)", slots.state)
         });
         let (mut takes, mut absent) = (Vec::new(), Vec::new());
-        if let Some(slots) = &slots {
-            takes.push(set(&slots.state, "0"));
-        }
+
         if let Some(place) = into {
             let addr = self.place(scope, place)?;
             let value = match slots.as_ref().and_then(|slots| slots.value.as_ref()) {
@@ -331,9 +335,7 @@ impl Maker<'_> {
             let pairs = addr.numbers().into_iter().zip(addr.shape.blank());
             absent.extend(pairs.map(|(number, blank)| set(&number, &blank)));
         }
-        if let Some(var) = slots.as_ref().and_then(|slots| slots.value.as_ref()) {
-            takes.extend(reset(var));
-        }
+        takes.extend(self.pop_notice(client, *notice));
         if at.leaving {
             block.push(Stmt::If(vec![(is_there, takes)], absent));
             return Ok((block, Next::To(at.effective(at.pc + 1))));
@@ -496,11 +498,7 @@ impl Maker<'_> {
         for (number, var) in (0u16..).zip(self.world.clients[usize::from(client)].clone()) {
             let so: Vec<String> = threads
                 .iter()
-                .map(|thread| {
-                    self.is_at(*thread, &|place| {
-                        place.everything || place.state.contains(&number)
-                    })
-                })
+                .map(|thread| self.is_at(*thread, &|place| place.state.contains(&number)))
                 .collect();
             block.push(when(all(&so), reset(&var)));
         }
@@ -522,11 +520,7 @@ impl Maker<'_> {
         for lock in (0u8..).zip(&program.locks).map(|(lock, _)| lock) {
             let so: Vec<String> = threads
                 .iter()
-                .map(|thread| {
-                    self.is_at(*thread, &|place| {
-                        place.everything || place.grants.contains(&lock)
-                    })
-                })
+                .map(|thread| self.is_at(*thread, &|place| place.grants.contains(&lock)))
                 .collect();
             block.push(when(all(&so), self.idle(client, lock)));
         }
@@ -534,9 +528,16 @@ impl Maker<'_> {
     }
 
     /// Whether a thread is at one of the places for which this is so.
-    fn is_at(&self, thread: u8, is_so: &dyn Fn(&Forgetting) -> bool) -> String {
+    fn is_at(&self, thread: u8, is_so: &dyn Fn(&Forget) -> bool) -> String {
         let at = &self.world.threads[usize::from(thread)].at;
-        let places = self.forgettings(thread);
+        let rests = self
+            .code_of(thread)
+            .rests
+            .iter()
+            .map(|rest| rest.forget.clone());
+        let places: Vec<Forget> = rests
+            .chain([self.program.forget_when_stopped(thread)])
+            .collect();
         if places.iter().all(is_so) {
             return "true".to_owned();
         }
@@ -546,35 +547,6 @@ impl Maker<'_> {
             [one] => format!("({one})"),
             ways => any(ways),
         }
-    }
-
-    /// What a thread forgets at each of its rests, and at last where it is stopped.
-    fn forgettings(&self, thread: u8) -> Vec<Forgetting> {
-        let program = self.program;
-        let known = &program.threads[usize::from(thread)];
-        let code = self.code_of(thread);
-        let place = |rest: &crate::language::program::Rest| Forgetting {
-            everything: false,
-            state: rest.forget.state.clone(),
-            reads: rest.forget.reads.clone(),
-            grants: rest.forget.grants.clone(),
-        };
-        let starts = Line::StartThread(known.number);
-        let codes = super::world::codes_of_client(program, known.client);
-        let is_started = codes
-            .iter()
-            .any(|(code, _)| program.codes[usize::from(*code)].lines.contains(&starts));
-        let first = super::world::first_rest(code).ok();
-        let stopped = match first.and_then(|first| code.rests.get(first)) {
-            Some(rest) if is_started => place(rest),
-            _ => Forgetting {
-                everything: true,
-                state: Vec::new(),
-                reads: (0u8..).zip(&program.data).map(|(data, _)| data).collect(),
-                grants: Vec::new(),
-            },
-        };
-        code.rests.iter().map(place).chain([stopped]).collect()
     }
 
     /// When a handler can run.
@@ -610,7 +582,6 @@ impl Maker<'_> {
         };
         let mut args = Vec::new();
         if let Some(slots) = &slots {
-            block.push(set(&slots.state, "0"));
             let value = match &slots.value {
                 Some(var) => var.addr().load(),
                 None => Flat::yes_no("1"),
@@ -620,9 +591,7 @@ impl Maker<'_> {
             }
         }
         self.begin_code(handler.code, &mut scope, &args, None, &mut block)?;
-        if let Some(var) = slots.as_ref().and_then(|slots| slots.value.as_ref()) {
-            block.extend(reset(var));
-        }
+        block.extend(self.pop_notice(client, handler.notice));
         let prefix = self.label();
         let label = |pc: &Pc| format!("{prefix}_{pc}");
         block.extend(flow(&0, &label, &mut |pc| {
@@ -650,6 +619,7 @@ impl Maker<'_> {
                 }
                 Line::Send(call) => {
                     self.ask(&scope, call, None, &mut block)?;
+                    block.extend(self.end_reads(&scope, call, &[]));
                     (block, next)
                 }
                 Line::Stop | Line::End => (block, Next::Done),
@@ -725,7 +695,16 @@ impl Maker<'_> {
             slots: Some(slots),
             scope,
         };
+        let outcome = run.outcome.clone();
+        let mut lines = program.codes.iter().flat_map(|code| &code.lines);
+        let call = lines.find_map(|line| match line {
+            Line::Call(call) if program.callee(call).code == code => Some(call),
+            _ => None,
+        });
         let mut block = self.execute(run)?;
+        if let Some(call) = call {
+            self.lose_answers(call, outcome.as_slice(), &mut block);
+        }
         block.push(when(
             format!("({state} != 0)"),
             note_answer(slots, &state, &values),
@@ -787,14 +766,6 @@ impl Maker<'_> {
         };
         self.condition(&scope, is_so)
     }
-}
-
-/// What a thread forgets at one place.
-struct Forgetting {
-    everything: bool,
-    state: Vec<u16>,
-    reads: Vec<u8>,
-    grants: Vec<u8>,
 }
 
 /// The answers of a call that has waited.

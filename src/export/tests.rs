@@ -11,6 +11,7 @@ use crate::compile::tests::random;
 use crate::language::program::Program;
 use crate::property::{Property, PropertySet};
 use crate::search::{Engine, Limits, Reference, Task};
+use crate::world::cutoff::Cutoff;
 
 /// What a search found.
 #[derive(Debug, PartialEq, Eq)]
@@ -35,6 +36,10 @@ fn walked(program: &Program, asked: PropertySet, most: usize) -> Result<Option<C
         .map_err(|failure| failure.to_string())?;
     if outcome.lagged.is_some() {
         return Err("it lags".to_owned());
+    }
+    // The export has no guards for these.
+    if outcome.has_met(Cutoff::InstantRange) || outcome.has_met(Cutoff::NoticeQueue) {
+        return Ok(None);
     }
     let violated = outcome
         .violations

@@ -43,7 +43,7 @@ impl Maker<'_> {
     }
 
     /// The property is violated, if it is asked and this is so.
-    fn judge(&self, property: Property, is_so: &str, block: &mut Block) {
+    pub(super) fn judge(&self, property: Property, is_so: &str, block: &mut Block) {
         if let Some(violated) = self.books.violated.get(&property) {
             block.push(when(is_so, vec![set(violated, "1")]));
         }
@@ -119,6 +119,7 @@ impl Maker<'_> {
         client: u8,
         lease: Option<&str>,
         by: Option<u8>,
+        is_new: &str,
     ) -> Block {
         let Some((runs, left)) = self.promise(lock, server, client) else {
             return Vec::new();
@@ -129,8 +130,9 @@ impl Maker<'_> {
         let mut block = vec![set(
             &begins,
             &format!(
-                "(!{runs} && {} + 1 == {quorum})",
-                self.running(lock, client)
+                "(!{runs} && {} + 1 == {quorum} || {is_new} && {})",
+                self.running(lock, client),
+                self.holds_quorum(lock, client)
             ),
         )];
         let others: Vec<String> = self
@@ -198,9 +200,7 @@ impl Maker<'_> {
             .map(|other| self.holds_quorum(lock, other))
             .collect();
         self.judge(Property::DoubleGrant, &any(&quora), &mut block);
-        if let Some((_, shown)) = self.books.tokens.get(&lock) {
-            block.push(set(shown, "0"));
-        }
+        block.extend(self.awaits_token(lock, client, true));
         block.extend(self.not_overtaken(lock, client));
         vec![when(begins, block)]
     }
@@ -323,7 +323,15 @@ impl Maker<'_> {
 
     pub(super) fn wanted(&self, client: u8, lock: u8) -> Block {
         let wants = self.books.wants.get(&(client, lock));
-        wants.map(|wants| set(wants, "1")).into_iter().collect()
+        let ends = self
+            .program
+            .has_separate_rounds(client, lock)
+            .then(|| self.ends_lapsed_grant(client, lock));
+        wants
+            .map(|wants| set(wants, "1"))
+            .into_iter()
+            .chain(ends)
+            .collect()
     }
 
     /// The client wants no lock any more.
@@ -338,21 +346,14 @@ impl Maker<'_> {
     /// apart: see [`Self::turns`].
     pub(super) fn held(&mut self, client: u8, lock: u8, token: Option<&Flat>) -> Block {
         let mut block = Vec::new();
-        if let (Some(token), Some((highest, shown))) = (token, self.books.tokens.get(&lock)) {
-            let number = token.number();
-            let newest = self.is_newest(lock, Bearer::Client(client));
-            let mut shows = Vec::new();
-            let is_low = format!("({newest} && !{shown} && {number} <= {highest})");
-            self.judge(Property::TokenOrder, &is_low, &mut shows);
-            shows.push(when(
-                format!("({number} > {highest})"),
-                vec![set(highest, &number)],
+        if let Some(token) = token.filter(|token| !token.is_none()) {
+            let is_there = token
+                .absent()
+                .map_or("true".to_owned(), |absent| not(&absent));
+            block.push(when(
+                is_there,
+                self.shows_token(lock, client, &token.number()),
             ));
-            shows.push(when(newest, vec![set(shown, "1")]));
-            if !token.is_none() {
-                let is_there = token.absent().map(|absent| not(&absent));
-                block.push(when(is_there.unwrap_or("true".to_owned()), shows));
-            }
         }
         if let Some(wants) = self.books.wants.get(&(client, lock)) {
             block.push(set(wants, "0"));
@@ -377,8 +378,7 @@ impl Maker<'_> {
     }
 
     pub(super) fn dropped(&self, client: u8, lock: u8) -> Block {
-        let mut block = self.idle(client, lock);
-        block.extend(self.turns(client, lock, false));
+        let mut block = self.turns(client, lock, false);
         if let Some(wants) = self.books.wants.get(&(client, lock)) {
             block.push(set(wants, "0"));
         }
@@ -387,19 +387,24 @@ impl Maker<'_> {
 
     /// A client can do nothing more under its grant.
     pub(super) fn idle(&self, client: u8, lock: u8) -> Block {
-        let mut block = Vec::new();
-        if let Some((_, shown)) = self.books.tokens.get(&lock) {
-            let newest = self.is_newest(lock, Bearer::Client(client));
-            block.push(when(newest, vec![set(shown, "0")]));
+        match self.program.may_extend(lock) {
+            true => vec![self.ends_lapsed_grant(client, lock)],
+            false => self.ends_grant(client, lock),
         }
+    }
+
+    fn ends_lapsed_grant(&self, client: u8, lock: u8) -> Stmt {
+        when(
+            not(&self.holds_quorum(lock, client)),
+            self.ends_grant(client, lock),
+        )
+    }
+
+    fn ends_grant(&self, client: u8, lock: u8) -> Block {
+        let mut block = self.awaits_token(lock, client, false);
         block.extend(self.not_overtaken(lock, client));
         block.extend(self.leaves_order(lock, Bearer::Client(client)));
         block
-    }
-
-    pub(super) fn read(&self, thread: u8, data: u8) -> Block {
-        let last = self.books.lasts.get(&(thread, data));
-        last.map(|last| set(last, "1")).into_iter().collect()
     }
 
     pub(super) fn forgot(&self, thread: u8, data: u8) -> Block {
@@ -410,10 +415,7 @@ impl Maker<'_> {
     /// Whether what a value comes from has been replaced.
     fn is_replaced(&self, thread: u8, data: u8, from: &From) -> String {
         match from {
-            From::LastRead => match self.books.lasts.get(&(thread, data)) {
-                Some(last) => format!("({last} == 2)"),
-                None => "false".to_owned(),
-            },
+            From::LastRead => format!("({} == 2)", self.basis(thread, data)),
             From::Kept(is_there, is_current) => format!("({is_there} && !{is_current})"),
             From::Nothing => "false".to_owned(),
         }
@@ -443,12 +445,7 @@ impl Maker<'_> {
             let locked = self.holds_quorum(guard, client);
             self.judge(Property::UnlockedWrite, &not(&locked), &mut block);
         }
-        for ((other, of), last) in &self.books.lasts {
-            if *of == data && *other != thread {
-                block.push(when(format!("({last} == 1)"), vec![set(last, "2")]));
-            }
-        }
-        block.extend(self.read(thread, data));
+        block.extend(self.outdates_reads(thread, data));
         block
     }
 
@@ -505,7 +502,13 @@ impl Maker<'_> {
                 (format!("server of {service}"), 0, servers.into())
             }
             What::Id | What::Counter(_) => {
-                let once = self.once_by_name(effect, &number, scalar.what);
+                let once = match scalar.what {
+                    What::Counter(class) if !self.program.classes[usize::from(class)].ranks => {
+                        let bound = self.program.classes[usize::from(class)].bound;
+                        self.once(effect, "counter", 0, i32::from(bound) + 1, &number)?
+                    }
+                    what => self.once_by_name(effect, &number, what),
+                };
                 let nothing = self.once(effect, "nothing", 0, 1, "0")?;
                 let absent = format!("({number} == none || {number} == 0)");
                 return Ok(vec![Stmt::If(vec![(absent, nothing)], once)]);
@@ -565,6 +568,17 @@ impl Maker<'_> {
         )];
         adds.push(set(&format!("{list}[0]"), number));
         adds.extend(sorted(&list));
+        if let What::Counter(_) = what {
+            let known = self.books.highest_jobs.get(&effect).cloned();
+            let highest = known.unwrap_or_else(|| {
+                self.one_of(&format!("highest job of effect {effect}"), scalar, 0)
+            });
+            adds.push(when(
+                format!("({number} > {highest})"),
+                vec![set(&highest, number)],
+            ));
+            self.books.highest_jobs.insert(effect, highest);
+        }
         vec![Stmt::If(vec![(any(&known), violated)], adds)]
     }
 

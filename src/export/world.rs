@@ -467,7 +467,7 @@ impl<'a> Maker<'a> {
         let program = self.program;
         let mut boxes = Vec::new();
         for (notice, known) in (0u8..).zip(&program.notices) {
-            let Some(within) = told_within(program, notice) else {
+            let Some(within) = program.notice_delay(client, notice) else {
                 boxes.push(None);
                 continue;
             };
@@ -748,21 +748,6 @@ pub(super) fn first_rest(code: &Code) -> Result<usize, Unsupported> {
 /// Which rest a line is.
 pub(super) fn rest_at(code: &Code, pc: Pc) -> Option<usize> {
     code.rests.iter().position(|rest| rest.pc == pc)
-}
-
-/// How late a notice can be, if anybody tells it.
-fn told_within(program: &Program, notice: u8) -> Option<u16> {
-    let lines = program.codes.iter().flat_map(|code| &code.lines);
-    lines
-        .filter_map(|line| match line {
-            Line::Notify {
-                notice: told,
-                within,
-                ..
-            } if *told == notice => Some(*within),
-            _ => None,
-        })
-        .max()
 }
 
 /// Whether code ever assigns to a local.

@@ -2,8 +2,8 @@
 //!
 //! A variable is *live* at a line if some path from there reads it before it is set. So is the last read
 //! of a protected value if some path leads to a call that can write from it before it is read anew, and
-//! the grant of a lock if some path leads to a call that can write what the lock guards, before it is
-//! dropped. What is not live is the same as if it had never been: forgetting it lets a round of a
+//! the grant of a lock if some path leads to a call that can write what the lock guards, before a
+//! new grant is certain. What is not live is the same as if it had never been: forgetting it lets a round of a
 //! protocol end where it began.
 //!
 //! Where something is unsure, it counts as live.
@@ -11,10 +11,11 @@
 mod held;
 mod live;
 mod operation;
+mod supersedes;
 
 use std::collections::BTreeSet;
 
-use super::program::{Code, DataId, Forget, Line, LockId, Pc, Program};
+use super::program::{Code, DataId, Forget, Line, LockId, Machine, Pc, Program, ThreadId};
 use live::{Live, lives};
 use operation::Effect;
 
@@ -74,6 +75,14 @@ fn of_kind(program: &Program, kind: usize, effects: &[Vec<Effect>]) -> Vec<(usiz
         let stopped = does(&all, |line| names(line, number, false));
         always.state.extend(held::outliving(thread, stopped));
     }
+    // A client is still under its old grant after a restart, until it gets a new one.
+    if can_restart(program, kind_number) {
+        for code in &all {
+            always
+                .grants
+                .extend(lives(code, program, effects, None).at(0).grants);
+        }
+    }
     always.locals.clear();
     let mut forgets = Vec::new();
     for (number, thread) in threads.iter().enumerate() {
@@ -109,6 +118,46 @@ fn of_kind(program: &Program, kind: usize, effects: &[Vec<Effect>]) -> Vec<(usiz
         forgets.push((code, of_thread.collect()));
     }
     forgets
+}
+
+fn can_restart(program: &Program, kind: u8) -> bool {
+    let mut clients = program.clients.iter().filter(|client| client.kind == kind);
+    clients.any(|client| program.adversary.can_restart(Machine::Node(client.node)))
+}
+
+impl Program {
+    /// What is dead, as far as a thread is concerned, while it is stopped.
+    pub(crate) fn forget_when_stopped(&self, thread: ThreadId) -> Forget {
+        let number = self.clients[usize::from(self.client_of(thread))].kind;
+        let (kind, code) = (&self.kinds[usize::from(number)], self.thread_code(thread));
+        if self.is_started(kind, self.threads[usize::from(thread)].number) {
+            let first = code.rests.iter().find(|rest| rest.pc == code.rests_first());
+            return first.map(|rest| rest.forget.clone()).unwrap_or_default();
+        }
+        let mut forget = Forget {
+            locals: Vec::new(),
+            state: (0..).take(kind.state.len()).collect(),
+            reads: (0..).take(self.data.len()).collect(),
+            grants: (0..).take(self.locks.len()).collect(),
+        };
+        // What handlers, beliefs and restarts need outlives the thread. It is live at every rest.
+        if !kind.handlers.is_empty()
+            || !held::timers_of(code).is_empty()
+            || can_restart(self, number)
+        {
+            let rests = || code.rests.iter().map(|rest| &rest.forget);
+            forget
+                .state
+                .retain(|it| rests().any(|dead| dead.state.contains(it)));
+            forget
+                .reads
+                .retain(|it| rests().any(|dead| dead.reads.contains(it)));
+            forget
+                .grants
+                .retain(|it| rests().any(|dead| dead.grants.contains(it)));
+        }
+        forget
+    }
 }
 
 fn does(codes: &[&Code], is: impl Fn(&Line) -> bool) -> bool {

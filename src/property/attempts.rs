@@ -2,7 +2,7 @@
 
 use super::layout::{Layout, Touched};
 use super::marked::Marked;
-use super::marks;
+
 use super::moment::Moment;
 use super::uses::Uses;
 use super::{Property, PropertySet};
@@ -40,14 +40,6 @@ impl Attempts {
         self.0.looks_at(client, lock, touched);
     }
 
-    /// [`marks::WANTED`] if an attempt opens.
-    pub(crate) fn mark(&self, memory: &[u16], seen: &Observation) -> u32 {
-        match *seen {
-            Observation::Wanted(client, lock) if !self.wants(memory, client, lock) => marks::WANTED,
-            _ => 0,
-        }
-    }
-
     pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
         match *moment.seen {
             Observation::Wanted(client, lock) => self.0.put(memory, client, lock, true),
@@ -64,11 +56,9 @@ impl Attempts {
 
     pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
         match *moment.seen {
-            Observation::Wanted(client, lock) => {
-                self.0.looks_at(client, lock, touched);
-                self.0.puts(client, lock, touched);
-            }
-            Observation::Held { client, lock, .. } | Observation::Dropped(client, lock) => {
+            Observation::Wanted(client, lock)
+            | Observation::Held { client, lock, .. }
+            | Observation::Dropped(client, lock) => {
                 self.0.puts(client, lock, touched);
             }
             Observation::Rests(client) => self.0.clears_all(client, touched),

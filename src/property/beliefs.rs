@@ -24,6 +24,7 @@ impl Beliefs {
             Property::BeliefOverlap,
             Property::BeliefWithoutEnd,
             Property::StuckLock,
+            Property::WorkDone,
         ];
         let is_read = readers.into_iter().any(|property| asked.contains(property));
         let can_be = |client, lock| is_read && uses.can_hold(client, lock);

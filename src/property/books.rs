@@ -16,6 +16,8 @@ use crate::language::program::{ClientId, DataId, LockId, Program, ThreadId};
 pub(crate) struct Books {
     /// Whose each thread is, and each message.
     clients: Vec<ClientId>,
+    /// The threads of each client.
+    threads: Vec<std::ops::Range<ThreadId>>,
     /// Which lock guards each protected value.
     guards: Vec<Option<LockId>>,
     /// Who was promised what.
@@ -40,12 +42,22 @@ impl Books {
             clients: (0..count(program.threads_and_letters()))
                 .map(|thread| program.client_of(thread))
                 .collect(),
+            threads: program
+                .clients
+                .iter()
+                .map(|it| it.threads.clone())
+                .collect(),
             guards: program.data.iter().map(|data| data.guard).collect(),
             ledger: Ledger::new(layout, program, uses, asked),
             beliefs: Beliefs::new(layout, program, uses, asked),
             attempts: Attempts::new(layout, program, uses, asked),
             snapshots: Snapshots::new(layout, program, uses, asked),
         }
+    }
+
+    /// The threads of a client.
+    pub(crate) fn threads(&self, client: ClientId) -> std::ops::Range<ThreadId> {
+        self.threads[usize::from(client)].clone()
     }
 
     /// Whose a thread is.

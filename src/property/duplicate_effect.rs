@@ -43,6 +43,8 @@ struct Done {
     ids: Range<At>,
     /// Sorted, zeros first.
     counters: Range<At>,
+    /// The highest counter. It keeps its rank alive, so that a counter that is reset and raised again lags.
+    highest: Option<At>,
 }
 
 impl DuplicateEffect {
@@ -106,8 +108,8 @@ impl Done {
                     )
                 }),
         );
-        let mut list = |of: &str, most, meaning| {
-            range((1..=MOST_NAMES).map(|at| {
+        let mut list = |of: &str, length, most, meaning| {
+            range((1..=length).map(|at| {
                 layout.add(
                     format!("{effect} done for {of} {at}"),
                     most,
@@ -119,16 +121,35 @@ impl Done {
         let pools =
             u16::from(count(program.clients.len())) + u16::from(count(program.services.len()));
         let ids = if jobs.ids {
-            list("id", pools * IDS_PER_POOL - 1, Meaning::WeakId(0))
+            list(
+                "id",
+                MOST_NAMES,
+                pools * IDS_PER_POOL - 1,
+                Meaning::WeakId(0),
+            )
         } else {
             0..0
         };
         let counters = jobs.counters.map_or(0..0, |class| {
             let known = &program.classes[usize::from(class)];
-            let most = if known.ranks { u16::MAX } else { known.bound };
-            list("counter", most, Meaning::WeakRank(class, 1))
+            match known.ranks {
+                true => list("counter", MOST_NAMES, u16::MAX, Meaning::WeakRank(class, 1)),
+                false => list("counter", known.bound, known.bound, Meaning::Plain),
+            }
+        });
+        let ranked = jobs
+            .counters
+            .filter(|class| program.classes[usize::from(*class)].ranks);
+        let highest = ranked.map(|class| {
+            layout.add(
+                format!("{effect}: highest job"),
+                u16::MAX,
+                Owner::World,
+                Meaning::Rank(class, 1),
+            )
         });
         Done {
+            highest,
             none,
             yes_no,
             numbers,
@@ -181,6 +202,7 @@ impl Done {
         ];
         self.none
             .into_iter()
+            .chain(self.highest)
             .chain(yes_no)
             .chain(numbers)
             .chain(others.into_iter().flat_map(Range::clone))
@@ -220,6 +242,9 @@ impl Monitor for DuplicateEffect {
         let Some(done) = self.of(effect) else {
             return Ruling::Holds;
         };
+        if let (Some(highest), Shown::Counter(job)) = (done.highest, job) {
+            set(memory, highest, get(memory, highest).max(job));
+        }
         if let Some((list, name)) = done.name(job) {
             return add(memory, list, name);
         }

@@ -27,7 +27,7 @@ pub(crate) struct Jobs {
 }
 
 /// The most different numbers that are remembered.
-const MOST_NUMBERS: i32 = 64;
+const MOST_NUMBERS: i32 = 1024;
 
 impl Jobs {
     /// The jobs of an effect; `None` if nothing has this effect.

@@ -7,9 +7,7 @@ use std::ops::Range;
 
 use super::layout::{At, Layout, Touched, get, letter_name, of_lock, owner_of_letter, set};
 use super::uses::Uses;
-use crate::language::program::{
-    ClientId, Line, Link, LockId, Machine, Program, ServerId, ThreadId,
-};
+use crate::language::program::{ClientId, Line, Link, LockId, Program, ServerId, ThreadId};
 
 /// There is no such message, or it can give nothing back.
 const NONE: u16 = 0;
@@ -206,12 +204,11 @@ fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&
         let is_other = |other: &Link| {
             other.from != link.from && program.client_of(other.from.thread) == client
         };
-        let node = Machine::Node(program.clients[usize::from(client)].node);
+
         link.from.server.is_some()
             || link.service != service
-            || uses.gives_up(link.from.thread, service)
+            || program.can_disconnect(link.from.thread, service)
             || to_it().any(is_other)
-            || program.adversary.can_restart(node)
     };
     let can_give_back = |link: &&Link| {
         uses.can_be_granted(program.client_of(link.from.thread), lock)

@@ -67,7 +67,7 @@ struct Order {
     /// 1 for the oldest; 0 without one. Not for clients that are never promised the lock.
     ranks: Vec<(Bearer, At)>,
     /// Whether the grant with the highest rank is the newest of all. It is not once the client of the
-    /// newest has dropped it.
+    /// newest can no longer use it.
     newest: At,
 }
 
@@ -105,13 +105,21 @@ impl Ledger {
     }
 
     /// The lock and the client whose grant begins at this observation, if one does: its promises that
-    /// run reach the quorum.
-    pub(crate) fn begins(&self, memory: &[u16], seen: &Observation) -> Option<(LockId, ClientId)> {
+    /// run reach the quorum, or it `is_new` the lock again while promises run that the servers have forgotten.
+    pub(crate) fn begins(
+        &self,
+        memory: &[u16],
+        seen: &Observation,
+        is_new: bool,
+    ) -> Option<(LockId, ClientId)> {
         let (lock, server, client) = self.may_begin(seen)?;
         let book = self.book(lock)?;
         let is_joined_to_nothing =
             matches!(seen, Observation::Joined { .. }) && self.running(memory, lock, client) == 0;
         let is_empty = matches!(seen, Observation::Granted { lease: Some(0), .. });
+        if is_new && !is_empty && self.holds_quorum(memory, lock, client) {
+            return Some((lock, client));
+        }
         if is_joined_to_nothing || is_empty || self.runs(memory, lock, server, client) {
             return None;
         }
@@ -186,7 +194,7 @@ impl Ledger {
             .map_or(0, |order| order.rank(memory, bearer))
     }
 
-    /// Whether this grant is the newest of all, and was not dropped.
+    /// Whether this grant is the newest of all.
     pub(crate) fn is_newest(&self, memory: &[u16], lock: LockId, bearer: Bearer) -> bool {
         self.order(lock)
             .is_some_and(|order| order.is_newest(memory, bearer))
@@ -278,7 +286,7 @@ impl Ledger {
                 server,
                 client,
             } => self.join(memory, lock, server, client),
-            Observation::Dropped(client, lock) | Observation::Idle(client, lock) => {
+            Observation::Idle(client, lock) => {
                 if let Some(order) = self.order(lock) {
                     order.remove(memory, Bearer::Client(client));
                 }
@@ -368,7 +376,7 @@ impl Ledger {
                     .into_iter()
                     .for_each(|promise| promise.changes(touched));
             }
-            Observation::Dropped(_, lock) | Observation::Idle(_, lock) => {
+            Observation::Idle(_, lock) => {
                 self.order(lock)
                     .into_iter()
                     .for_each(|order| order.changes(touched));

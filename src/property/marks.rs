@@ -6,7 +6,7 @@ use crate::language::program::{LockId, ThreadId};
 pub const TICK: u32 = 1;
 /// A write is accepted.
 pub const WROTE: u32 = 1 << 1;
-/// A client opens an attempt to get a lock.
+/// A client executes `want`.
 pub const WANTED: u32 = 1 << 2;
 
 /// How many locks have a mark.
@@ -14,7 +14,7 @@ pub const LOCKS: u8 = 9;
 /// How many threads have a mark.
 pub const THREADS: u8 = 20;
 
-/// A grant of this lock begins; `None` for locks from [`LOCKS`] on, of which no progress is asked.
+/// A grant of this lock begins; `None` for locks from [`LOCKS`] on.
 #[must_use]
 pub fn granted(lock: LockId) -> Option<u32> {
     (lock < LOCKS).then(|| 1 << (3 + lock))

@@ -10,7 +10,7 @@
 
 mod attempts;
 mod belief_overlap;
-mod belief_without_end;
+
 mod beliefs;
 mod books;
 mod count;
@@ -25,6 +25,7 @@ mod jobs;
 mod late_calls;
 mod layout;
 mod ledger;
+mod liveness;
 mod lost_update;
 mod marked;
 pub mod marks;
@@ -37,13 +38,12 @@ pub(crate) mod small;
 mod snapshots;
 mod stale_overwrite;
 mod stale_read;
-mod stuck_lock;
+
 #[cfg(test)]
 mod tests;
 mod token_order;
 mod unlocked_write;
 mod uses;
-mod work_done;
 
 pub use facts::MOST_FACTS;
 pub(crate) use flow::can_come_twice;
@@ -54,9 +54,8 @@ pub use name::{Level, Property, PropertySet};
 use std::fmt::Debug;
 use std::ops::Range;
 
-use crate::search::rules::Loop;
 use books::Books;
-use facts::Fact;
+
 use layout::At;
 use moment::Moment;
 
@@ -73,15 +72,6 @@ trait Monitor: Debug + Send + Sync {
     fn lists(&self) -> Vec<Range<At>> {
         Vec::new()
     }
-}
-
-/// A property of infinite executions.
-trait Endless: Debug + Send + Sync {
-    /// The facts that it wants to know of each state.
-    fn facts(&self, books: &Books) -> Vec<Fact>;
-
-    /// The loops that violate it. `bit` says where a fact stands.
-    fn loops(&self, books: &Books, bit: &dyn Fn(Fact) -> u64) -> Vec<Loop>;
 }
 
 /// What a monitor says of a moment.

@@ -4,28 +4,30 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::belief_overlap::BeliefOverlap;
-use super::belief_without_end::BeliefWithoutEnd;
+
 use super::books::Books;
 use super::double_grant::DoubleGrant;
 use super::duplicate_effect::DuplicateEffect;
-use super::facts::Fact;
+use super::facts::View;
 use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
 use super::grant_overlap::GrantOverlap;
 use super::layout::{At, Layout, Touched};
 use super::ledger;
+use super::liveness::Liveness;
 use super::lost_update::LostUpdate;
-use super::marks;
+use crate::world::signal::{Activity, Signal};
+
 use super::moment::Moment;
 use super::stale_overwrite::StaleOverwrite;
 use super::stale_read::StaleRead;
-use super::stuck_lock::StuckLock;
+
 use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
-use super::work_done::WorkDone;
-use super::{Endless, Monitor, Property, PropertySet, Ruling};
-use crate::language::program::{ClientId, LockId, Program, ServerId};
+
+use super::{Monitor, Property, PropertySet, Ruling};
+use crate::language::program::{ClientId, DataId, LockId, Program, ServerId, ThreadId};
 use crate::search::rules::{Loop, Part, Slot};
 use crate::world::observation::Observation;
 
@@ -39,8 +41,11 @@ pub struct Monitors {
     slots: Vec<Slot>,
     books: Books,
     monitors: Vec<(Property, Arc<dyn Monitor>)>,
-    endless: Vec<Arc<dyn Endless>>,
-    facts: Vec<Fact>,
+    liveness: Liveness,
+    /// The locks whose grants may be renewed after [`Observation::Idle`].
+    extensible: Vec<LockId>,
+    /// The clients and locks for which `want` begins a new round.
+    rounds: Vec<(ClientId, LockId)>,
     parts: Vec<Part>,
     lists: Vec<Range<At>>,
 }
@@ -50,14 +55,13 @@ pub struct Monitors {
 pub struct Judged {
     /// What it violates.
     pub violated: PropertySet,
-    /// What happens in it as far as infinite executions are concerned: see [`marks`].
+    /// What happens in it as far as infinite executions are concerned: see [`super::marks`].
     pub marks: u32,
     /// The lock and the client whose grant begins. Only known if a monitor that is asked looks into the
     /// ledger.
     pub grant: Option<(LockId, ClientId)>,
     /// Whether there is more to remember than there is room for: one effect has happened for more than
-    /// eight jobs whose ids still stand somewhere. What follows cannot be judged; it is an error of the
-    /// model.
+    /// eight jobs whose ids still stand somewhere. `duplicate-effect` can then no longer be proved.
     pub is_full: bool,
 }
 
@@ -74,11 +78,19 @@ impl Monitors {
                 Some((property, monitor(&mut layout, program, &uses, property)?))
             })
             .collect();
-        let endless: Vec<_> = asked.iter().filter_map(endless).collect();
+
+        let locks = || (0..).take(program.locks.len());
+        let pairs = (0..)
+            .take(program.clients.len())
+            .flat_map(|client| locks().map(move |lock| (client, lock)));
         Monitors {
             asked,
+            extensible: locks().filter(|lock| program.may_extend(*lock)).collect(),
+            rounds: pairs
+                .filter(|(client, lock)| program.has_separate_rounds(*client, *lock))
+                .collect(),
             slots: layout.finish(),
-            facts: facts(&endless, &books),
+            liveness: Liveness::new(program, &books, asked),
             parts: books.ledger.parts(),
             lists: monitors
                 .iter()
@@ -86,7 +98,6 @@ impl Monitors {
                 .collect(),
             books,
             monitors,
-            endless,
         }
     }
 
@@ -112,10 +123,61 @@ impl Monitors {
 
     /// Shows an observation to the monitors; `memory` is what they remember, and is brought up to date.
     pub fn observe(&self, memory: &mut [u16], seen: &Observation) -> Judged {
-        let grant = self.books.ledger.begins(memory, seen);
+        self.observe_with(memory, seen, false)
+    }
+
+    /// Shows a signal to the monitors.
+    pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
+        self.books.snapshots.signal(memory, signal);
+    }
+
+    /// The slots that the signals of a thread's read can read and write.
+    pub(crate) fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<u16> {
+        self.books.snapshots.signal_slots(thread, data)
+    }
+
+    /// Whether the liveness properties need more facts or marks than there are bits for.
+    pub(crate) fn lacks_loops(&self) -> bool {
+        self.liveness.is_incomplete
+    }
+
+    /// As [`Monitors::observe`]; `is_new` is whether [`Signal::NewGrant`] precedes the observation.
+    pub(crate) fn observe_with(
+        &self,
+        memory: &mut [u16],
+        seen: &Observation,
+        is_new: bool,
+    ) -> Judged {
+        if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
+            let idle = Observation::Idle(client, lock);
+            if !self.books.ledger.holds_quorum(memory, lock, client) {
+                self.judge(memory, &idle, false);
+            }
+            if *seen == idle {
+                return Judged::default();
+            }
+        }
+        self.judge(memory, seen, is_new)
+    }
+
+    /// The client and lock whose grant an observation ends, but only if the client has no quorum any more.
+    fn ends_lapsed_grant(&self, seen: &Observation) -> Option<(ClientId, LockId)> {
+        match *seen {
+            Observation::Idle(client, lock) if self.extensible.contains(&lock) => {
+                Some((client, lock))
+            }
+            Observation::Wanted(client, lock) if self.rounds.contains(&(client, lock)) => {
+                Some((client, lock))
+            }
+            _ => None,
+        }
+    }
+
+    fn judge(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> Judged {
+        let grant = self.books.ledger.begins(memory, seen, is_new);
         let moment = Moment { seen, grant };
         let mut judged = Judged {
-            marks: self.marks(memory, &moment),
+            marks: self.liveness.marks(&self.books, memory, &moment),
             grant,
             ..Judged::default()
         };
@@ -130,35 +192,36 @@ impl Monitors {
         judged
     }
 
-    fn marks(&self, memory: &[u16], moment: &Moment<'_>) -> u32 {
-        let granted = moment
-            .grant
-            .and_then(|(lock, _)| marks::granted(lock))
-            .unwrap_or(0);
-        let happens = match moment.seen {
-            Observation::Ticked => marks::TICK,
-            Observation::Wrote { .. } => marks::WROTE,
-            seen => self.books.attempts.mark(memory, seen),
-        };
-        granted | happens
-    }
-
     /// Which slots [`Monitors::observe`] can touch for an observation of this shape: with these clients,
     /// locks, servers, threads, protected values, effects and [`By`](crate::world::observation::By).
     /// What else it carries (the length of a lease, a token, a job, the kind of a snapshot) does not
     /// matter.
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Touched {
+        let mut touched = self.touched_by(seen);
+        if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
+            for at in self.touched_by(&Observation::Idle(client, lock)).writes {
+                touched.change(at);
+                self.books
+                    .ledger
+                    .looks_at_all_of(lock, client, &mut touched);
+            }
+        }
+        touched.finish()
+    }
+
+    fn touched_by(&self, seen: &Observation) -> Touched {
         let moment = Moment {
             seen,
             grant: self.books.ledger.could_begin(seen),
         };
         let mut touched = Touched::default();
         self.books.touches(&moment, &mut touched);
+        self.liveness.touches(&self.books, &moment, &mut touched);
         for (_, monitor) in &self.monitors {
             monitor.touches(&self.books, &moment, &mut touched);
         }
-        touched.finish()
+        touched
     }
 
     /// What time changes by itself: one part for each promise that can have an end.
@@ -211,11 +274,28 @@ impl Monitors {
     /// if neither its node nor all of its threads are paused.
     #[must_use]
     pub fn facts(&self, memory: &[u16], is_running: &dyn Fn(ClientId) -> bool) -> u64 {
+        self.facts_with(memory, is_running, &|_| Activity::Active)
+    }
+
+    /// As [`Monitors::facts`], given what each thread is doing.
+    pub(crate) fn facts_with(
+        &self,
+        memory: &[u16],
+        is_running: &dyn Fn(ClientId) -> bool,
+        activity: &dyn Fn(ThreadId) -> Activity,
+    ) -> u64 {
+        let view = View {
+            books: &self.books,
+            memory,
+            is_running,
+            activity,
+        };
         let bits = self
+            .liveness
             .facts
             .iter()
             .enumerate()
-            .map(|(at, fact)| u64::from(fact.is_so(&self.books, memory, is_running)) << at);
+            .map(|(at, fact)| u64::from(view.has(fact)) << at);
         bits.fold(0, |all, bit| all | bit)
     }
 
@@ -223,14 +303,15 @@ impl Monitors {
     /// [`super::MOST_FACTS`].
     #[must_use]
     pub fn facts_used(&self) -> usize {
-        self.facts.len()
+        self.liveness.facts.len()
     }
 
     /// Which slots [`Monitors::facts`] looks at.
     #[must_use]
     pub fn facts_read(&self) -> Vec<u16> {
         let mut touched = Touched::default();
-        self.facts
+        self.liveness
+            .facts
             .iter()
             .for_each(|fact| fact.touches(&self.books, &mut touched));
         touched.finish().reads
@@ -240,14 +321,7 @@ impl Monitors {
     /// to each ([`Loop::fair`]).
     #[must_use]
     pub fn loops(&self) -> Vec<Loop> {
-        let bit = |fact| {
-            let at = self.facts.iter().position(|other| *other == fact);
-            at.map_or(0, |at| 1 << at)
-        };
-        self.endless
-            .iter()
-            .flat_map(|endless| endless.loops(&self.books, &bit))
-            .collect()
+        self.liveness.loops.clone()
     }
 }
 
@@ -272,26 +346,4 @@ fn monitor(
         Property::UnlockedWrite => Arc::new(UnlockedWrite),
         Property::BeliefWithoutEnd | Property::StuckLock | Property::WorkDone => return None,
     })
-}
-
-/// A property of infinite executions.
-fn endless(property: Property) -> Option<Arc<dyn Endless>> {
-    match property {
-        Property::BeliefWithoutEnd => Some(Arc::new(BeliefWithoutEnd)),
-        Property::StuckLock => Some(Arc::new(StuckLock)),
-        Property::WorkDone => Some(Arc::new(WorkDone)),
-        _ => None,
-    }
-}
-
-/// The facts that these want to know, each once. There are at most [`super::MOST_FACTS`] where the
-/// properties are asked that can be: [`Property::not_asked`] counts them.
-fn facts(endless: &[Arc<dyn Endless>], books: &Books) -> Vec<Fact> {
-    let mut facts = Vec::new();
-    for fact in endless.iter().flat_map(|endless| endless.facts(books)) {
-        if !facts.contains(&fact) && facts.len() < 64 {
-            facts.push(fact);
-        }
-    }
-    facts
 }

@@ -143,9 +143,11 @@ impl Property {
             Property::BeliefWithoutEnd => {
                 "a running client acts as holder for ever and no promise to it runs"
             }
-            Property::StuckLock => "clients keep asking and nobody is ever granted the lock again",
+            Property::StuckLock => {
+                "a client asks for ever, nobody is granted the lock again, and no live holder has it"
+            }
             Property::WorkDone => {
-                "clients want the lock again and again and no write is ever accepted again"
+                "a client asks for ever, not just behind a live holder, and no write is accepted again"
             }
         }
     }
@@ -179,10 +181,10 @@ impl Property {
                 "no running client acts as holder for ever without a promise to it"
             }
             Property::StuckLock => {
-                "whenever a client keeps asking, somebody is granted the lock again"
+                "whenever a client keeps asking, somebody is granted the lock again or a live holder keeps it"
             }
             Property::WorkDone => {
-                "whenever clients want the lock again and again, a write is accepted again"
+                "whenever a client keeps asking, a write is accepted again or another, live holder keeps the lock"
             }
         }
     }

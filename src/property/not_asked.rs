@@ -9,7 +9,7 @@ use super::late_calls;
 use super::marks;
 use super::token_order::tokens;
 use super::uses::Uses;
-use crate::language::program::{Basis, ClientId, DataId, Line, LockId, Program};
+use crate::language::program::{Basis, ClientId, DataId, Line, LockId, PauseOf, Program};
 
 impl Property {
     /// Why it says nothing about this program, or `None` if it does.
@@ -27,7 +27,7 @@ impl Property {
             Property::TokenOrder => asked.no_grant().or_else(|| asked.no_token()),
             Property::ForeignRelease => asked.no_grant().or_else(|| asked.no_foreign_release()),
             Property::BeliefOverlap => asked.no_hold(),
-            Property::BeliefWithoutEnd => asked.no_hold().or_else(|| asked.too_many()),
+            Property::BeliefWithoutEnd => asked.no_hold(),
             Property::StaleOverwrite | Property::UnlockedWrite => {
                 asked.no_write().or_else(|| asked.no_guarded_write())
             }
@@ -38,14 +38,11 @@ impl Property {
                 .no_write()
                 .or_else(|| asked.no_guarded_write())
                 .or_else(|| asked.no_refused_write()),
-            Property::StuckLock => asked
-                .no_want()
-                .or_else(|| asked.no_want_for_ever())
-                .or_else(|| asked.too_many()),
+            Property::StuckLock => asked.no_want().or_else(|| asked.nobody_asks_for_ever()),
             Property::WorkDone => asked
                 .no_want()
                 .or_else(|| asked.no_write())
-                .or_else(|| asked.no_want_again()),
+                .or_else(|| asked.nobody_asks_for_ever()),
         }
     }
 
@@ -54,7 +51,30 @@ impl Property {
     /// The answer for a given program must never change: when `not_asked` starts to admit more
     /// programs, or a property is added, keep the previous condition here.
     pub(crate) fn was_asked_in_format_2(self, program: &Program) -> bool {
+        let asked = Questions {
+            program,
+            uses: Uses::of(program),
+        };
         self.not_asked(program).is_none()
+            && match self {
+                Property::BeliefWithoutEnd => !asked.exceeded_format_2(),
+                Property::StuckLock => asked.attempt_can_stay_open() && !asked.exceeded_format_2(),
+                Property::WorkDone => asked.can_want_again(),
+                Property::DuplicateEffect => asked
+                    .jobs()
+                    .all(|it| !it.others && it.numbers.is_none_or(|(low, high)| high - low < 64)),
+                _ => true,
+            }
+    }
+
+    /// Whether an effect has jobs that the monitor of `duplicate-effect` cannot tell apart.
+    pub(crate) fn has_untracked_jobs(program: &Program) -> bool {
+        Questions {
+            program,
+            uses: Uses::of(program),
+        }
+        .jobs()
+        .any(|it| it.others)
     }
 }
 
@@ -163,18 +183,32 @@ impl Questions<'_> {
         because(!serves, "no client's program has a `serve`")
     }
 
+    fn jobs(&self) -> impl Iterator<Item = Jobs> {
+        (0..count(self.program.effects.len())).filter_map(|effect| Jobs::of(&self.uses, effect))
+    }
+
     fn no_effect(&self) -> Option<String> {
-        let mut jobs = Vec::new();
-        for (effect, name) in (0..).zip(&self.program.effects) {
-            jobs.extend(Jobs::of(&self.uses, effect).map(|jobs| (name, jobs)));
-        }
-        because(jobs.is_empty(), "no client's program has an `effect`").or_else(|| {
-            let (name, _) = jobs.iter().find(|(_, jobs)| jobs.others)?;
-            Some(format!(
-                "the jobs of effect `{name}` cannot be told apart: each has to be a number (of at most \
-                 64), a word, a client, a server, an id or a counter"
-            ))
-        })
+        because(
+            self.jobs().next().is_none(),
+            "no client's program has an `effect`",
+        )
+    }
+
+    fn nobody_asks_for_ever(&self) -> Option<String> {
+        // An attempt also stays open if its thread is paused alone, and a `retry` asks without one.
+        let pauses_threads = self.program.adversary.pauses.iter().any(|rule| {
+            rule.length.is_none()
+                && rule.of.iter().any(
+                    |of| matches!(of, PauseOf::Thread(it) if self.program.siblings(*it).len() > 1),
+                )
+        });
+        let retries = self
+            .locks()
+            .any(|lock| !self.program.retries_of(lock).is_empty());
+        because(
+            !(self.attempt_can_stay_open() || self.can_want_again() || pauses_threads || retries),
+            "every client's attempts are bounded, so none asks for ever",
+        )
     }
 
     fn no_want(&self) -> Option<String> {
@@ -184,8 +218,8 @@ impl Questions<'_> {
 
     /// An attempt is over at the next `hold`, `drop`, `wait any` or end of the code, so it is enough to
     /// look at the ways up to there.
-    fn no_want_for_ever(&self) -> Option<String> {
-        let can_stay = self.uses.client_codes().into_iter().any(|(code, _)| {
+    fn attempt_can_stay_open(&self) -> bool {
+        self.uses.client_codes().into_iter().any(|(code, _)| {
             self.locks().any(|lock| {
                 let is_want = |line: &Line| *line == Line::Want(lock);
                 let is_over = |line: &Line| match line {
@@ -194,28 +228,22 @@ impl Questions<'_> {
                 };
                 flow::can_stay_after(self.program, code, is_want, is_over)
             })
-        });
-        because(
-            !can_stay,
-            "every client's attempts are bounded, so none asks for ever",
-        )
+        })
     }
 
-    fn no_want_again(&self) -> Option<String> {
+    fn can_want_again(&self) -> bool {
         let is_want = |line: &Line| matches!(line, Line::Want(_));
-        let can_come_again = self
-            .uses
+        self.uses
             .client_codes()
             .into_iter()
             .any(|(code, can_begin_again)| {
                 can_begin_again && code.lines.iter().any(is_want)
                     || flow::can_come_again(code, is_want)
-            });
-        because(!can_come_again, "no client wants a lock again and again")
+            })
     }
 
-    /// Facts and marks have a bit each, and there is room for so many.
-    fn too_many(&self) -> Option<String> {
+    /// Whether there are more clients and locks than format 2 asked liveness properties of.
+    fn exceeded_format_2(&self) -> bool {
         let clients = || 0..count(self.program.clients.len());
         let pairs = |lock: LockId, can: &dyn Fn(ClientId, LockId) -> bool| {
             clients().filter(|client| can(*client, lock)).count()
@@ -229,9 +257,6 @@ impl Questions<'_> {
         let has_mark = self
             .locks()
             .all(|lock| wanted(lock) == 0 || marks::granted(lock).is_some());
-        because(
-            facts > MOST_FACTS || !has_mark,
-            "there are more clients and locks than infinite executions can be searched for",
-        )
+        facts > MOST_FACTS || !has_mark
     }
 }

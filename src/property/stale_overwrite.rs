@@ -136,9 +136,7 @@ impl Overtaken {
 /// The lock and the client whose grant is over, or is a new one from now on.
 fn over(moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
     match *moment.seen {
-        Observation::Dropped(client, lock) | Observation::Idle(client, lock) => {
-            Some((lock, client))
-        }
+        Observation::Idle(client, lock) => Some((lock, client)),
         _ => moment.grant,
     }
 }

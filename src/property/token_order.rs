@@ -7,15 +7,14 @@ use super::ledger::Bearer;
 use super::moment::Moment;
 use super::uses::{Uses, highest};
 use super::{Monitor, Ruling};
-use crate::language::program::{Expr, Line, LockId, Place, Program, Type};
+use crate::language::program::{ClientId, Expr, Line, LockId, Program};
 use crate::search::rules::{Meaning, Owner};
 use crate::world::observation::Observation;
 
 /// Remembers the highest token of all grants, lock by lock.
 ///
-/// Clients show their tokens when they begin to act as holders. That is judged once a grant, and only
-/// of the newest: who comes late, when another client has been granted the lock since, and who holds
-/// again under the same grant, is no later grant.
+/// The token of a grant is the first that its client shows under it, however late. Until then the monitor keeps
+/// the range in which it has to lie. Tokens are stored plus one, so that 0 is none.
 #[derive(Debug)]
 pub(super) struct TokenOrder {
     locks: Vec<Tokens>,
@@ -27,8 +26,31 @@ struct Tokens {
     lock: LockId,
     /// The highest of all, 0 before the first.
     highest: At,
-    /// Whether the newest grant has shown its token.
-    is_shown: At,
+    pending: Vec<Pending>,
+}
+
+/// A client's grant whose token has not been shown yet. All slots are 0 otherwise.
+#[derive(Debug)]
+struct Pending {
+    client: ClientId,
+    is_pending: At,
+    /// The highest token of earlier grants.
+    floor: At,
+    /// The lowest token of later grants.
+    ceiling: At,
+}
+
+impl Pending {
+    fn slots(&self) -> [At; 3] {
+        [self.is_pending, self.floor, self.ceiling]
+    }
+
+    fn reset(&self, memory: &mut [u16], values: [u16; 3]) {
+        self.slots()
+            .into_iter()
+            .zip(values)
+            .for_each(|(at, value)| set(memory, at, value));
+    }
 }
 
 impl TokenOrder {
@@ -41,14 +63,34 @@ impl TokenOrder {
             }
             let of = of_lock(program, lock);
             let (most, meaning) = kind(program, &tokens);
+            let mut pending = Vec::new();
+            for (client, known) in (0..)
+                .zip(&program.clients)
+                .filter(|(it, _)| uses.can_hold(*it, lock))
+            {
+                let (name, owner) = (&known.name, Owner::Client(client));
+                pending.push(Pending {
+                    client,
+                    is_pending: layout.plain(format!("{name}: token{of} not shown yet"), 1, owner),
+                    floor: layout.add(
+                        format!("{name}: highest earlier token{of}"),
+                        most,
+                        owner,
+                        meaning,
+                    ),
+                    ceiling: layout.add(
+                        format!("{name}: lowest later token{of}"),
+                        most,
+                        owner,
+                        meaning,
+                    ),
+                });
+            }
+            let highest = layout.add(format!("highest token{of}"), most, Owner::World, meaning);
             locks.push(Tokens {
                 lock,
-                highest: layout.add(format!("highest token{of}"), most, Owner::World, meaning),
-                is_shown: layout.plain(
-                    format!("newest grant{of} has shown its token"),
-                    1,
-                    Owner::World,
-                ),
+                highest,
+                pending,
             });
         }
         TokenOrder { locks }
@@ -73,13 +115,7 @@ pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = 
 /// their class: then the slot takes any number, and how many there are at once is for those to say who
 /// know the whole state.
 fn kind(program: &Program, tokens: &[&Expr]) -> (u16, Meaning) {
-    let mut counters = tokens.iter().filter_map(|token| match token {
-        Expr::Load(Place {
-            ty: Type::Counter(class),
-            ..
-        }) => Some(*class),
-        _ => None,
-    });
+    let mut counters = tokens.iter().filter_map(|token| token.counter_class());
     let Some(class) = counters.next() else {
         let most = tokens
             .iter()
@@ -96,23 +132,41 @@ fn kind(program: &Program, tokens: &[&Expr]) -> (u16, Meaning) {
 }
 
 impl Tokens {
-    /// Whether the first token of the newest grant is not higher than all before.
-    fn show(&self, memory: &mut [u16], is_newest: bool, token: u16) -> bool {
-        let token = token.saturating_add(1); // 0 is none.
-        let highest = get(memory, self.highest);
-        let is_first = is_newest && get(memory, self.is_shown) == 0;
-        set(memory, self.highest, highest.max(token));
-        if is_newest {
-            set(memory, self.is_shown, 1);
+    fn of(&self, client: ClientId) -> Option<&Pending> {
+        self.pending.iter().find(|it| it.client == client)
+    }
+
+    /// Records a token, and returns whether it is the first of its grant and out of order.
+    fn show(&self, books: &Books, memory: &mut [u16], client: ClientId, token: u16) -> bool {
+        let Some(own) = self.of(client) else {
+            return false;
+        };
+        let token = token.saturating_add(1);
+        let [is_first, floor, ceiling] = own.slots().map(|at| get(memory, at));
+        own.reset(memory, [0; 3]);
+        set(memory, self.highest, get(memory, self.highest).max(token));
+        for other in &self.pending {
+            let [1, floor, ceiling] = other.slots().map(|at| get(memory, at)) else {
+                continue;
+            };
+            let rank = |client| books.ledger.rank(memory, self.lock, Bearer::Client(client));
+            if rank(other.client) > rank(client) {
+                set(memory, other.floor, floor.max(token));
+            } else if is_first == 1 && (ceiling == 0 || token < ceiling) {
+                set(memory, other.ceiling, token);
+            }
         }
-        is_first && token <= highest
+        token <= floor || ceiling != 0 && ceiling <= token
     }
 }
 
 impl Monitor for TokenOrder {
     fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        if let Some(tokens) = moment.grant.and_then(|(lock, _)| self.of(lock)) {
-            set(memory, tokens.is_shown, 0);
+        if let Some((lock, client)) = moment.grant
+            && let Some(tokens) = self.of(lock)
+            && let Some(own) = tokens.of(client)
+        {
+            own.reset(memory, [1, get(memory, tokens.highest), 0]);
         }
         match *moment.seen {
             Observation::Held {
@@ -120,17 +174,13 @@ impl Monitor for TokenOrder {
                 lock,
                 token: Some(token),
                 ..
-            } => {
-                let is_newest = books.ledger.is_newest(memory, lock, Bearer::Client(client));
-                self.of(lock)
-                    .is_some_and(|tokens| tokens.show(memory, is_newest, token))
-                    .into()
-            }
-            Observation::Dropped(client, lock) | Observation::Idle(client, lock) => {
-                if books.ledger.is_newest(memory, lock, Bearer::Client(client))
-                    && let Some(tokens) = self.of(lock)
-                {
-                    set(memory, tokens.is_shown, 0);
+            } => self
+                .of(lock)
+                .is_some_and(|it| it.show(books, memory, client, token))
+                .into(),
+            Observation::Idle(client, lock) => {
+                if let Some(own) = self.of(lock).and_then(|it| it.of(client)) {
+                    own.reset(memory, [0; 3]);
                 }
                 Ruling::Holds
             }
@@ -139,22 +189,33 @@ impl Monitor for TokenOrder {
     }
 
     fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
-        if let Some(tokens) = moment.grant.and_then(|(lock, _)| self.of(lock)) {
-            touched.change(tokens.is_shown);
+        if let Some((lock, client)) = moment.grant
+            && let Some(tokens) = self.of(lock)
+        {
+            touched.read(tokens.highest);
+            tokens
+                .of(client)
+                .into_iter()
+                .flat_map(Pending::slots)
+                .for_each(|at| touched.change(at));
         }
         match *moment.seen {
             Observation::Held { lock, .. } => {
                 if let Some(tokens) = self.of(lock) {
                     books.ledger.looks_at_order(lock, touched);
-                    touched.change(tokens.is_shown);
                     touched.change(tokens.highest);
+                    tokens
+                        .pending
+                        .iter()
+                        .flat_map(Pending::slots)
+                        .for_each(|at| touched.change(at));
                 }
             }
-            Observation::Dropped(_, lock) | Observation::Idle(_, lock) => {
-                if let Some(tokens) = self.of(lock) {
-                    books.ledger.looks_at_order(lock, touched);
-                    touched.change(tokens.is_shown);
-                }
+            Observation::Idle(client, lock) => {
+                let own = self.of(lock).and_then(|it| it.of(client));
+                own.into_iter()
+                    .flat_map(Pending::slots)
+                    .for_each(|at| touched.write(at));
             }
             _ => {}
         }

@@ -6,8 +6,8 @@ use std::ops::Range;
 use super::count::count;
 use super::flow;
 use crate::language::program::{
-    Basis, Call, ClientId, Code, CodeId, DataId, DataPlace, Domain, Expr, Line, Link, LockId,
-    PathStep, Place, Program, ServiceId, Snapshot, ThreadId, Ticks, Type, Value,
+    Basis, ClientId, Code, CodeId, DataId, DataPlace, Domain, Expr, Line, Link, LockId, PathStep,
+    Place, Program, ServiceId, Snapshot, Ticks, Type, Value,
 };
 
 /// What the code can do that can ever be executed.
@@ -21,21 +21,9 @@ pub(crate) struct Uses<'a> {
 impl<'a> Uses<'a> {
     /// Looks through a program.
     pub(crate) fn of(program: &'a Program) -> Uses<'a> {
-        let clients =
-            (0..count(program.clients.len())).flat_map(|client| client_codes(program, client));
-        let servers = program.services.iter().flat_map(|service| {
-            let acts = service.acts.iter().map(|act| act.code);
-            let faults = service
-                .faults
-                .iter()
-                .filter(|fault| fault.budget != Some(0));
-            acts.chain(faults.map(|fault| fault.code))
-                .chain(service.on_restart)
-        });
-        let roots = clients.chain(servers).collect();
         Uses {
             program,
-            codes: with_calls(program, roots),
+            codes: program.reachable_codes(),
         }
     }
 
@@ -117,15 +105,6 @@ impl<'a> Uses<'a> {
             _ => true,
         };
         !self.lines().all(is_to_caller)
-    }
-
-    /// Whether a thread can stop waiting for an answer of a service.
-    pub(crate) fn gives_up(&self, thread: ThreadId, service: ServiceId) -> bool {
-        let code = self.program.threads[usize::from(thread)].code;
-        let mut lines = self.code(code).lines.iter();
-        lines.any(|line| {
-            matches!(line, Line::Call(call) if call.service == service && call.within.is_some())
-        })
     }
 
     /// Whether a server can join a promise of others.
@@ -214,7 +193,7 @@ impl<'a> Uses<'a> {
             .map(|operation| known[usize::from(operation)].code)
             .collect();
         let clears = |code: CodeId| {
-            let codes = with_calls(self.program, BTreeSet::from([code]));
+            let codes = self.program.with_callees(BTreeSet::from([code]));
             !codes.is_disjoint(&clearing)
         };
         let operations = &self.program.services[usize::from(service)].operations;
@@ -265,7 +244,9 @@ impl<'a> Uses<'a> {
 
     /// The lines that a client can execute itself or have executed by its calls.
     fn lines_for(&self, client: ClientId) -> impl Iterator<Item = &'a Line> {
-        let codes = with_calls(self.program, client_codes(self.program, client));
+        let codes = self
+            .program
+            .with_callees(client_codes(self.program, client));
         let program = self.program;
         codes
             .into_iter()
@@ -285,7 +266,7 @@ impl<'a> Uses<'a> {
         let known = &self.program.data[usize::from(data)];
         let service = &self.program.services[usize::from(link.service)];
         let codes = service.operations.iter().map(|operation| operation.code);
-        let codes = with_calls(self.program, codes.collect());
+        let codes = self.program.with_callees(codes.collect());
         let lines = || codes.iter().flat_map(|code| &self.code(*code).lines);
         let is_elsewhere =
             known.service == link.service && known.server.is_some_and(|of| of != link.server);
@@ -355,27 +336,6 @@ fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
         .map(|thread| thread.code)
         .chain(kind.other_codes())
         .collect()
-}
-
-/// These and the code of all operations that can be called from there.
-fn with_calls(program: &Program, codes: BTreeSet<CodeId>) -> BTreeSet<CodeId> {
-    let mut todo: Vec<CodeId> = codes.iter().copied().collect();
-    let mut all = codes;
-    while let Some(code) = todo.pop() {
-        for line in &program.codes[usize::from(code)].lines {
-            if let Line::Call(call) | Line::Send(call) = line {
-                let called = operation_code(program, call);
-                if all.insert(called) {
-                    todo.push(called);
-                }
-            }
-        }
-    }
-    all
-}
-
-fn operation_code(program: &Program, call: &Call) -> CodeId {
-    program.services[usize::from(call.service)].operations[usize::from(call.operation)].code
 }
 
 /// The highest number that an expression can be, if its types tell.

@@ -297,6 +297,24 @@ fn expected_world(run: &Run, look: &Look) -> String {
     if let Some(limit) = run.outcome.cut_off {
         let _ = writeln!(text, "    cut off by {limit}");
     }
+    let unknown = run
+        .rows
+        .iter()
+        .filter(|row| matches!(row.verdict, Verdict::Unknown(_)));
+    let reasons: std::collections::BTreeSet<_> = unknown
+        .filter_map(|row| run.outcome.undecided(row.property))
+        .collect();
+    for reason in reasons {
+        let _ = writeln!(
+            text,
+            "{}",
+            wrapped(&format!("unknown because {reason}"), "    ", "      ")
+        );
+    }
+    if run.outcome.cut_off.is_none() && run.rows.iter().any(|row| row.standing == Standing::Unknown)
+    {
+        text.push_str("    to accept this, expect \"unknown\" in the variant\n");
+    }
     for row in &run.rows {
         text.push_str(&disappointment(run, row, look));
     }
@@ -440,7 +458,11 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
             )
         }
         Verdict::Violated(_) | Verdict::Reached(_) => row.property.violation().to_string(),
-        Verdict::Unknown(_) => "the search was cut off before it knew".to_string(),
+        Verdict::Unknown(_) => run
+            .outcome
+            .undecided(row.property)
+            .unwrap_or("the search was cut off before it knew")
+            .to_string(),
     }
 }
 
@@ -477,7 +499,21 @@ pub(super) fn covered(run: &Run) -> String {
             "CUT OFF by {limit}: there are states that were not visited, and what was not found is \
              unknown"
         ),
+
         None if run.rows.is_empty() => "No property was asked".to_string(),
+
+        None if run
+            .rows
+            .iter()
+            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "The search ran to its end, but cannot decide what is marked unknown{}",
+                within.collect::<String>()
+            )
+        }
+
         None if bounds.is_empty() => {
             "Every schedule was explored; the verdicts hold for executions of any length"
                 .to_string()

@@ -86,6 +86,9 @@ struct PropertyView<'a> {
     hollow: Option<String>,
     /// Set if the property is newer than the file format and would otherwise fail the check.
     warning: Option<String>,
+    /// The limit of the checker, or the bound, that leaves the verdict unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    undecided: Option<&'static str>,
     counterexample: Option<CounterexampleView<'a>>,
 }
 
@@ -164,12 +167,22 @@ fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> Pro
         },
         verdict: row.verdict.word(),
         standing: standing(row.standing),
-        expected: expected.map(|expected| expected.verdict.word()),
+        expected: expected
+            .map(|expected| expected.verdict.word())
+            .or_else(|| {
+                (matches!(run.job.judge, Judge::Expectations(_))
+                    && run.job.model.expected_unknown.contains(property))
+                .then_some("unknown")
+            }),
         expected_line: expected.map(|expected| expected.line),
         promise: property.promise(),
         violation: property.violation(),
         hollow: run.vacuity(row),
         warning: warning::of_row(run, row),
+        undecided: run
+            .outcome
+            .undecided(property)
+            .filter(|_| row.verdict.counterexample().is_none()),
         counterexample: Case::of(run, row).map(|case| counterexample_view(&case, invocation)),
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn ruled(title: &str) -> String {
     let heading = wrapped(title, "── ", "   ");
     let last = heading.lines().last().unwrap_or_default();
     let rule = "─".repeat(WIDTH.saturating_sub(last.chars().count() + 1));
-    format!("{heading} {rule}")
+    format!("{heading} {rule}").trim_end().to_owned()
 }
 
 /// Text broken into lines of at most [`WIDTH`] columns.

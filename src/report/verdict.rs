@@ -23,7 +23,8 @@ pub(super) fn said(run: &Run, row: &Row) -> String {
             run.job.variant.as_deref().unwrap_or_default(),
         ),
         Standing::Violated => format!("{name} is {word}: {}", row.property.violation()),
-        Standing::Unknown => format!("{name} is {word}: {}", why_unknown(run)),
+
+        Standing::Unknown => format!("{name} is {word}: {}", why_unknown(run, row)),
         Standing::Good | Standing::Finding | Standing::Note => match run.vacuity(row) {
             Some(hollow) => format!("{name} is {word}, but {hollow}"),
             None => format!("{name} is {word}"),
@@ -31,9 +32,13 @@ pub(super) fn said(run: &Run, row: &Row) -> String {
     }
 }
 
-fn why_unknown(run: &Run) -> String {
+fn why_unknown(run: &Run, row: &Row) -> String {
     match run.outcome.cut_off {
         Some(limit) => format!("{limit} stopped the search"),
-        None => "the search was cut off".to_string(),
+        None => run
+            .outcome
+            .undecided(row.property)
+            .unwrap_or("the search was cut off")
+            .to_string(),
     }
 }

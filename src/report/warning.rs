@@ -12,6 +12,13 @@ pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
     if !run.is_warning(row) {
         return None;
     }
+    if matches!(&run.job.judge, Judge::Expectations(all) if all.contains_key(&row.property)) {
+        return Some(format!(
+            "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",
+            row.property.name(),
+            row.verdict.word()
+        ));
+    }
     let remedy = match expectation(run, row) {
         Some(line) => format!("{}add {line} to the variant's `expect`", pin_format(run)),
         None => format!(
@@ -58,9 +65,9 @@ pub(super) fn section(run: &Run, look: &Look) -> String {
     text
 }
 
-/// The line that would expect this verdict, if one can.
+/// The line to add to expect this verdict, if one can be added.
 fn expectation(run: &Run, row: &Row) -> Option<String> {
-    let can_expect = matches!(run.job.judge, Judge::Expectations(_))
+    let can_expect = matches!(&run.job.judge, Judge::Expectations(all) if !all.contains_key(&row.property))
         && !matches!(row.verdict, Verdict::Unknown(_));
     can_expect.then(|| format!("{} = \"{}\"", row.property.name(), row.verdict.word()))
 }

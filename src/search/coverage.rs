@@ -5,6 +5,7 @@ use std::mem::{Discriminant, discriminant};
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use crate::language::program::{CodeId, Line, Pc, Program};
+use crate::property::Property;
 use crate::world::Event;
 
 /// The line was executed.
@@ -78,6 +79,31 @@ pub enum Deed {
     Effect,
     /// A client begins an attempt.
     Want,
+}
+
+impl Deed {
+    /// What has to happen before a property can be violated, and the words for its absence.
+    pub(crate) fn needed_by(property: Property) -> (Deed, &'static str) {
+        match property {
+            Property::GrantOverlap | Property::DoubleGrant => {
+                (Deed::Grant, "no lock is ever granted")
+            }
+            Property::TokenOrder => (Deed::Token, "no token is ever shown"),
+            Property::ForeignRelease => (Deed::Release, "no lock is ever given back"),
+            Property::BeliefOverlap | Property::BeliefWithoutEnd => {
+                (Deed::Hold, "no client ever acts as holder")
+            }
+            Property::StaleOverwrite
+            | Property::LostUpdate
+            | Property::FalseRejection
+            | Property::UnlockedWrite => (Deed::Write, "no write is ever accepted"),
+            Property::StaleRead => (Deed::Serve, "no `serve` is ever reached"),
+            Property::DuplicateEffect => (Deed::Effect, "no `effect` is ever reached"),
+            Property::StuckLock | Property::WorkDone => {
+                (Deed::Want, "no client ever wants the lock")
+            }
+        }
+    }
 }
 
 /// What happens when a line is executed.

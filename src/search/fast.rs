@@ -16,6 +16,7 @@ use crate::compile::{Compiled, Options};
 use crate::language::program::ClassId;
 use crate::property::PropertySet;
 use crate::world::Checked;
+use crate::world::cutoff::Cutoff;
 
 /// Up to so many states are looked at one by one before all of them are looked at together.
 const FEW: usize = 1 << 17;
@@ -188,12 +189,21 @@ impl Fast {
                 options.derives_promises = false;
                 continue;
             }
+            let bounds = compiled.cutoffs().reasons();
+            if compiled.cutoffs().contains(Cutoff::LiveIds) {
+                // New ids may have collided with live ones, so nothing that was found is valid.
+                return Ok(Outcome {
+                    bounds,
+                    ..outcome(Found::nothing(task.asked))
+                });
+            }
             let lagged = lagged(task, &compiled);
             let found = found?.unwrap_or_else(|| Found::nothing(task.asked));
             let outcome = outcome(found);
             let is_whole = outcome.cut_off.is_none() && lagged.is_none();
             let coverage = is_whole.then(|| covered(task, &compiled));
             return Ok(Outcome {
+                bounds,
                 coverage,
                 lagged,
                 time: begin.elapsed(),
@@ -253,6 +263,7 @@ fn by_sets(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySet)> {
     let open = found.open;
     let outcome = Outcome {
         coverage: Some(covered(task, &compiled)),
+        bounds: compiled.cutoffs().reasons(),
         ..outcome(found)
     };
     Some((outcome, open))

@@ -6,8 +6,10 @@
 
 pub(crate) mod cancel;
 pub mod coverage;
+mod engine;
 pub mod fast;
 pub mod found;
+mod guards;
 pub mod lasso;
 pub mod memory;
 pub mod naive;
@@ -26,6 +28,7 @@ pub(crate) mod trap;
 use std::sync::Arc;
 
 pub use coverage::Coverage;
+pub use engine::{Engine, Task};
 pub use fast::Fast;
 pub use outcome::{
     Cause, Counterexample, Extent, Failure, Limit, Limits, Outcome, Spent, Verdict, Watch,
@@ -36,57 +39,7 @@ pub use stock::Stock;
 use crate::language::program::Program;
 use crate::property::{Property, PropertySet};
 use crate::spec::Model;
-
-/// What is searched: a program, and the properties asked of it.
-#[derive(Clone, Debug)]
-pub struct Task {
-    /// The program.
-    pub program: Arc<Program>,
-    /// The properties.
-    pub asked: PropertySet,
-}
-
-impl Task {
-    /// The same with more properties.
-    fn with(&self, more: PropertySet) -> Task {
-        Task {
-            asked: self.asked.union(more),
-            ..self.clone()
-        }
-    }
-}
-
-/// A way to walk the whole space of a program.
-pub trait Engine {
-    /// Explores every state, or as many as the limits allow.
-    ///
-    /// # Errors
-    /// If the model makes a mistake, or the checker panics; the error has the path that leads there.
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure>;
-
-    /// As [`Engine::explore`], and of some properties of infinite executions besides it tells those that
-    /// none violates. Of the others nothing is known.
-    ///
-    /// # Errors
-    /// As [`Engine::explore`].
-    fn explore_and_rule_out(
-        &self,
-        task: &Task,
-        endless: PropertySet,
-        limits: &Limits,
-    ) -> Result<(Outcome, PropertySet), Failure> {
-        let mut outcome = self.explore(&task.with(endless), limits)?;
-        let is_open = |property: &Property| outcome.violations.contains_key(property);
-        let ruled_out = match outcome.is_whole() {
-            true => endless.iter().filter(|it| !is_open(it)).collect(),
-            false => PropertySet::EMPTY,
-        };
-        outcome
-            .violations
-            .retain(|property, _| !endless.contains(*property));
-        Ok((outcome, ruled_out))
-    }
-}
+use crate::world::cutoff::Cutoff;
 
 /// The walks that answer what is asked: one for all properties that a transition can violate, and one for
 /// each of those of infinite executions.
@@ -130,18 +83,39 @@ pub(crate) fn explore_program(
     asked: PropertySet,
     limits: &Limits,
 ) -> Result<Outcome, Failure> {
+    Ok(explore_widened(engine, program, asked, limits)?.0)
+}
+
+/// As [`explore_program`], with the program that was searched in the end, in which counterexamples replay.
+pub(crate) fn explore_widened(
+    engine: &(impl Engine + ?Sized),
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<(Outcome, Arc<Program>), Failure> {
     let limits = &limits.begun();
     let mut program = Arc::clone(program);
-    let mut bounds = Vec::new();
+    let mut bounds = guards::known_in_advance(&program, asked);
+    // The compiled model does not record which of several values a snapshot is of.
+    let mut needs_interpreter = program.has_ambiguous_snapshots();
     loop {
         let task = Task {
             program: Arc::clone(&program),
             asked,
         };
-        let mut outcome = all_walks(engine, &task, limits)?;
+        let mut outcome = match needs_interpreter {
+            true => all_walks(&Reference, &task, limits)?,
+            false => all_walks(engine, &task, limits)?,
+        };
+        if outcome.has_met(Cutoff::LiveIds) {
+            needs_interpreter = true;
+            continue;
+        }
         let Some(class) = outcome.lagged else {
+            let met = Cutoff::ALL.into_iter().filter(|it| outcome.has_met(*it));
+            bounds.extend(met.map(|it| it.reason().to_owned()));
             outcome.bounds = bounds;
-            return Ok(outcome);
+            return Ok((outcome, program));
         };
         // Its numbers are no ranks: the search begins anew, and bounds them.
         let mut bounded = Program::clone(&program);
@@ -181,6 +155,7 @@ fn all_walks(
         let next = engine.explore(&of(walk), limits)?;
         outcome.violations.extend(next.violations);
         outcome.cut_off = outcome.cut_off.or(next.cut_off);
+        outcome.bounds.extend(next.bounds);
         outcome.cheapest &= next.cheapest;
         outcome.time += next.time;
         outcome.lagged = outcome.lagged.or(next.lagged);

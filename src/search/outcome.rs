@@ -11,8 +11,9 @@ use serde::{Deserialize, Serialize};
 use super::coverage::Coverage;
 use crate::document::words::counted;
 use crate::language::program::ClassId;
-use crate::property::{Property, PropertySet};
+use crate::property::{Level, Property, PropertySet};
 use crate::spec::Model;
+use crate::world::cutoff::Cutoff;
 
 /// When to stop before the space is exhausted.
 #[derive(Clone, Debug, Default)]
@@ -158,7 +159,7 @@ pub struct Outcome {
     /// Whether states that differ only in names were explored once.
     pub reduced: bool,
     /// Bounds that the search itself had to set, one phrase each: of numbers that could not be renamed to
-    /// ranks.
+    /// ranks, and the reasons behind [`Outcome::undecided`].
     pub bounds: Vec<String>,
     /// What was never taken, if the search was complete.
     pub coverage: Option<Coverage>,
@@ -190,7 +191,8 @@ pub enum Verdict {
     Violated(Counterexample),
     /// A note, and this is an example of it.
     Reached(Counterexample),
-    /// The search was cut off before it knew.
+    /// The search was cut off before it knew. Where [`Outcome::undecided`] gives the reason, the limit is the number
+    /// of states within reach.
     Unknown(Limit),
 }
 
@@ -281,11 +283,39 @@ impl Outcome {
     /// The bounds within which the verdicts hold: those of the model, and those that the search set.
     #[must_use]
     pub fn bounds(&self, model: &Model) -> Vec<String> {
-        model
-            .bounds()
+        let own = self
+            .bounds
+            .iter()
+            .filter(|bound| Cutoff::ALL.iter().all(|it| it.reason() != *bound));
+        model.bounds().into_iter().chain(own.cloned()).collect()
+    }
+
+    pub(crate) fn has_met(&self, cutoff: Cutoff) -> bool {
+        self.bounds.iter().any(|bound| bound == cutoff.reason())
+    }
+
+    /// Why a search that ran to its end cannot prove a property, if so: a limit of the checker, or a bound that
+    /// cuts off the executions that matter. The verdict is then [`Verdict::Unknown`], unless there is a counterexample.
+    #[must_use]
+    pub fn undecided(&self, property: Property) -> Option<&'static str> {
+        let is_vacuous = self.coverage.as_ref().is_some_and(|it| {
+            !it.deeds
+                .contains(&super::coverage::Deed::needed_by(property).0)
+        });
+        let affects = |cutoff: &Cutoff| match cutoff {
+            Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
+            Cutoff::InFlightBound => property.is_about_loops() || is_vacuous,
+            Cutoff::Jobs => property == Property::DuplicateEffect,
+            Cutoff::WaitingWrite => {
+                property.level() == Level::Effects && property != Property::DuplicateEffect
+            }
+            _ => true,
+        };
+        Cutoff::ALL
             .into_iter()
-            .chain(self.bounds.iter().cloned())
-            .collect()
+            .filter(affects)
+            .find(|it| self.has_met(*it))
+            .map(Cutoff::reason)
     }
 
     /// The verdict on a property that was asked. `bounds` are those of the world: a complete search
@@ -296,6 +326,9 @@ impl Outcome {
             (Some(found), _) if property.is_note() => Verdict::Reached(found.clone()),
             (Some(found), _) => Verdict::Violated(found.clone()),
             (None, Some(limit)) => Verdict::Unknown(limit),
+            (None, None) if self.undecided(property).is_some() => {
+                Verdict::Unknown(Limit::States(self.states))
+            }
             (None, None) if bounds.is_empty() => Verdict::Proved,
             (None, None) => Verdict::ProvedWithin(bounds.to_vec()),
         }

@@ -23,6 +23,7 @@ impl Engine for Reference {
         let space = Interpreted::new(Checked::new(&task.program, task.asked));
         let mut outcome = walk(&space, task.asked, limits)?;
         outcome.lagged = space.lagged();
+        outcome.bounds = space.checked.cutoffs.reasons();
         if outcome.cut_off.is_none() {
             outcome.coverage = Some(Coverage::of(&task.program, space.taken()));
         }

@@ -182,6 +182,10 @@ pub trait Rules: Send + Sync + std::fmt::Debug {
     fn lists(&self) -> &[std::ops::Range<u16>] {
         &[]
     }
+
+    /// Called by whoever renames a state, with the number of live ids in a pool, which the rules may limit.
+    fn note_live_ids(&self, _: usize) {}
+
     /// The properties that are asked.
     fn asked(&self) -> PropertySet;
     /// What is searched, in words that are the same in every process.

@@ -95,6 +95,7 @@ impl Stock {
                 return Ok(Reference.explore_and_rule_out(task, watched, limits)?.0);
             }
             outcome.lagged = met.lagged.get().copied();
+            outcome.bounds = checked.cutoffs.reasons();
             outcome.cut_off = until.reached.get().copied();
             if outcome.lagged.is_some() || outcome.cut_off.is_some() {
                 break;

@@ -8,7 +8,7 @@ use crate::document::SpecError;
 use crate::document::fields::Field;
 use crate::document::node::Entry;
 use crate::document::words::{did_you_mean, listed, quoted};
-use crate::property::Property;
+use crate::property::{Property, PropertySet};
 
 /// A verdict that a model file can expect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -55,6 +55,9 @@ pub struct Expected {
     pub column: usize,
 }
 
+/// The expectation that a bound or a guard leaves a property undecided.
+pub(super) const UNKNOWN: &str = "unknown";
+
 /// What bounds a variant.
 pub(super) struct Bounds<'a> {
     /// What is known before a search, one phrase each.
@@ -65,26 +68,35 @@ pub(super) struct Bounds<'a> {
 }
 
 /// Reads the expectations about one variant: a model, if its code is whole, and what bounds it.
+/// The second result has the properties that are expected to be [`UNKNOWN`].
 pub(super) fn read(
     field: &Field<'_>,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
     errors: &mut Errors,
-) -> BTreeMap<Property, Expected> {
+) -> (BTreeMap<Property, Expected>, PropertySet) {
     let Some(table) = field.node.table() else {
         errors.push(field.must_be("a table of properties and their verdicts"));
-        return BTreeMap::new();
+        return (BTreeMap::new(), PropertySet::EMPTY);
     };
-    let each = table.entries.iter();
-    each.filter_map(|entry| errors.take(expected(entry, model, bounds)))
-        .collect()
+    let (mut known, mut unknown) = (BTreeMap::new(), Vec::new());
+    for entry in &table.entries {
+        match errors.take(expected(entry, model, bounds)) {
+            Some((property, Some(expected))) => {
+                known.insert(property, expected);
+            }
+            Some((property, None)) => unknown.push(property),
+            None => {}
+        }
+    }
+    (known, unknown.into_iter().collect())
 }
 
 fn expected(
     entry: &Entry,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
-) -> Result<(Property, Expected), SpecError> {
+) -> Result<(Property, Option<Expected>), SpecError> {
     let property = property(entry)?;
     let verdict = verdict(property, entry);
     // An older format may have required an expectation for a property that nothing in the model can
@@ -102,16 +114,23 @@ fn expected(
             .note(reason)
             .help(["leave it out"]));
     }
+    if entry
+        .node
+        .text()
+        .is_some_and(|it| it.eq_ignore_ascii_case(UNKNOWN))
+    {
+        return Ok((property, None));
+    }
     let verdict = verdict?;
     within_bounds(verdict, entry, bounds)?;
     let (line, column) = entry.node.place.line_and_column();
     Ok((
         property,
-        Expected {
+        Some(Expected {
             verdict,
             line,
             column,
-        },
+        }),
     ))
 }
 

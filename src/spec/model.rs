@@ -34,6 +34,8 @@ pub struct Model {
     pub(crate) format: FileFormat,
     /// The properties that its variant has an expectation for; empty if anything is overridden.
     pub(crate) expected: PropertySet,
+    /// Likewise, those that it expects to be unknown.
+    pub(crate) expected_unknown: PropertySet,
 }
 
 impl Model {
@@ -176,6 +178,7 @@ impl Maker {
                 set: setting::numbers(root),
                 format: self.format,
                 expected: PropertySet::EMPTY,
+                expected_unknown: PropertySet::EMPTY,
             }),
             Err(()) => Err(errors.sorted()),
         }

@@ -133,6 +133,7 @@ impl ModelFile {
         if let (Some(name), []) = (variant, overrides) {
             let variant = self.variant(name).map_err(|error| vec![error])?;
             model.expected = variant.expect.keys().copied().collect();
+            model.expected_unknown = variant.expect_unknown;
         }
         Ok(model)
     }

@@ -12,7 +12,7 @@ use crate::document::keys;
 use crate::document::node::{Entry, Node};
 use crate::document::words::quoted;
 use crate::document::{SpecError, client};
-use crate::property::Property;
+use crate::property::{Property, PropertySet};
 
 /// How late a variant's changes are: after the model, before the command line.
 const LAYER: usize = 1;
@@ -29,6 +29,8 @@ pub struct Variant {
     pub summary: Option<String>,
     /// The expected verdicts. Properties without an expectation are missing.
     pub expect: BTreeMap<Property, Expected>,
+    /// The properties that a bound or a guard is expected to leave unknown.
+    pub expect_unknown: PropertySet,
     /// The line at which the model file begins to describe it, from 1.
     pub line: usize,
     /// The column of its first character in that line, from 1.
@@ -92,6 +94,7 @@ fn read<'a>(
         name,
         summary: None,
         expect: BTreeMap::new(),
+        expect_unknown: PropertySet::EMPTY,
         line,
         column,
         settings: Vec::new(),
@@ -116,7 +119,8 @@ fn read<'a>(
             known: &known,
             complete: found.is_some() && !short::is_long(&changed),
         };
-        variant.expect = expectation::read(&expect, found.as_ref(), &bounds, errors);
+        (variant.expect, variant.expect_unknown) =
+            expectation::read(&expect, found.as_ref(), &bounds, errors);
     }
     Some((variant, field.node))
 }

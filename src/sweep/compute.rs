@@ -153,9 +153,9 @@ impl Pool<'_> {
                 }
             })?;
         let violated: PropertySet = outcome.violations.keys().copied().collect();
-        let proved = asked
-            .iter()
-            .filter(|property| !violated.contains(*property));
+        let proved = asked.iter().filter(|property| {
+            !violated.contains(*property) && outcome.undecided(*property).is_none()
+        });
         let proved = match outcome.cut_off {
             None => proved.collect(),
             Some(_) => PropertySet::EMPTY,

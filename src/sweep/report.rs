@@ -64,7 +64,11 @@ fn claim(grid: &Grid) -> String {
     let cells = grid.cells().len();
     let missing = grid.cells().iter().filter(|cell| cell.states == 0).count();
     let limit = grid.cut_off();
-    let by = limit.map_or(String::new(), |limit| format!(" by {limit}"));
+    let by = match limit {
+        Some(limit) => format!(" by {limit}"),
+        None if missing == 0 => " by a bound (`check` of such a cell names it)".to_owned(),
+        None => String::new(),
+    };
     let what = if grid.is_complete() {
         format!(
             "Every schedule of every cell was explored: {}",

@@ -1,5 +1,6 @@
 //! Walks a path once more, with absolute times and values.
 
+use super::LeaseInterval;
 use super::leases::Registry;
 use super::{Grant, Moment, Step, Trace, Value};
 use crate::language::program::{ClientId, LockId, Machine, Program};
@@ -99,6 +100,9 @@ impl Trace {
     }
 }
 
+/// A grant begins when a client gains a quorum of promises, or regains one that the servers had lost.
+const QUORUMS: [fn(&LeaseInterval) -> bool; 2] = [|_| true, |lease| lease.ended.is_none()];
+
 struct Replay<'a> {
     model: &'a Checked,
     program: &'a Program,
@@ -111,7 +115,7 @@ impl Replay<'_> {
     fn step(&mut self, position: usize, event: &Event) -> Result<Step, ModelError> {
         let tick = self.tick;
         let mut seen = Vec::new();
-        let before = self.holding();
+        let before = QUORUMS.map(|counts| self.holding(counts));
         self.move_clocks(event);
         let stepped = self
             .model
@@ -150,11 +154,15 @@ impl Replay<'_> {
         }
     }
 
-    /// For each lock the clients that hold it: enough of its servers have promised it to them.
-    fn holding(&self) -> Vec<Vec<ClientId>> {
+    /// For each lock the clients that hold it: a quorum of their running leases `counts`.
+    fn holding(&self, counts: fn(&LeaseInterval) -> bool) -> Vec<Vec<ClientId>> {
         let locks = (0..).zip(&self.program.locks);
         let holds = |lock: LockId, quorum: u8, client: ClientId| {
-            self.leases.live(lock, client, self.tick).count() >= usize::from(quorum)
+            self.leases
+                .live(lock, client, self.tick)
+                .filter(|it| counts(it))
+                .count()
+                >= usize::from(quorum)
         };
         let clients = || (0..).take(self.program.clients.len());
         locks
@@ -166,10 +174,17 @@ impl Replay<'_> {
             .collect()
     }
 
-    fn began(&self, position: usize, before: &[Vec<ClientId>]) -> Vec<Grant> {
+    fn began(&self, position: usize, before: &[Vec<Vec<ClientId>>; 2]) -> Vec<Grant> {
         let mut began = Vec::new();
-        for ((lock, now), before) in (0..).zip(self.holding()).zip(before) {
-            for client in now.into_iter().filter(|client| !before.contains(client)) {
+        let now = QUORUMS.map(|counts| self.holding(counts));
+        for (lock, holders) in (0..).zip(&now[0]) {
+            let at = usize::from(lock);
+            let is_new = |client: &ClientId| {
+                now.iter()
+                    .zip(before)
+                    .any(|(now, before)| now[at].contains(client) && !before[at].contains(client))
+            };
+            for client in holders.iter().copied().filter(is_new) {
                 let leases = self.leases.live(lock, client, self.tick);
                 let servers: Vec<_> = leases.map(|lease| (lease.server, lease.token)).collect();
                 let shown = self.now.tokens[usize::from(client)][usize::from(lock)];

@@ -2,6 +2,7 @@
 
 use super::operation::Outcome;
 use super::run::{Done, Frame, Run, Who};
+use super::signal::Signal;
 use super::state::{CallState, Held, Reply};
 use super::{Answered, Observation};
 use crate::language::program::{
@@ -60,6 +61,14 @@ impl Run<'_> {
             true => self.loss(call.service, call.operation, servers.len(), Lost::Request)?,
             false => vec![true; servers.len()],
         };
+        let needs_answer = !(sent && self.program().only_reads(call));
+        if let Who::Thread(thread) = who
+            && needs_answer
+        {
+            for data in &self.program().callee(call).can_read {
+                self.signal(Signal::ReadBegins(thread, *data));
+            }
+        }
         let mut outcomes = Vec::with_capacity(servers.len());
         for (server, reached) in servers.iter().zip(reached) {
             if !reached {
@@ -77,7 +86,25 @@ impl Run<'_> {
         if by_client {
             self.lose_answers(thread, call, &mut outcomes)?;
         }
+        if sent && needs_answer {
+            self.end_reads(who, call, &[]);
+        }
         Ok(outcomes)
+    }
+
+    /// Tells the properties which reads of a call on the instant network were answered.
+    fn end_reads(&mut self, who: Who, call: &Call, outcomes: &[(ServerId, Outcome)]) {
+        let (Who::Thread(thread), false) = (who, self.is_far(call)) else {
+            return;
+        };
+        for data in &self.program().callee(call).can_read {
+            let home = self.program().data[usize::from(*data)].server;
+            let is_answered = outcomes.iter().any(|(server, outcome)| {
+                home.is_none_or(|home| home == *server)
+                    && matches!(outcome, Outcome::Yes(_) | Outcome::No)
+            });
+            self.signal(Signal::ReadEnds(thread, *data, is_answered));
+        }
     }
 
     fn see_lost(&mut self, thread: Option<ThreadId>, server: ServerId, answer: bool) {
@@ -141,7 +168,7 @@ impl Run<'_> {
     }
 
     /// Which answers arrive.
-    fn lose_answers(
+    pub(super) fn lose_answers(
         &mut self,
         thread: Option<ThreadId>,
         call: &Call,
@@ -200,6 +227,8 @@ impl Run<'_> {
         call: &Call,
         outcomes: &[(ServerId, Outcome)],
     ) -> Done<()> {
+        self.end_reads(frame.who, call, outcomes);
+        self.outdate_locals(frame);
         let positive: Vec<&Vec<Held>> = outcomes
             .iter()
             .filter_map(|(_, outcome)| match outcome {

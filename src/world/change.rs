@@ -1,9 +1,11 @@
 //! What lines change: variables, locks, protected values, beliefs.
 
+use super::cutoff::Cutoff;
 use super::express::holder;
 use super::run::{Done, Frame, ModelError, Run, Who};
+use super::signal::Signal;
 use super::state::{Coming, Held, HeldWhile};
-use super::{By, From, Observation, Shown};
+use super::{By, From, Observation};
 use crate::language::program::{
     Base, Basis, ClassId, CodeId, Expr, Line, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
@@ -75,16 +77,16 @@ impl Run<'_> {
             Line::Serve(snapshot) => self.serve(frame, snapshot)?,
             Line::Effect(effect, job) => {
                 let job = match job {
-                    Some(job) => self.eval(frame, job)?.shown(),
-                    None => Shown::None,
+                    Some(job) => self.eval(frame, job)?,
+                    None => Held::None,
                 };
-                if let Some(thread) = thread_of(frame.who) {
-                    self.see(Observation::Effect {
-                        thread,
-                        effect: *effect,
-                        job,
-                    });
-                }
+                self.signal(Signal::Job(job.clone()));
+                let job = job.shown();
+                self.see(Observation::Effect {
+                    thread: thread_of(frame.who).unwrap_or(0),
+                    effect: *effect,
+                    job,
+                });
             }
             Line::StartThread(number) => self.start_thread(frame.who, *number)?,
             Line::StopThread(number) => {
@@ -159,6 +161,7 @@ impl Run<'_> {
         if length == Some(0) {
             return self.clear(frame, place, Some(By::Nobody));
         }
+        let named = self.fields_naming(lock, client);
         self.store(
             frame,
             place,
@@ -167,6 +170,10 @@ impl Run<'_> {
                 left: length,
             },
         )?;
+        let quorum = usize::from(self.program().locks[usize::from(lock)].quorum.max(1));
+        if named < quorum && self.fields_naming(lock, client) == quorum {
+            self.signal(Signal::NewGrant);
+        }
         let lease = promised.or(length);
         self.see(Observation::Granted {
             lock,
@@ -252,7 +259,9 @@ impl Run<'_> {
         let it = &self.program().classes[usize::from(class)];
         let next = before.saturating_add(1);
         if !it.ranks {
-            self.is_beyond |= next > it.bound;
+            if next > it.bound {
+                self.cut(Cutoff::CounterBound);
+            }
             return next;
         }
         if before < self.highest[usize::from(class)] {
@@ -304,10 +313,21 @@ impl Run<'_> {
             Basis::Copy(copy) => kept(&self.eval(frame, copy)?),
         };
         super::rename::outdate(self.state, frame, data);
+        self.written.push(data);
         if let Some(thread) = thread_of(frame.who) {
             self.see(Observation::Wrote { thread, data, from });
         }
         Ok(())
+    }
+
+    /// Marks the snapshots in a caller's locals as outdated, if its call has written their value.
+    pub(super) fn outdate_locals(&mut self, frame: &mut Frame) {
+        for data in self.written.drain(..) {
+            frame
+                .locals
+                .iter_mut()
+                .for_each(|held| super::rename::outdate_in(held, data));
+        }
     }
 
     fn serve(&mut self, frame: &mut Frame, snapshot: &Snapshot) -> Done<()> {
@@ -342,8 +362,25 @@ impl Run<'_> {
         let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
         if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
             let late = (within > 0).then_some(within);
-            let box_ = &mut self.state.clients[usize::from(client)].notices[usize::from(notice)];
-            *box_ = Some(Coming { value, late });
+            let queue = self.program().notice_queue(client, notice);
+            let super::ClientState {
+                state,
+                notices: waiting,
+                ..
+            } = &mut self.state.clients[usize::from(client)];
+            let is_void = |it: &Coming| {
+                queue
+                    .session
+                    .is_some_and(|id| it.value != Held::None && it.value != state[usize::from(id)])
+            };
+            let free = queue
+                .places
+                .iter()
+                .find(|at| waiting[usize::from(**at)].as_ref().is_none_or(is_void));
+            match free.or(queue.places.last().filter(|_| queue.merges)) {
+                Some(at) => waiting[usize::from(*at)] = Some(Coming { value, late }),
+                None => self.cut(Cutoff::NoticeQueue),
+            }
             self.see(Observation::Notified(client, notice));
         }
         Ok(())

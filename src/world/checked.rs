@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use super::cutoff::{Cutoff, Cutoffs};
+use super::signal::Signal;
 use super::{Event, ModelError, Observation, State, World};
 use crate::language::program::{ClassId, ClientId, CodeId, PauseOf, Pc, Program, ThreadId};
 use crate::property::{Monitors, Property, PropertySet, marks};
-use crate::search::rules::Meaning;
+use crate::search::rules::{IDS_PER_POOL, Meaning};
 
 /// A world and the properties asked of it.
 #[derive(Clone, Debug)]
@@ -16,6 +18,8 @@ pub struct Checked {
     pub asked: PropertySet,
     monitors: Arc<Monitors>,
     meanings: Arc<Vec<Meaning>>,
+    /// The guards that have tripped so far. Clones share them.
+    pub(crate) cutoffs: Arc<Cutoffs>,
 }
 
 /// One state of the searched space: of the world, and of the monitors that watch it.
@@ -59,6 +63,7 @@ impl Checked {
             asked,
             monitors: Arc::new(monitors),
             meanings: Arc::new(meanings),
+            cutoffs: Arc::default(),
         }
     }
 
@@ -94,7 +99,9 @@ impl Checked {
         if node.is_mistake {
             return Vec::new();
         }
-        self.world.events(&node.state, &self.highest(node))
+        self.world
+            .guarded_events(&node.state, &self.highest(node), &self.cutoffs)
+            .0
     }
 
     /// The node after the event, counters and ids renamed.
@@ -141,28 +148,42 @@ impl Checked {
         seen: &mut Vec<Observation>,
     ) -> Result<Told, ModelError> {
         let before = seen.len();
-        let stepped = self
-            .world
-            .apply(&node.state, event, &self.highest(node), seen)?;
+        let (stepped, signals) =
+            self.world
+                .execute(&node.state, event, &self.highest(node), &mut 0, seen)?;
         let mut memory = node.memory.clone();
         let mut violated = PropertySet::EMPTY;
         let mut marks = 0;
-        for observation in &seen[before..] {
-            let judged = self.monitors.observe(&mut memory, observation);
+        for at in before..=seen.len() {
+            let mut is_new = false;
+            for (_, signal) in signals.iter().filter(|(before, _)| *before == at) {
+                is_new |= *signal == Signal::NewGrant;
+                if matches!(
+                    signal,
+                    Signal::Job(super::Held::Id {
+                        number: IDS_PER_POOL..,
+                        ..
+                    })
+                ) {
+                    self.cutoffs.note(Cutoff::Jobs);
+                }
+                self.monitors.signal(&mut memory, signal);
+            }
+            let Some(observation) = seen.get(at) else {
+                break;
+            };
+            let judged = self.monitors.observe_with(&mut memory, observation, is_new);
             violated = violated.union(judged.violated);
             marks |= judged.marks;
             if judged.is_full {
-                return Err(ModelError {
-                    message: "one effect has happened for more than eight jobs that are still \
-                              known; forget the ids of jobs that are done"
-                        .to_string(),
-                    at: None,
-                    way_out: None,
-                });
+                self.cutoffs.note(Cutoff::Jobs);
             }
         }
         if let Event::Act { thread, .. } = event {
-            marks |= marks::acted(*thread).unwrap_or(0);
+            marks |= self
+                .slow()
+                .find(|slow| slow.0 == *thread)
+                .map_or(0, |slow| slow.1);
         }
         Ok(Told {
             node: Node {
@@ -184,8 +205,11 @@ impl Checked {
     #[must_use]
     pub fn facts(&self, node: &Node) -> u64 {
         let is_running = |client| self.is_running(node, client);
-        let facts = self.monitors.facts(&node.memory, &is_running);
         let program = &self.world.program;
+        let activity = |thread| node.state.activity(program, thread);
+        let facts = self
+            .monitors
+            .facts_with(&node.memory, &is_running, &activity);
         let idle = self
             .slow()
             .filter(|(thread, _, _)| node.state.has_nothing_to_do(program, *thread));

@@ -158,12 +158,17 @@ impl Run<'_> {
             let code = operations[usize::from(call.operation)].code;
             let replies = state.call.iter_mut().flat_map(|call| &mut call.replies);
             for (at, reply) in replies {
-                let Reply::Waits(pending) = reply else {
-                    continue;
-                };
                 if (call.service, *at) != (service, server) {
                     continue;
                 }
+                if let Reply::Yes(values) = reply {
+                    for (ty, held) in program.callee(call).answers.iter().zip(values) {
+                        pass(ty, held, passed, &mut Vec::new());
+                    }
+                }
+                let Reply::Waits(pending) = reply else {
+                    continue;
+                };
                 pending.left = passed.off(pending.left);
                 let locals = &program.codes[usize::from(code)].locals;
                 for (variable, held) in locals.iter().zip(&mut pending.locals) {
@@ -224,6 +229,11 @@ impl Run<'_> {
             let kind = &program.kinds[usize::from(client.kind)];
             for (variable, held) in kind.state.iter().zip(&mut state.state) {
                 pass(&variable.ty, held, passed, &mut none);
+            }
+            for (notice, coming) in program.notices.iter().zip(&mut state.notices) {
+                if let (Some(ty), Some(coming)) = (&notice.value, coming) {
+                    pass(ty, &mut coming.value, passed, &mut none);
+                }
             }
             for thread in client.threads.clone() {
                 let code = program.threads[usize::from(thread)].code;

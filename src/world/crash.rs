@@ -125,6 +125,24 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// At how many servers the field of a lock names a client.
+    pub(super) fn fields_naming(&self, lock: LockId, client: ClientId) -> usize {
+        let service = usize::from(self.program().locks[usize::from(lock)].service);
+        let (known, state) = (
+            &self.program().services[service],
+            &self.state.services[service],
+        );
+        let servers = state
+            .servers
+            .iter()
+            .flat_map(|held| known.state.iter().zip(held));
+        let mut named = Vec::new();
+        for (variable, held) in servers.chain(known.shared.iter().zip(&state.shared)) {
+            promised(&variable.ty, held, 0, &mut named);
+        }
+        named.into_iter().filter(|it| *it == (lock, client)).count()
+    }
+
     /// Operations that wait at a server are never answered.
     fn silence(&mut self, service: ServiceId, server: ServerId) {
         let program = self.program();

@@ -3,6 +3,7 @@
 use indexmap::IndexSet;
 
 use super::checked::{Checked, Node};
+use super::cutoff::Cutoffs;
 use super::event::Event;
 use super::run::ModelError;
 use crate::language::program::{CodeId, Line, Pc, Program};
@@ -93,7 +94,9 @@ impl Checked {
 
     /// The fault-free transitions of a node; `None` if it cannot be in a trap.
     fn zero_time_steps(&self, node: &Node) -> Option<Vec<Step>> {
-        let (events, is_cut) = self.world.events_and_cut(&node.state, &self.highest(node));
+        let (events, is_cut) =
+            self.world
+                .guarded_events(&node.state, &self.highest(node), &Cutoffs::default());
         if is_cut || events.iter().any(is_progress) {
             return None;
         }

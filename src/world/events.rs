@@ -1,8 +1,10 @@
 //! When what can happen.
 
+use super::cutoff::Cutoffs;
 use super::event::{Choices, Event};
 use super::instance::{Instance, acts, faults};
 use super::run::{Done, Frame, ModelError, Run, Who};
+use super::signal::{Activity, Signal};
 use super::state::{Pending, Reply, State};
 use super::time::stopped_by;
 use super::{Observation, Stepped, World};
@@ -67,7 +69,7 @@ impl State {
 
     /// Whether a thread has nothing that it could do if it were not slow: it rests where it may stay, is
     /// paused, or waits for something else than time.
-    pub(super) fn has_nothing_to_do(&self, program: &Program, id: ThreadId) -> bool {
+    pub(crate) fn has_nothing_to_do(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[usize::from(id)];
         if !thread.running || self.is_free(program, id) || self.pause_of(program, id).is_some() {
             return true;
@@ -80,12 +82,33 @@ impl State {
                 let is_there = box_.as_ref().is_some_and(|coming| coming.late.is_none());
                 !is_there && within.is_none()
             }
-            Some(Line::Call(call)) => {
-                let mut replies = thread.call.iter().flat_map(|call| &call.replies);
-                replies.any(|(_, reply)| matches!(reply, Reply::Waits(_)))
-                    || self.waits_for_letters(program, id, call)
-            }
+            Some(Line::Call(call)) => match &thread.call {
+                Some(state) => !state.is_answered(call.enough),
+                None => call.within.is_none() && !self.has_heard(program, id, call),
+            },
             _ => false,
+        }
+    }
+
+    /// What a thread is doing, as far as progress is concerned.
+    pub(super) fn activity(&self, program: &Program, id: ThreadId) -> Activity {
+        let (thread, code) = (&self.threads[usize::from(id)], program.thread_code(id));
+        let is_blocked = || match code.is_retry(thread.pc) {
+            true => !self.has_positive_answer(program, id),
+            false => {
+                matches!(self.line(program, id), Some(Line::Call(_)))
+                    && self.has_nothing_to_do(program, id)
+            }
+        };
+        if !thread.running {
+            Activity::Stopped
+        } else if self.pause_of(program, id).is_some() {
+            Activity::Paused
+        } else if is_blocked() {
+            Activity::Blocked
+        } else {
+            code.retry_before(thread.pc)
+                .map_or(Activity::Active, Activity::Retrying)
         }
     }
 
@@ -193,13 +216,19 @@ impl World {
     /// that jump; and the tick ends if nobody has a step left and nothing is due.
     #[must_use]
     pub fn events(&self, state: &State, highest: &[u16]) -> Vec<Event> {
-        self.events_and_cut(state, highest).0
+        self.guarded_events(state, highest, &Cutoffs::default()).0
     }
 
-    /// The events of a state, and whether a bound removed a fault-free one.
-    pub(super) fn events_and_cut(&self, state: &State, highest: &[u16]) -> (Vec<Event>, bool) {
+    /// The events of a state, and whether a bound or guard removed a fault-free one. Notes the guards that trip.
+    pub(super) fn guarded_events(
+        &self,
+        state: &State,
+        highest: &[u16],
+        cutoffs: &Cutoffs,
+    ) -> (Vec<Event>, bool) {
         let mut list = List {
             world: self,
+            cutoffs,
             state,
             highest,
             events: Vec::new(),
@@ -251,19 +280,34 @@ impl World {
         highest: &[u16],
         seen: &mut Vec<Observation>,
     ) -> Result<Stepped, ModelError> {
+        Ok(self.execute(state, event, highest, &mut 0, seen)?.0)
+    }
+
+    /// As [`World::apply`], with the signals. New ids are above `latest_id`, which is updated.
+    pub(super) fn execute(
+        &self,
+        state: &State,
+        event: &Event,
+        highest: &[u16],
+        latest_id: &mut u16,
+        seen: &mut Vec<Observation>,
+    ) -> Result<(Stepped, Vec<(usize, Signal)>), ModelError> {
         let mut next = state.clone();
-        let (faults, lagged, taken) = {
+        let (faults, lagged, taken, signals) = {
             let script = event.choices().cloned().unwrap_or_default();
             let mut run = Run::new(self, &mut next, seen, script, highest);
+            run.latest_id = *latest_id;
             run.happen(event)?;
-            (run.faults, run.lagged, run.taken)
+            *latest_id = run.latest_id;
+            (run.faults, run.lagged, run.taken, run.signals)
         };
-        Ok(Stepped {
+        let stepped = Stepped {
             state: next,
             faults,
             lagged,
             taken,
-        })
+        };
+        Ok((stepped, signals))
     }
 }
 
@@ -438,6 +482,7 @@ fn pause_rule(program: &Program, state: &State, of: PauseOf) -> Option<usize> {
 
 /// The events of one state.
 struct List<'a> {
+    cutoffs: &'a Cutoffs,
     world: &'a World,
     state: &'a State,
     highest: &'a [u16],
@@ -461,6 +506,7 @@ impl List<'_> {
             let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);
             // A mistake of the model is an event like any other, until it happens.
             let _ = run.happen(&event.clone().with(run.chooser.script.clone()));
+            run.cutoff.into_iter().for_each(|it| self.cutoffs.note(it));
             if !run.is_beyond {
                 self.events
                     .push(event.clone().with(run.chooser.chosen.clone()));
@@ -565,12 +611,27 @@ impl List<'_> {
         node.into_iter().chain(threads).filter(has_rule).collect()
     }
 
+    /// Whether a pause may begin here. One that begins anywhere else can be postponed to such a state.
     fn can_pause(&self, of: PauseOf) -> bool {
-        let is_paused = self.state.paused.iter().any(|paused| paused.of == of);
-        let somebody_is_due = stopped_by(self.program(), of)
-            .into_iter()
-            .any(|thread| self.state.is_due(self.program(), thread));
-        !is_paused && somebody_is_due && pause_rule(self.program(), self.state, of).is_some()
+        let (program, state) = (self.program(), self.state);
+        let is_paused = state.paused.iter().any(|paused| paused.of == of);
+        let Some(rule) = pause_rule(program, state, of).filter(|_| !is_paused) else {
+            return false;
+        };
+        let is_endless = program.adversary.pauses[rule].length.is_none();
+        let delays_thread = |id: ThreadId| {
+            let thread = &state.threads[usize::from(id)];
+            state.can_act(program, id) && !state.is_free(program, id)
+                || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
+        };
+        let delays_handler = |client: ClientId| {
+            let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+            kind.handlers
+                .iter()
+                .any(|it| state.can_handle(program, client, it.notice))
+        };
+        stopped_by(program, of).into_iter().any(delays_thread)
+            || matches!(of, PauseOf::Node(node) if program.inhabitants(node).any(delays_handler))
     }
 
     fn handlers(&mut self, client: ClientId) {

@@ -1,5 +1,6 @@
 //! Expressions, and the places of variables.
 
+use super::cutoff::Cutoff;
 use super::domain::size;
 use super::run::{Done, Frame, ModelError, Run, Who};
 use super::state::{Held, absent, from_value};
@@ -188,7 +189,12 @@ impl Run<'_> {
     fn fresh_id(&mut self, who: Who) -> Held {
         let pool = self.client_of(who).unwrap_or_else(|| self.pool_of_nobody());
         // One that was made in this event may stand nowhere yet.
-        let highest = super::rename::highest_id(self.state, pool).max(self.latest_id);
+        let highest = self
+            .highest_ids
+            .get(usize::from(pool))
+            .copied()
+            .unwrap_or(0)
+            .max(self.latest_id);
         self.latest_id = highest + 1;
         Held::Id {
             pool,
@@ -274,7 +280,7 @@ impl Run<'_> {
     }
 
     /// The value as the type keeps it. To leave a bound is a mistake of the model.
-    pub(super) fn fitting(&self, ty: &Type, value: Held) -> Done<Held> {
+    pub(super) fn fitting(&mut self, ty: &Type, value: Held) -> Done<Held> {
         match (ty, &value) {
             (Type::Number { low, high, .. }, Held::Number(number))
                 if !(low..=high).contains(&number) =>
@@ -293,9 +299,19 @@ impl Run<'_> {
             ))),
             // A lock that is kept as a client is who holds it now, and no clock runs on it.
             (Type::Client, Held::Grant { to, .. }) => Ok(to.map_or(Held::None, Held::Client)),
-            (Type::Instant { past, ahead }, Held::Instant(at)) => Ok(Held::Instant(
-                (*at).clamp(-i32::from(*past), (*ahead).into()),
-            )),
+            (Type::Instant { past, ahead }, Held::Instant(at)) => {
+                if *at > i32::from(*ahead) {
+                    self.cut(Cutoff::InstantRange);
+                }
+                Ok(Held::Instant((*at).max(-i32::from(*past))))
+            }
+            (Type::Record(fields), Held::Record(values)) => {
+                let fitted = fields
+                    .iter()
+                    .zip(values)
+                    .map(|((_, ty), value)| self.fitting(ty, value.clone()));
+                Ok(Held::Record(fitted.collect::<Done<_>>()?))
+            }
             (Type::Timer(most), Held::Timer(left)) if *left > self.longest(*most) => {
                 Err(self.error(format!("a timer of {left} ticks, where {most} is the most")))
             }

@@ -3,7 +3,7 @@
 
 use super::run::Run;
 use super::{Observation, State};
-use crate::language::program::{ClientId, Forget, Line, Program, ThreadId};
+use crate::language::program::{ClientId, Forget, Program, ThreadId};
 
 impl Run<'_> {
     /// A client forgets what no thread of it can read any more.
@@ -16,14 +16,12 @@ impl Run<'_> {
         for thread in threads.clone() {
             self.forget_locals(program, thread);
         }
-        let places: Vec<(ThreadId, Forgets)> = threads
+        let places: Vec<(ThreadId, Forget)> = threads
             .map(|thread| (thread, forgets(program, self.state, thread)))
             .collect();
         let kind = program.clients[usize::from(client)].kind;
         for (at, variable) in (0..).zip(&program.kinds[usize::from(kind)].state) {
-            if places
-                .iter()
-                .all(|(_, place)| place.of(|forget| forget.state.contains(&at)))
+            if places.iter().all(|(_, place)| place.state.contains(&at))
                 && !program.outlasts_restarts(kind, at)
             {
                 self.state.clients[usize::from(client)].state[usize::from(at)] =
@@ -32,16 +30,13 @@ impl Run<'_> {
         }
         for (thread, place) in &places {
             for data in (0..).take(program.data.len()) {
-                if place.of(|forget| forget.reads.contains(&data)) {
+                if place.reads.contains(&data) {
                     self.see(Observation::Forgot(*thread, data));
                 }
             }
         }
         for lock in self.locks() {
-            if places
-                .iter()
-                .all(|(_, place)| place.of(|forget| forget.grants.contains(&lock)))
-            {
+            if places.iter().all(|(_, place)| place.grants.contains(&lock)) {
                 self.see(Observation::Idle(client, lock));
             }
         }
@@ -61,48 +56,16 @@ impl Run<'_> {
     }
 }
 
-/// What a thread forgets where it is.
-enum Forgets {
-    /// It is stopped, and nobody can start it.
-    Everything,
-    /// What is known of where it rests, or would begin.
-    Known(Forget),
-}
-
-impl Forgets {
-    fn of(&self, contains: impl Fn(&Forget) -> bool) -> bool {
-        match self {
-            Forgets::Everything => true,
-            Forgets::Known(forget) => contains(forget),
-        }
-    }
-}
-
-fn forgets(program: &Program, state: &State, id: ThreadId) -> Forgets {
+/// What is dead where a thread is.
+fn forgets(program: &Program, state: &State, id: ThreadId) -> Forget {
     let thread = &state.threads[usize::from(id)];
-    let it = &program.threads[usize::from(id)];
-    let code = &program.codes[usize::from(it.code)];
-    let at = |pc| {
-        let rest = code.rests.iter().find(|rest| rest.pc == pc);
-        rest.map_or(Forget::default(), |rest| rest.forget.clone())
-    };
-    if thread.running {
-        return Forgets::Known(at(thread.pc));
+    if !thread.running {
+        return program.forget_when_stopped(id);
     }
-    if can_be_started(program, id) {
-        return Forgets::Known(at(super::state::followed(&code.lines, 0)));
-    }
-    Forgets::Everything
-}
-
-/// Whether some code of the thread's client starts it.
-fn can_be_started(program: &Program, id: ThreadId) -> bool {
-    let it = &program.threads[usize::from(id)];
-    let client = &program.clients[usize::from(it.client)];
-    let kind = &program.kinds[usize::from(client.kind)];
-    let threads = kind.threads.iter().map(|thread| thread.code);
-    threads.chain(kind.other_codes()).any(|code| {
-        let lines = &program.codes[usize::from(code)].lines;
-        lines.contains(&Line::StartThread(it.number))
-    })
+    let rest = program
+        .thread_code(id)
+        .rests
+        .iter()
+        .find(|rest| rest.pc == thread.pc);
+    rest.map(|rest| rest.forget.clone()).unwrap_or_default()
 }

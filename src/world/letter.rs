@@ -9,9 +9,9 @@
 use super::Observation;
 use super::operation::Outcome;
 use super::run::{Done, Frame, ModelError, Run, Who};
-use super::state::{Held, Letter, Pending, State, Way};
+use super::state::{Held, Letter, Pending, Reply, State, Way};
 use crate::language::program::{
-    Answer, Call, Link, Lost, Machine, Program, Sender, ServerId, ThreadId, Ticks,
+    Answer, Call, Line, Link, Lost, Machine, Program, Sender, ServerId, ThreadId, Ticks,
 };
 
 impl Way {
@@ -95,14 +95,22 @@ impl State {
         }
     }
 
-    /// Whether a thread has to wait for answers, whatever time passes.
-    pub(super) fn waits_for_letters(
-        &self,
-        program: &Program,
-        thread: ThreadId,
-        call: &Call,
-    ) -> bool {
-        call.within.is_none() && self.awaited(program, thread, call).any(Letter::is_open)
+    /// Whether a thread rests at a call to which enough positive answers have arrived.
+    pub(crate) fn has_positive_answer(&self, program: &Program, thread: ThreadId) -> bool {
+        let state = &self.threads[usize::from(thread)];
+        let Some(Line::Call(call)) = program.thread_code(thread).lines.get(usize::from(state.pc))
+        else {
+            return false;
+        };
+        let replies = state
+            .call
+            .iter()
+            .flat_map(|it| &it.replies)
+            .filter(|(_, reply)| matches!(reply, Reply::Yes(_)));
+        let letters = self
+            .awaited(program, thread, call)
+            .filter(|it| matches!(it.way, Way::Answered(Some(_))));
+        replies.count() + letters.count() >= usize::from(call.enough)
     }
 
     /// Whether something has to arrive before anybody acts in this tick.
@@ -244,7 +252,7 @@ impl Run<'_> {
         }
         let delay = program.network.delay(link.service);
         if delay.is_some_and(|delay| delay.under_way.is_some()) {
-            self.is_beyond = true;
+            self.cut(super::cutoff::Cutoff::InFlightBound);
             return Ok(());
         }
         let from = program.sender_name(link.from);
@@ -265,7 +273,7 @@ impl Run<'_> {
     }
 
     /// The variables of an operation as they are when it begins.
-    fn carried(&self, call: &Call, args: &[Held]) -> Done<Vec<Held>> {
+    fn carried(&mut self, call: &Call, args: &[Held]) -> Done<Vec<Held>> {
         let service = &self.program().services[usize::from(call.service)];
         let code = service.operations[usize::from(call.operation)].code;
         self.begun(code, args)

@@ -56,7 +56,7 @@ impl Run<'_> {
     }
 
     /// The variables of an operation when it begins with these arguments.
-    pub(super) fn begun(&self, code: CodeId, args: &[Held]) -> Done<Vec<Held>> {
+    pub(super) fn begun(&mut self, code: CodeId, args: &[Held]) -> Done<Vec<Held>> {
         let code = &self.program().codes[usize::from(code)];
         let mut locals = super::state::initials(self.program(), &code.locals);
         for (at, arg) in args.iter().enumerate() {

@@ -156,7 +156,7 @@ impl State {
         memory: &mut [u16],
         meanings: &[Meaning],
     ) {
-        let ids = self.ids(program, memory, meanings);
+        let ids = self.ids(memory, meanings);
         for (class, it) in (0..).zip(&program.classes) {
             if !it.ranks {
                 continue;
@@ -175,7 +175,9 @@ impl State {
         for (slot, meaning) in memory.iter_mut().zip(meanings) {
             if let Meaning::WeakId(offset) = meaning
                 && *slot > *offset
-                && !ids.contains(&(*slot - offset))
+                && !ids
+                    .iter()
+                    .any(|(pool, number)| pool * IDS_PER_POOL + number == *slot - offset)
             {
                 *slot = 0;
             }
@@ -215,12 +217,12 @@ impl State {
         numbers
     }
 
-    /// The ids that stand somewhere, in their order.
-    fn ids(&mut self, program: &Program, memory: &[u16], meanings: &[Meaning]) -> Vec<u16> {
-        let mut ids: Vec<u16> = Vec::new();
-        self.for_each(program, &mut |_, held| {
+    /// The live ids as pool and number, sorted.
+    fn ids(&self, memory: &[u16], meanings: &[Meaning]) -> Vec<(u16, u16)> {
+        let mut ids = Vec::new();
+        self.look_at_all(&mut |held| {
             if let Held::Id { pool, number } = held {
-                ids.push(u16::from(*pool) * IDS_PER_POOL + *number);
+                ids.push((u16::from(*pool), *number));
             }
         });
         let remembered = memory
@@ -230,34 +232,40 @@ impl State {
                 Meaning::Id(offset) => slot.checked_sub(*offset).filter(|id| *id > 0),
                 _ => None,
             });
-        ids.extend(remembered);
+        ids.extend(remembered.map(|id| (id / IDS_PER_POOL, id % IDS_PER_POOL)));
         ids.sort_unstable();
         ids.dedup();
         ids
     }
 
     fn rename_ids(&mut self, program: &Program, memory: &mut [u16], meanings: &[Meaning]) {
-        let ids = self.ids(program, memory, meanings);
+        let ids = self.ids(memory, meanings);
         // The position of an id among those of its pool, from 1; 0 if it stands nowhere.
-        let rename = |id: u16| -> u16 {
-            let Ok(place) = ids.binary_search(&id) else {
+        let rename = |pool: u16, number: u16| -> u16 {
+            let Ok(place) = ids.binary_search(&(pool, number)) else {
                 return 0;
             };
-            let pool = id / IDS_PER_POOL * IDS_PER_POOL;
-            let first = ids.partition_point(|other| *other < pool);
-            pool + u16::try_from(place - first + 1).unwrap_or(u16::MAX)
+            let first = ids.partition_point(|other| other.0 < pool);
+            u16::try_from(place - first + 1).unwrap_or(u16::MAX)
         };
         self.for_each(program, &mut |_, held| {
             if let Held::Id { pool, number } = held {
-                *number = rename(u16::from(*pool) * IDS_PER_POOL + *number)
-                    - u16::from(*pool) * IDS_PER_POOL;
+                *number = rename(u16::from(*pool), *number);
             }
         });
         for (slot, meaning) in memory.iter_mut().zip(meanings) {
             match meaning {
                 Meaning::Id(offset) | Meaning::WeakId(offset) if *slot > *offset => {
-                    let renamed = rename(*slot - offset);
-                    *slot = if renamed == 0 { 0 } else { offset + renamed };
+                    let (pool, number) = (
+                        (*slot - offset) / IDS_PER_POOL,
+                        (*slot - offset) % IDS_PER_POOL,
+                    );
+                    let renamed = rename(pool, number);
+                    *slot = if renamed == 0 {
+                        0
+                    } else {
+                        *slot - number + renamed
+                    };
                 }
                 _ => {}
             }
@@ -286,21 +294,40 @@ fn parts(ty: &Type, held: &mut Held, visit: &mut impl FnMut(&Type, &mut Held)) {
     }
 }
 
-/// The highest number of a pool of ids.
-pub(super) fn highest_id(state: &State, pool: u8) -> u16 {
-    let mut highest = 0;
-    let mut look = |held: &Held| {
-        if let Held::Id { pool: of, number } = held
-            && *of == pool
-        {
-            highest = highest.max(*number);
-        }
-    };
-    state.look_at_all(&mut look);
-    highest
-}
-
 impl State {
+    /// The highest id of each pool that has any.
+    pub(super) fn highest_ids(&self) -> Vec<u16> {
+        let mut highest = Vec::new();
+        self.look_at_all(&mut |held| {
+            if let Held::Id { pool, number } = held {
+                let pool = usize::from(*pool);
+                highest.resize(highest.len().max(pool + 1), 0);
+                highest[pool] = highest[pool].max(*number);
+            }
+        });
+        highest
+    }
+
+    /// Shrinks the wide gaps between past instants, where their order is kept.
+    pub(super) fn shrink_gaps(&mut self, program: &Program) {
+        let (mut instants, mut horizon) = (Vec::new(), None);
+        self.for_each(program, &mut |ty, held| {
+            if let (Type::Instant { past, ahead }, Held::Instant(at)) = (ty, held)
+                && past > ahead
+            {
+                instants.push(*at);
+                horizon = Some(i32::from(*ahead));
+            }
+        });
+        let Some(horizon) = horizon else { return };
+        let shrunk = crate::language::instants::shrink_gaps(instants.into_iter(), horizon);
+        self.for_each(program, &mut |_, held| {
+            if let Held::Instant(at) = held {
+                *at = shrunk[at];
+            }
+        });
+    }
+
     /// Looks at everything that is held, whatever its type.
     fn look_at_all(&self, look: &mut impl FnMut(&Held)) {
         fn deep(held: &Held, look: &mut impl FnMut(&Held)) {
@@ -340,39 +367,50 @@ impl State {
     }
 }
 
+/// Marks the snapshots and versions of a protected value within one variable as outdated.
+pub(super) fn outdate_in(held: &mut Held, data: DataId) {
+    match held {
+        Held::Snapshot { data: of, current } if *of == data => *current = false,
+        Held::List(all) | Held::Record(all) | Held::Table(all) => {
+            all.iter_mut().for_each(|part| outdate_in(part, data));
+        }
+        _ => {}
+    }
+}
+
 /// Every kept snapshot and version of a value is an old one now.
 pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
-    fn deep(held: &mut Held, data: DataId) {
-        match held {
-            Held::Snapshot { data: of, current } if *of == data => *current = false,
-            Held::List(all) | Held::Record(all) | Held::Table(all) => {
-                all.iter_mut().for_each(|part| deep(part, data));
-            }
-            _ => {}
-        }
-    }
     let services = state
         .services
         .iter_mut()
         .flat_map(|it| it.servers.iter_mut().chain([&mut it.shared]));
-    services.flatten().for_each(|held| deep(held, data));
+    services.flatten().for_each(|held| outdate_in(held, data));
     for client in &mut state.clients {
-        client.state.iter_mut().for_each(|held| deep(held, data));
+        client
+            .state
+            .iter_mut()
+            .for_each(|held| outdate_in(held, data));
         let notices = client.notices.iter_mut().flatten();
-        notices.for_each(|coming| deep(&mut coming.value, data));
+        notices.for_each(|coming| outdate_in(&mut coming.value, data));
     }
     state
         .nodes
         .iter_mut()
         .flatten()
-        .for_each(|held| deep(held, data));
+        .for_each(|held| outdate_in(held, data));
     for thread in &mut state.threads {
-        thread.locals.iter_mut().for_each(|held| deep(held, data));
+        thread
+            .locals
+            .iter_mut()
+            .for_each(|held| outdate_in(held, data));
         for (_, reply) in thread.call.iter_mut().flat_map(|call| &mut call.replies) {
             match reply {
-                Reply::Yes(values) => values.iter_mut().for_each(|held| deep(held, data)),
+                Reply::Yes(values) => values.iter_mut().for_each(|held| outdate_in(held, data)),
                 Reply::Waits(pending) => {
-                    pending.locals.iter_mut().for_each(|held| deep(held, data));
+                    pending
+                        .locals
+                        .iter_mut()
+                        .for_each(|held| outdate_in(held, data));
                 }
                 Reply::No | Reply::Silence => {}
             }
@@ -380,7 +418,10 @@ pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
     }
     for letter in state.letters.iter_mut().flatten() {
         let held = letter.way.held_mut().into_iter().flatten();
-        held.for_each(|held| deep(held, data));
+        held.for_each(|held| outdate_in(held, data));
     }
-    frame.locals.iter_mut().for_each(|held| deep(held, data));
+    frame
+        .locals
+        .iter_mut()
+        .for_each(|held| outdate_in(held, data));
 }

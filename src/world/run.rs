@@ -1,5 +1,7 @@
 //! One event while it happens.
 
+use super::cutoff::Cutoff;
+use super::signal::Signal;
 use super::{Choices, Observation, State, World};
 use crate::language::ast::Span;
 use crate::language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId};
@@ -106,6 +108,14 @@ pub(super) struct Run<'a> {
     pub(super) lost: Vec<usize>,
     /// The number of the latest id that was made in this event.
     pub(super) latest_id: u16,
+    /// The highest id of each pool when the event began.
+    pub(super) highest_ids: Vec<u16>,
+    /// The guard that has removed the event, if one has.
+    pub(super) cutoff: Option<Cutoff>,
+    /// Values that were written since the snapshots in the caller's locals were last marked outdated.
+    pub(super) written: Vec<crate::language::program::DataId>,
+    /// Signals, each with the number of observations before it.
+    pub(super) signals: Vec<(usize, Signal)>,
 }
 
 /// Code while it is executed: its locals, and who executes it.
@@ -143,6 +153,7 @@ impl<'a> Run<'a> {
         let run = Run::looking(&world.program, state, seen, highest);
         Run {
             keeps_everything: world.keeps_everything,
+            highest_ids: run.state.highest_ids(),
             chooser: Chooser {
                 script,
                 ..Chooser::default()
@@ -172,6 +183,10 @@ impl<'a> Run<'a> {
             depth: 0,
             lost: Vec::new(),
             latest_id: 0,
+            highest_ids: Vec::new(),
+            cutoff: None,
+            written: Vec::new(),
+            signals: Vec::new(),
             given_back: Vec::new(),
         }
     }
@@ -192,6 +207,16 @@ impl<'a> Run<'a> {
 
     pub(super) fn see(&mut self, observation: Observation) {
         self.seen.push(observation);
+    }
+
+    /// Removes the event from the search.
+    pub(super) fn cut(&mut self, cutoff: Cutoff) {
+        self.is_beyond = true;
+        self.cutoff.get_or_insert(cutoff);
+    }
+
+    pub(super) fn signal(&mut self, signal: Signal) {
+        self.signals.push((self.seen.len(), signal));
     }
 
     /// Notes the line that is executed.

@@ -44,6 +44,7 @@ impl Run<'_> {
             self.note_line(code, pc)?;
             let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
             is_leaving = false;
+            self.outdate_locals(&mut frame);
             if !self.state.threads[usize::from(id)].running {
                 break; // One of its own lines has stopped it.
             }
@@ -201,8 +202,12 @@ impl Run<'_> {
             return None;
         }
         let client = self.program().threads[usize::from(id)].client;
+        let queue = self.program().notice_queue(client, notice);
         let notices = &mut self.state.clients[usize::from(client)].notices;
         let taken = notices[usize::from(notice)].take();
+        for pair in queue.places.windows(2) {
+            notices.swap(pair[0].into(), pair[1].into());
+        }
         self.see(Observation::TookNotice(client, notice));
         taken.map(|coming| coming.value)
     }
@@ -243,6 +248,7 @@ impl Run<'_> {
         let mut pc = 0;
         while let Some(line) = code.lines.get(usize::from(pc)) {
             self.note_line(number, pc)?;
+            self.outdate_locals(&mut frame);
             pc = match line {
                 Line::Step => pc + 1,
                 Line::Jump(to) => *to,
@@ -308,7 +314,9 @@ impl Run<'_> {
         if !matches!(outcome, Outcome::Waits(_)) && !self.state.reaches(self.program(), from, to) {
             outcome = Outcome::Silence;
         }
-        let reply = CallState::of(vec![(server, outcome)]).replies.remove(0);
+        let mut outcomes = vec![(server, outcome)];
+        self.lose_answers(Some(id), call, &mut outcomes)?;
+        let reply = CallState::of(outcomes).replies.remove(0);
         if let Some(state) = &mut self.state.threads[usize::from(id)].call {
             state.replies[at] = reply;
         }

@@ -53,6 +53,7 @@ impl Run<'_> {
     pub(super) fn tick(&mut self) -> Done<()> {
         self.see(Observation::Ticked);
         self.tick_of_clocks();
+        self.state.shrink_gaps(self.program());
         let boxes = self.state.clients.iter_mut().flat_map(|it| &mut it.notices);
         for coming in boxes.flatten() {
             coming.late = coming.late.map(|late| late.saturating_sub(1));

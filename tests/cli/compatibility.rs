@@ -91,8 +91,8 @@ fn a_newer_property_is_a_warning_in_every_report() {
     for (format, marker) in [
         ("human", "warning: "),
         ("github", "::warning file="),
-        ("junit", "warning: work-done is proved"),
-        ("json", "\"warning\": \"work-done is proved"),
+        ("junit", "warning: work-done is violated"),
+        ("json", "\"warning\": \"work-done is violated"),
     ] {
         let text = expect_exit(
             0,
@@ -117,12 +117,23 @@ fn newer_expectations_can_be_adopted_one_at_a_time() {
             first_variant(FORMAT_1)
         )
     };
-    let text = expect_exit(0, &check_text(&model("proved"), &[]));
+    let text = expect_exit(0, &check_text(&model("violated"), &[]));
     assert!(
         text.contains("belief-overlap = ") && !text.contains("work-done = "),
         "{text}"
     );
-    expect_exit(1, &check_text(&model("violated"), &[]));
+    expect_exit(1, &check_text(&model("proved"), &[]));
+}
+
+#[test]
+fn work_done_beside_an_expected_stuck_lock_only_warns_in_format_2() {
+    let model = first_variant(FORMAT_2);
+    let text = expect_exit(0, &check_text(model, &["--format", "github"]));
+    assert!(
+        text.contains("change its line to work-done = \"violated\""),
+        "{text}"
+    );
+    expect_exit(1, &check_text(&format!("format = 3\n{model}"), &[]));
 }
 
 #[test]

@@ -294,7 +294,7 @@ fn a_proof_about_what_never_happens_says_so() {
 
 /// What needs more messages at once than are looked at may happen all the same.
 #[test]
-fn a_proof_that_rests_on_few_messages_says_so() {
+fn a_bound_that_leaves_no_grant_gives_unknown_which_a_variant_can_expect() {
     let narrow = "name = \"narrow\"\nsummary = \"Room for one message\"\n[service.lock]\ncode = '''\nstate\n  \
                   owner: grant\n\noperation ping\n  return\n\noperation acquire\n  refuse unless owner is nobody\n  \
                   owner = caller for 6\n'''\n[client.worker]\ncopies = 2\ncode = '''\nloop\n  wait any\n  \
@@ -302,8 +302,20 @@ fn a_proof_that_rests_on_few_messages_says_so() {
                   under-way = 1\n";
     let found = run(narrow, &[]);
     let row = &found["properties"][0];
-    assert_eq!(
-        row["hollow"],
-        "no lock is ever granted in the schedules that `under-way` leaves"
-    );
+    assert_eq!(row["verdict"], "unknown");
+    assert!(row["undecided"].as_str().unwrap().contains("under-way"));
+    let exit = |text: &str, verdict, args: &[&str]| {
+        let text = format!(
+            "{text}[[variant]]\nname = \"v\"\nexpect = {{ grant-overlap = '{verdict}', double-grant = '{verdict}' }}\n"
+        );
+        crate::process::check_text(&text, args)
+            .status
+            .code()
+            .unwrap()
+    };
+    assert_eq!(exit(narrow, "proved within bounds", &[]), 3);
+    assert_eq!(exit(narrow, "unknown", &[]), 0);
+    let wider = narrow.replace("under-way = 1", "under-way = 2");
+    assert_eq!(exit(&wider, "unknown", &[]), 1);
+    assert_eq!(exit(&wider, "unknown", &["--max-states", "1"]), 3);
 }

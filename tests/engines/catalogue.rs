@@ -31,11 +31,17 @@ fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
 }
 
 fn expected(file: &ModelFile, variant: &str) -> BTreeMap<&'static str, &'static str> {
-    file.variant(variant)
-        .unwrap()
+    let variant = file.variant(variant).unwrap();
+    variant
         .expect
         .iter()
         .map(|(property, expected)| (property.name(), expected.verdict.word()))
+        .chain(
+            variant
+                .expect_unknown
+                .iter()
+                .map(|it| (it.name(), "unknown")),
+        )
         .collect()
 }
 

@@ -91,7 +91,14 @@ fn every_expectation_of_the_pages_is_met() {
             )
             .unwrap();
             for property in outcome.asked.iter() {
-                let expected = variant.expect.get(&property).map(|it| it.verdict.word());
+                let expected = variant
+                    .expect
+                    .get(&property)
+                    .map(|it| it.verdict.word())
+                    .or(variant
+                        .expect_unknown
+                        .contains(property)
+                        .then_some("unknown"));
                 assert_eq!(
                     Some(word(&outcome, &model, property)),
                     expected,

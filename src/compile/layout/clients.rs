@@ -175,7 +175,7 @@ impl Lay<'_> {
         let client = &self.program.clients[usize::from(number)];
         let mut boxes = Vec::new();
         for (notice, known) in (0u8..).zip(&self.program.notices) {
-            let Some(within) = told_within(self.program, notice) else {
+            let Some(within) = self.program.notice_delay(number, notice) else {
                 boxes.push(None);
                 continue;
             };
@@ -299,19 +299,4 @@ fn can_stop(program: &Program, number: u8) -> bool {
                     .iter()
                     .any(is_stopped)
             })
-}
-
-/// How late a notice can be, if anybody tells it.
-fn told_within(program: &Program, notice: u8) -> Option<u16> {
-    let lines = program.codes.iter().flat_map(|code| &code.lines);
-    lines
-        .filter_map(|line| match line {
-            Line::Notify {
-                notice: told,
-                within,
-                ..
-            } if *told == notice => Some(*within),
-            _ => None,
-        })
-        .max()
 }

@@ -75,6 +75,9 @@ impl Lay<'_> {
                 self.layout.timed.push(Timed::Timer(at));
                 self.runs(at, 0, None);
             }
+            Sort::Instant if -scalar.low > scalar.high => {
+                self.layout.timed.push(Timed::OrderedInstant(at, *scalar));
+            }
             Sort::Instant => self.layout.timed.push(Timed::Instant(at)),
             Sort::Counter(class) => self.layout.counters.entry(class).or_default().push(at),
             Sort::Copy(data) | Sort::Version(data) => {

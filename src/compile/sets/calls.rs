@@ -38,6 +38,7 @@ impl<'a> Walk<'a> {
         let all: Vec<u8> = (0..call.routines.len())
             .filter_map(|server| u8::try_from(server).ok())
             .collect();
+        self.signals_reads(caller, call, known);
         let asked = (caller, call);
         let is_lossy = caller.is.server.is_none()
             && self.loses(call.service, call.operation, Lost::Request, known);
@@ -84,6 +85,17 @@ impl<'a> Walk<'a> {
                     },
                     known,
                 );
+            }
+        }
+    }
+
+    /// The signals at the beginning and the end of a call that reads.
+    pub(super) fn signals_reads(&mut self, caller: &Routine, call: &CallOp, known: &mut Known) {
+        let world = self.world;
+        for data in world.instant_reads(caller, call) {
+            for slot in world.monitors.signal_slots(world.thread_of(caller), *data) {
+                self.read(world.layout.monitors.start + slot, known);
+                self.may_write(world.layout.monitors.start + slot, known);
             }
         }
     }

@@ -3,7 +3,7 @@
 use super::{Possible, Walk};
 use crate::compile::code::{Addr, Basis, DataAt, Op, Routine};
 use crate::compile::known::{GivenBack, Known, only};
-use crate::compile::layout::Var;
+
 use crate::compile::value::{Shape, Val};
 use crate::language::program::Machine;
 use crate::world::observation::{By, From, Observation, Shown};
@@ -159,11 +159,15 @@ impl<'a> Walk<'a> {
             let is_sure = !self.is_in_vain(from, Machine::Node(node), known) && is_sure;
             let mut way = known.clone();
             self.see(&Observation::Notified(client, notice), &mut way);
-            if let Some(slots) = &world.layout.notices[usize::from(client)][usize::from(notice)] {
-                self.write(slots.state, None, &mut way);
-                for cell in slots.value.iter().flat_map(Var::slots) {
-                    self.write(cell, None, &mut way);
+            for slots in world.notice_queue(client, notice) {
+                self.read(slots.state, &way);
+                if let Some(session) = world.session_slot(client, notice) {
+                    slots
+                        .all()
+                        .chain([session])
+                        .for_each(|cell| self.read(cell, &way));
                 }
+                slots.all().for_each(|cell| self.may_write(cell, &mut way));
             }
             if is_sure {
                 *known = way;
@@ -285,6 +289,9 @@ impl<'a> Walk<'a> {
         let is_sure = places.len() == 1 && clients.len() == 1;
         let before = known.clone();
         for (at, lock) in places {
+            for field in &world.grant_fields[usize::from(lock)] {
+                self.read(*field, &before);
+            }
             for client in &clients {
                 let mut way = before.clone();
                 self.write(at, only(u16::from(*client) + 1), &mut way);

@@ -7,10 +7,10 @@ use crate::compile::calls::call_slots;
 use crate::compile::code::{Op, Routine, Term};
 use crate::compile::kind::Ready;
 use crate::compile::known::{Known, only, up_to};
-use crate::compile::layout::rest_at;
+use crate::compile::layout::{NoticeSlots, rest_at};
 use crate::compile::moved::Moved;
 use crate::compile::step::rests;
-use crate::language::program::{Machine, Pc};
+use crate::language::program::{Lost, Machine, Pc};
 use crate::world::observation::Observation;
 
 impl<'a> Walk<'a> {
@@ -40,6 +40,9 @@ impl<'a> Walk<'a> {
             .map(|(service, server)| Machine::Server(service, server));
         if let Some(machine) = machine {
             self.is_cut_off(machine, world.program.home(thread), known);
+        }
+        if let (Some((service, _)), Some(operation)) = (routine.is.server, routine.is.operation) {
+            self.loses(service, operation, Lost::Answer, known);
         }
         if let Some(slots) = call_slots(world, routine.is) {
             self.may_note(slots, known);
@@ -157,6 +160,7 @@ impl<'a> Walk<'a> {
                         self.reads_call(slots, &now);
                         self.forgets_call(slots, &mut now);
                     }
+                    self.signals_reads(routine, call, &mut now);
                     self.answers(call, &mut now);
                     next.push((after(effective), now));
                 }
@@ -463,16 +467,14 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn takes(&mut self, client: u8, notice: u8, known: &mut Known) {
-        let world = self.world;
-        let Some(slots) = &world.layout.notices[usize::from(client)][usize::from(notice)] else {
-            return;
-        };
-        self.may_write(slots.state, known);
-        if let Some(var) = &slots.value {
-            for cell in var.slots() {
-                self.read(cell, known);
-            }
-            self.may_reset(var, known);
+        for cell in self
+            .world
+            .notice_queue(client, notice)
+            .into_iter()
+            .flat_map(NoticeSlots::all)
+        {
+            self.read(cell, known);
+            self.may_write(cell, known);
         }
         self.may_see(&Observation::TookNotice(client, notice), known);
     }

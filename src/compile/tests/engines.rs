@@ -14,7 +14,7 @@ use crate::search::{Cause, Engine, Failure, Limits, Outcome, Reference, Stock, e
 use crate::spec::ModelFile;
 
 /// Programs with more states are left out.
-const MOST: usize = 1_500;
+const MOST: usize = 2_500;
 
 /// How many states there are, or in what the engines differ. Nothing is said of a program that is too large.
 pub(super) fn agree(program: &Arc<Program>) -> Result<usize, String> {

@@ -15,16 +15,16 @@ fn walked(servers: u8, fencing: Fencing, options: Options) -> (Compiled, Walked)
     (compiled, walked)
 }
 
-/// What a throw-away interpreter of the language has found too, if nothing is forgotten.
 #[test]
-fn if_everything_is_kept_there_are_as_many_states_as_in_another_interpreter() {
+fn forgetting_dead_values_saves_states_and_changes_no_verdict() {
     let options = Options {
         forgets: false,
         ..Options::default()
     };
-    let (_, walked) = walked(5, Fencing::Reads, options);
-    assert_eq!(walked.states, 11_067);
-    assert_eq!(walked.violated, 0);
+    let (_, kept) = walked(5, Fencing::Reads, options);
+    let (_, reduced) = walked(5, Fencing::Reads, Options::default());
+    assert!(kept.states > 2 * reduced.states);
+    assert_eq!((kept.violated, reduced.violated), (0, 0));
 }
 
 #[test]

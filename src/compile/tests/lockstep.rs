@@ -43,9 +43,7 @@ fn side_by_side(
 ) -> Result<usize, String> {
     let laid = Laid { rules: compiled };
     let interpreted = Interpreted::new(Checked::new(program, asked));
-    // Only loops of slow threads ask who has acted.
-    let acted = (0..u8::MAX).filter_map(crate::property::marks::acted);
-    let acted = acted.fold(0, |all, mark| all | mark);
+
     let mut known = HashMap::from([(interpreted.initial(), laid.initial())]);
     let mut back = HashMap::from([(laid.initial(), interpreted.initial())]);
     let mut waiting = vec![(interpreted.initial(), laid.initial(), Vec::new())];
@@ -62,6 +60,9 @@ fn side_by_side(
             }
             text
         };
+        if interpreted.facts(&node) != laid.facts(&state) {
+            return Err(told("the facts differ".to_owned()));
+        }
         for (choice, (one, other)) in nodes.iter().zip(&states).enumerate() {
             let ((kind, next), (laid_kind, laid_next)) = match (one, other) {
                 (Ok(one), Ok(other)) => (one, other),
@@ -91,7 +92,7 @@ fn side_by_side(
                     node.memory, node.state.threads
                 )
             };
-            if kind.faults != laid_kind.faults || (kind.marks ^ laid_kind.marks) & !acted != 0 {
+            if kind != laid_kind {
                 return Err(told(format!("{kind:?} and {laid_kind:?}: {}", seen())));
             }
             let violated = (interpreted.violated(next), laid.violated(laid_next));

@@ -131,6 +131,7 @@ pub(crate) fn program(seed: u64) -> Program {
     }
     maker.open(Dice::new(seed ^ 0xA11));
     maker.part(Dice::new(seed ^ 0xFA11));
+    maker.program.queue_notices();
     let made = maker.program.make_links();
     made.expect("there are few messages");
     maker.program

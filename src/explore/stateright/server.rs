@@ -1,7 +1,7 @@
 //! Starts stateright's server and forwards requests to it.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
-use std::sync::Arc;
+
 use std::time::Duration;
 use std::{io, thread};
 
@@ -12,7 +12,7 @@ use super::failure::Failure;
 use super::model::Fencepost;
 use crate::explore::Listing;
 use crate::explore::http::{self, Response};
-use crate::language::program::Program;
+
 use crate::search::Outcome;
 use crate::spec::Model;
 use crate::world::Checked;
@@ -27,7 +27,8 @@ pub struct Stateright {
 }
 
 impl Stateright {
-    /// Serves the state space that `outcome` was found in, on a free loopback port.
+    /// Serves the state space that `outcome` was found in, on a free loopback port. `model` and `outcome` are those of
+    /// one [`Run`](crate::check::Run), whose model has the bounds that the search added.
     ///
     /// Three limits come from stateright. It cannot be stopped, so its threads run until the process
     /// exits. Its port has no `Host` check. It prefers files in `./ui` to its built-in page, so the
@@ -38,7 +39,7 @@ impl Stateright {
     pub fn start(model: &Model, outcome: &Outcome, listing: &Listing) -> io::Result<Stateright> {
         // stateright accepts port 0 but does not report which port it was given.
         let addr = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let checked = Checked::new(&searched_program(model, outcome), outcome.asked);
+        let checked = Checked::new(&model.program, outcome.asked);
         let server = Stateright::spawn(checked, listing, addr)?;
         loop {
             server.health()?;
@@ -85,20 +86,6 @@ impl Stateright {
             Err(error) => http::message(StatusCode::BAD_GATEWAY, &error.to_string()),
         }
     }
-}
-
-/// The program with the counter bounds that the search added. Action indices refer to this program.
-fn searched_program(model: &Model, outcome: &Outcome) -> Arc<Program> {
-    let mut program = Program::clone(&model.program);
-    for class in &mut program.classes {
-        // An outcome identifies a bounded class only by the member names that start its description.
-        let members = class.members.join(", ") + " ";
-        class.ranks &= !outcome
-            .bounds
-            .iter()
-            .any(|bound| bound.starts_with(&members));
-    }
-    Arc::new(program)
 }
 
 #[cfg(test)]

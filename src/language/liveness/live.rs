@@ -175,8 +175,13 @@ impl Flow<'_> {
             Line::Await {
                 into: Some(place), ..
             } => live.set(place),
-            Line::Drop(lock) => {
-                live.grants.remove(lock);
+            Line::Want(lock) if live.grants.contains(lock) && self.program.may_extend(*lock) => {
+                let mut threads = self.program.threads.iter();
+                let own = threads
+                    .find(|it| std::ptr::eq(&self.program.codes[usize::from(it.code)], self.code));
+                if own.is_some_and(|it| self.program.has_separate_rounds(it.client, *lock)) {
+                    live.grants.remove(lock);
+                }
             }
             _ => {}
         }
@@ -233,6 +238,9 @@ impl Flow<'_> {
         if call.enough >= 1 {
             positive.reads.retain(|data| !effect.reads.contains(data));
         }
+        positive
+            .grants
+            .retain(|lock| !super::supersedes::supersedes(self.program, call, *lock));
         positive.add(&negative);
         positive
     }

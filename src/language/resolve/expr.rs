@@ -11,7 +11,6 @@ use super::lower::{Bound, Context, Found, Lower, Meant, Typed, with_stack};
 use super::number::number_of;
 use super::spelled;
 use super::types::{Ty, can_be_none, fits, in_words, number, optional};
-use super::walk;
 
 impl Lower<'_, '_> {
     /// An expression; `expected` is the type that is expected where it stands, if there is one.
@@ -360,7 +359,7 @@ impl Lower<'_, '_> {
                     return Typed::unknown();
                 }
                 let (ty, given) = (ty.clone(), given.clone());
-                self.instants(&ty, (left, &one.expr), (right, &other.expr));
+
                 self.compared(&ty, &given);
             }
         }
@@ -368,33 +367,6 @@ impl Lower<'_, '_> {
             return Typed::yes_no(Expr::Value(Value::YesNo(one == other)));
         }
         Typed::yes_no(Expr::Is(Box::new(one.expr), Box::new(other.expr)))
-    }
-
-    /// An instant is kept as far back as it can matter to a comparison with the clock. Of two that are further
-    /// back nobody knows which came first: two that are stored cannot be compared.
-    fn instants(&mut self, ty: &Type, left: (&ExprAt, &Expr), right: (&ExprAt, &Expr)) {
-        let is_fresh = |(_, expr): (&ExprAt, &Expr)| {
-            let mut says = false;
-            walk::each_part(expr, &mut |part| {
-                // What a step has been handed it has just read, or been told.
-                let is_local = matches!(
-                    part,
-                    Expr::Load(Place {
-                        base: Base::Local(_),
-                        ..
-                    })
-                );
-                says |= *part == Expr::Now || is_local;
-            });
-            says
-        };
-        if matches!(ty, Type::Instant { .. }) && !is_fresh(left) && !is_fresh(right) {
-            let span = left.0.span.start..right.0.span.end;
-            self.report
-                .error(&span, "two instants are compared, and neither is `now`")
-                .note("of two that are long ago it is not kept which came first")
-                .help("compare each with `now`, or remember what came first");
-        }
     }
 
     fn less(&mut self, left: &ExprAt, right: &ExprAt, swapped: bool) -> Typed {
@@ -429,7 +401,7 @@ impl Lower<'_, '_> {
                 .label(format!("{} and {}", in_words(&ty), in_words(&given)));
             return Typed::unknown();
         }
-        self.instants(&ty, (left, &one.expr), (right, &other.expr));
+
         self.compared(&ty, &given);
         let (one, other) = if swapped {
             (other.expr, one.expr)

@@ -20,6 +20,7 @@ mod number;
 pub(super) mod paths;
 mod place;
 mod program;
+mod reads;
 mod report;
 mod size;
 mod spelled;
@@ -78,6 +79,10 @@ pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
     }
     program.classes = classes;
     program.locks = locks(&env);
+    if program.needs_version_counters() {
+        program.count_versions();
+    }
+    program.queue_notices();
     liveness::fill(&mut program);
     program.delay_notices();
     if let Err(why) = program.make_links() {
@@ -87,6 +92,7 @@ pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
     if !report.is_empty() {
         return Err(report.into_found());
     }
+    program.bound_instants(env.shift, clocks::spread(page));
     Ok(program)
 }
 
@@ -140,16 +146,14 @@ fn learn(env: &mut Env<'_>, report: &mut Report) {
     report.quiet = false;
 }
 
-/// Gives the classes of counters their final numbers, and instants their bounds.
+/// Gives the classes of counters their final numbers.
 fn close(env: &mut Env<'_>) -> Vec<Class> {
     let (map, members) = env.counters.close();
-    let far = env.shift.saturating_mul(2).saturating_add(1);
-    let far = far.saturating_add(clocks::spread(env.page));
+
     env.for_each_type(|ty| {
         env::for_each_class(ty, &mut |class: &mut ClassId| {
             *class = map.get(usize::from(*class)).copied().unwrap_or(0);
         });
-        bound_instants(ty, far);
     });
     members
         .into_iter()
@@ -159,22 +163,6 @@ fn close(env: &mut Env<'_>) -> Vec<Class> {
             bound: COUNTER_BOUND,
         })
         .collect()
-}
-
-fn bound_instants(ty: &mut Type, far: u16) {
-    match ty {
-        Type::Instant { past, ahead } => {
-            *past = far;
-            *ahead = far;
-        }
-        Type::Queue(member, _) | Type::Set(member, _) | Type::Table(_, member) => {
-            bound_instants(member, far);
-        }
-        Type::Record(fields) => fields
-            .iter_mut()
-            .for_each(|(_, field)| bound_instants(field, far)),
-        _ => {}
-    }
 }
 
 /// The locks, with how long they are promised at most.

@@ -228,6 +228,7 @@ impl Made<'_, '_, '_> {
             }
             lower.block(body);
         });
+        super::reads::read_what_is_returned(&mut self.codes[usize::from(code)]);
         let summary = summary::summary(&self.codes[usize::from(code)].lines, self.env);
         if self.env.services[service].operations[operation].reads != summary.reads {
             self.env.services[service].operations[operation].reads = summary.reads.clone();
@@ -239,7 +240,7 @@ impl Made<'_, '_, '_> {
             && let Some(place) = summary.reads
         {
             answers = vec![Type::Copy(place.first)];
-            answer_with_snapshot(&mut self.codes[usize::from(code)], &place);
+            super::reads::answer_with_snapshot(&mut self.codes[usize::from(code)], &place);
         } else if !answers.is_empty() {
             self.all_answer(code, name);
         }
@@ -633,19 +634,6 @@ fn sends_at_restart(
                 )
                 .note("what a client does when it begins anew takes no time")
                 .help("let a thread send it in its first step");
-        }
-    }
-}
-
-/// Every positive end of the operation brings a snapshot.
-fn answer_with_snapshot(code: &mut Code, place: &crate::language::program::DataPlace) {
-    for line in &mut code.lines {
-        match line {
-            Line::End => *line = Line::Return(vec![Expr::SnapshotOf(place.clone())]),
-            Line::Return(values) if values.is_empty() => {
-                values.push(Expr::SnapshotOf(place.clone()));
-            }
-            _ => {}
         }
     }
 }

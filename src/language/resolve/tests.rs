@@ -270,7 +270,11 @@ fn code_of_examples_that_need_messages_resolves_without_them() {
         &[("driver", &["A", "B"], piece(TAXI_RANK, "[client.driver]"))],
     );
     let program = program(&taxi_rank);
-    assert_eq!(program.notices.len(), 2);
+    assert_eq!(
+        program.notices.len(),
+        8,
+        "two notices, each with a queue of four"
+    );
     assert_eq!(
         program.services[0].acts[0].name,
         "for any client car, when on-duty[car] and quiet[car] is over within 1"
@@ -509,7 +513,10 @@ fn collections_choices_and_several_locks_resolve() {
     assert_eq!(program.services[0].state[0].initial, Value::Choice(1));
     assert_eq!(
         program.services[0].state[3].ty,
-        Type::Instant { past: 7, ahead: 7 }
+        Type::Instant {
+            past: 11,
+            ahead: 11
+        }
     );
     assert_eq!(program.services[0].faults[0].budget, Some(1));
     assert_eq!(
@@ -586,19 +593,22 @@ fn service_mistakes(code: &str) -> String {
 
 /// Instants that are long ago are alike: an order among them would change with time.
 #[test]
-fn instants_are_compared_with_the_clock_only() {
+fn instants_are_compared_with_the_clock_and_with_each_other() {
     let with = |condition: &str| {
         service_mistakes(&format!(
-            "state\n  a: instant\n  b: instant\noperation x\n  a = now\n  b = now + 2\n  refuse if {condition}\n"
+            "state\n  a: instant\n  b: instant\noperation x\n  a = now\n  b = now + 2\n  refuse if b is none or a is none or {condition}\n"
         ))
     };
-    for fine in ["a < now", "now is b", "a + 2 >= now", "a is none"] {
-        let found = with(fine);
-        assert!(!found.contains("instants"), "{fine}: {found}");
-    }
-    for wrong in ["a < b", "a is b", "a + 2 >= b"] {
-        let found = with(wrong);
-        assert!(found.contains("neither is `now`"), "{wrong}: {found}");
+    for fine in [
+        "a < now",
+        "now is b",
+        "a + 2 >= now",
+        "a is none",
+        "a < b",
+        "a is b",
+        "a + 2 >= b",
+    ] {
+        assert_eq!(with(fine), "no mistake\n", "{fine}");
     }
 }
 

@@ -199,17 +199,13 @@ fn who_asks_so_many_times_does_not_ask_for_ever() {
         "what is set otherwise does not count"
     );
     let again = [ask(counted), vec![Line::WaitAny, Line::Jump(0)]].concat();
-    assert_eq!(
-        asking(again),
-        ["stuck-lock"],
-        "three times, again and again"
-    );
+    assert_eq!(asking(again), [""; 0], "three times, again and again");
 }
 
 #[test]
 fn waiting_for_something_can_take_for_ever() {
     let wait = Line::WaitUntil(Expr::Value(crate::language::program::Value::YesNo(false)));
-    assert_eq!(asking(vec![Line::Want(0), wait.clone()]), ["work-done"]);
+    assert_eq!(asking(vec![Line::Want(0), wait.clone()]), [""; 0]);
     assert_eq!(
         asking(vec![wait, Line::Want(0)]),
         ["stuck-lock", "work-done"],
@@ -218,27 +214,26 @@ fn waiting_for_something_can_take_for_ever() {
 }
 
 #[test]
-fn jobs_have_to_be_told_apart() {
+fn jobs_that_cannot_be_tracked_trip_a_guard() {
     let mut small = Small::default();
+    assert!(!Property::has_untracked_jobs(&small.program()));
     let record = place(Base::Local(0), Type::Record(Vec::new()));
     small.worker.push(Line::Effect(0, Some(Expr::Load(record))));
-    let not_asked = not_asked(&small);
-    assert_eq!(not_asked.len(), 1);
-    assert!(
-        not_asked[0]
-            .1
-            .starts_with("the jobs of effect `pay` cannot be told apart")
-    );
+    assert!(not_asked(&small).is_empty());
+    assert!(Property::has_untracked_jobs(&small.program()));
 }
 
 #[test]
-fn there_is_room_for_so_many_clients() {
+fn too_many_clients_for_the_liveness_facts_trip_a_guard() {
     let small = |count| Small {
         clients: vec!["A"; count],
         ..Small::default()
     };
-    assert_eq!(names(&small(21)), [""; 0]);
-    assert_eq!(names(&small(22)), ["belief-without-end", "stuck-lock"]);
+    let lacks_loops = |count| {
+        Monitors::new(&small(count).program(), Property::ALL.into_iter().collect()).lacks_loops()
+    };
+    assert!(!lacks_loops(22));
+    assert!(lacks_loops(45));
 }
 
 #[test]

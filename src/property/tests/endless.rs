@@ -9,7 +9,7 @@ use crate::world::observation::Observation::*;
 const EVERYBODY: &dyn Fn(ClientId) -> bool = &|_| true;
 const ONLY_B: &dyn Fn(ClientId) -> bool = &|client| client == B;
 
-/// The loops of a property whose states the story's last can be one of.
+/// The loops of a property that can stay in the story's last state without another `want`.
 fn could_be_in(
     property: Property,
     story: &[Observation],
@@ -18,7 +18,11 @@ fn could_be_in(
     let mut watched = Watched::new(&Small::default().program());
     watched.watch(story);
     let facts = watched.monitors.facts(&watched.memory, is_running);
-    let fits = |one: &Loop| facts & one.with == one.with && facts & one.without == 0;
+    let fits = |one: &Loop| {
+        facts & one.with == one.with
+            && facts & one.without == 0
+            && one.fair.iter().all(|(_, fact)| facts & fact != 0)
+    };
     let loops = watched.monitors.loops();
     loops
         .into_iter()
@@ -28,7 +32,8 @@ fn could_be_in(
 
 fn marks_of(story: &[Observation]) -> Vec<u32> {
     let judged = Watched::new(&Small::default().program()).watch(story);
-    judged.iter().map(|judged| judged.marks).collect()
+    let named = marks::TICK | marks::WROTE | marks::WANTED | marks::granted(0).unwrap();
+    judged.iter().map(|judged| judged.marks & named).collect()
 }
 
 #[test]
@@ -36,7 +41,7 @@ fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_rests() {
     let stuck = |story: &[Observation]| could_be_in(Property::StuckLock, story, EVERYBODY).len();
     assert_eq!(stuck(&[]), 0);
     assert_eq!(stuck(&[Wanted(A, 0)]), 1);
-    assert_eq!(stuck(&[Wanted(A, 0), Wanted(B, 0), Ticked]), 2);
+    assert_eq!(stuck(&[Wanted(A, 0), Wanted(B, 0), Ticked]), 1);
     for end in [granted(A, 3), Rests(A), Dropped(A, 0), held(A, 1)] {
         assert_eq!(stuck(&[Wanted(A, 0), end.clone()]), 0, "{end:?}");
     }
@@ -101,11 +106,13 @@ fn a_belief_without_a_promise() {
 
 #[test]
 fn work_is_done_where_writes_are_accepted() {
-    let loops = could_be_in(Property::WorkDone, &[], EVERYBODY);
-    assert_eq!(loops.len(), 1);
-    assert_eq!(
-        (loops[0].never, &loops[0].each[..]),
-        (marks::WROTE, &[marks::WANTED, marks::TICK][..])
+    assert!(could_be_in(Property::WorkDone, &[], EVERYBODY).is_empty());
+    let loops = could_be_in(Property::WorkDone, &[Wanted(A, 0)], EVERYBODY);
+    assert_eq!(loops.len(), 2, "with grants and without");
+    assert!(
+        loops
+            .iter()
+            .all(|it| it.never & marks::WROTE != 0 && it.each.contains(&marks::TICK))
     );
 }
 
@@ -121,7 +128,14 @@ fn marks_say_what_happens() {
             Ticked,
             wrote(A)
         ]),
-        [marks::WANTED, 0, granting, 0, marks::TICK, marks::WROTE]
+        [
+            marks::WANTED,
+            marks::WANTED,
+            granting,
+            0,
+            marks::TICK,
+            marks::WROTE
+        ]
     );
     assert_eq!(
         marks_of(&[Wanted(A, 0), Rests(A), Wanted(A, 0)]),

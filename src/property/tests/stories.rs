@@ -342,8 +342,8 @@ fn an_older_grants_write_after_a_newer_ones() {
     );
     let without = [wrote(B), Dropped(A, 0), wrote(A)];
     assert!(
-        !story(&without).contains(&"stale-overwrite"),
-        "without a grant it is not judged"
+        story(&without).contains(&"stale-overwrite"),
+        "`drop` does not end the grant"
     );
 }
 
@@ -447,7 +447,7 @@ fn only_the_newest_live_holders_write_is_falsely_refused() {
 }
 
 #[test]
-fn the_newest_grant_stays_the_newest_until_it_is_dropped() {
+fn the_newest_grant_stays_the_newest_until_its_client_is_idle() {
     let mut watched = Watched::new(&Small::default().program());
     watched.watch(&[granted(A, 1), Ticked, granted(B, 9)]);
     let order = |watched: &Watched| {
@@ -460,6 +460,8 @@ fn the_newest_grant_stays_the_newest_until_it_is_dropped() {
     };
     assert_eq!(order(&watched), [1, 2, 1]);
     watched.watch(&[Dropped(B, 0)]);
+    assert_eq!(order(&watched), [1, 2, 1]);
+    watched.watch(&[Idle(B, 0)]);
     assert_eq!(order(&watched), [1, 0, 0], "A was not granted last");
     watched.watch(&[Idle(A, 0)]);
     assert_eq!(order(&watched), [0, 0, 0]);

@@ -426,6 +426,7 @@ fn who_is_never_promised_the_lock_costs_nothing() {
     program.kinds.push(operator);
     program.clients[1].kind = 1;
     program.threads.pop();
+    program.clients[1].threads = 1..1;
     let monitors = Monitors::new(&program, Property::ALL.into_iter().collect());
     assert!(
         monitors.slots().iter().all(|slot| !slot.name.contains('B')),

@@ -53,6 +53,10 @@ fn expected(variant: &Variant) -> String {
         (!names.is_empty()).then(|| format!("{}: {}", verdict.word(), names.join(", ")))
     });
     let mut parts: Vec<_> = named.collect();
+    if !variant.expect_unknown.is_empty() {
+        let names: Vec<_> = variant.expect_unknown.iter().map(Property::name).collect();
+        parts.push(format!("unknown: {}", names.join(", ")));
+    }
     let rest = if parts.is_empty() { "all" } else { "all else" };
     for verdict in [Proved, ProvedWithinBounds] {
         if properties(variant, verdict).next().is_some() {
@@ -120,11 +124,15 @@ fn variant_view(variant: &Variant) -> VariantView<'_> {
     let expected = |(property, expected): (&Property, &crate::spec::Expected)| {
         (property.name().to_string(), expected.verdict.word().into())
     };
+    let unknown = variant
+        .expect_unknown
+        .iter()
+        .map(|it| (it.name().to_string(), "unknown".into()));
     VariantView {
         name: &variant.name,
         summary: variant.summary.as_deref(),
         line: variant.line,
-        expect: variant.expect.iter().map(expected).collect(),
+        expect: variant.expect.iter().map(expected).chain(unknown).collect(),
     }
 }
 

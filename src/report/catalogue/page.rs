@@ -117,6 +117,7 @@ fn about(model: &ModelFile, variant: &Variant) -> String {
 fn verdict(model: &ModelFile, variant: &Variant, property: Property) -> String {
     let expected = variant.expect.get(&property);
     match expected.map(|expected| expected.verdict) {
+        None if variant.expect_unknown.contains(property) => "unknown".to_string(),
         None => "–".to_string(),
         Some(ExpectedVerdict::Violated) => violated(model, variant, property),
         Some(verdict) => verdict.word().to_string(),

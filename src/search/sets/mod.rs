@@ -60,6 +60,7 @@ pub(crate) fn explore(rules: &dyn Rules, limits: &Limits) -> Option<Found> {
     if walk.has_zero_time_cycle(all)? {
         return None; // The explicit search decides whether the cycle can be left.
     }
+    rules.note_live_ids(walk.names.most_live_ids());
     let mut found = Found::nothing(rules.asked());
     found.open = walk.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);

@@ -50,6 +50,20 @@ impl Names {
         64 * self.taken_apart.capacity() + 32 * self.renamed.capacity()
     }
 
+    /// The most live ids that one pool has had in one state.
+    pub(super) fn most_live_ids(&self) -> usize {
+        let pools = self
+            .all
+            .iter()
+            .flat_map(|names| names.chunk_by(|a, b| a.class == b.class));
+        let live = pools.map(|pool| {
+            pool.iter()
+                .filter(|it| matches!(it.class, Class::Pool(_)) && !it.is_weak)
+                .count()
+        });
+        live.max().unwrap_or(0)
+    }
+
     /// Renames what stands in the states of a set.
     pub(super) fn rename(&mut self, set: Set, diagrams: &mut Diagrams, blocks: &mut Blocks) -> Set {
         let mut all = NONE;

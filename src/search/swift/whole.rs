@@ -104,6 +104,9 @@ impl Whole {
     /// Renames and packs where the tick led.
     pub(super) fn finish(&mut self, packed: &mut [u64]) -> Result<&Ranks, Misfit> {
         self.names.rename(&mut self.next, &mut self.ranks);
+        for pool in &self.ranks[self.names.counters..] {
+            self.rules.note_live_ids(pool.len());
+        }
         self.packing.pack(&self.next, packed)?;
         self.check_derived()?;
         Ok(&self.ranks)

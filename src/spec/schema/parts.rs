@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use crate::document::client;
 use crate::document::keys::{Key, names};
 use crate::property::Property;
-use crate::spec::expectation::fits;
+use crate::spec::expectation::{UNKNOWN, fits};
 use crate::spec::{ExpectedVerdict, FileFormat};
 
 /// A table with these keys and no others.
@@ -29,7 +29,8 @@ pub(super) fn expectations() -> Value {
             let verdicts = ExpectedVerdict::ALL
                 .into_iter()
                 .filter(|verdict| fits(*verdict, property))
-                .map(ExpectedVerdict::word);
+                .map(ExpectedVerdict::word)
+                .chain([UNKNOWN]);
             let meaning = format!("Proved: {}.", property.promise());
             (
                 property.name().to_string(),

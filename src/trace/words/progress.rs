@@ -23,7 +23,7 @@ pub(super) fn stuck_lock(trace: &Trace) -> String {
         told.extend(holding(trace, *holder, from));
         told.push(never_ends(trace, *holder, lock, from));
     }
-    told.push(askers(trace, from));
+    told.push(askers(trace, lock, from));
     paragraph(told)
 }
 
@@ -32,13 +32,75 @@ fn loop_of(trace: &Trace) -> Option<usize> {
     trace.loop_from.filter(|from| *from < trace.steps.len())
 }
 
-/// The lock that is asked for in the part that repeats.
+/// A lock that is asked for and never granted in the part that repeats; if possible one whose holder is stuck too.
 fn wanted(trace: &Trace, from: usize) -> Option<LockId> {
-    let all = trace.steps[from..].iter().chain(&trace.steps[..from]);
-    all.flat_map(|step| &step.seen).find_map(|seen| match seen {
-        Observation::Wanted(_, lock) => Some(*lock),
-        _ => None,
+    let program = trace.program();
+    let is_stuck = |lock: &LockId| {
+        let is_granted = trace
+            .grants()
+            .any(|grant| grant.step >= from && grant.lock == *lock);
+        !is_granted
+            && trace
+                .client_ids()
+                .any(|client| asks(trace, client, *lock, from))
+    };
+    let has_busy_holder = |lock: &LockId| {
+        holders(program, trace.before(from), *lock)
+            .iter()
+            .any(|holder| acts(trace, *holder, from))
+    };
+    (0..)
+        .take(program.locks.len())
+        .filter(is_stuck)
+        .min_by_key(has_busy_holder)
+}
+
+fn acts(trace: &Trace, client: ClientId, from: usize) -> bool {
+    trace.steps[from..].iter().any(|step| {
+        matches!(step.event, Event::Act { .. }) && step.client(trace.program()) == Some(client)
     })
+}
+
+fn wants_again(trace: &Trace, client: ClientId, lock: LockId, from: usize) -> bool {
+    trace.steps[from..]
+        .iter()
+        .any(|step| step.seen.contains(&Observation::Wanted(client, lock)))
+}
+
+/// Whether a running client asks for a lock in the part that repeats: anew, by a `retry`, or in an open attempt.
+fn asks(trace: &Trace, client: ClientId, lock: LockId, from: usize) -> bool {
+    let program = trace.program();
+    let retries = program.retries_of(lock).into_iter().any(|(thread, call)| {
+        let line = (program.threads[usize::from(thread)].code, call);
+        trace.steps[from..]
+            .iter()
+            .any(|step| step.client(program) == Some(client) && step.lines.contains(&line))
+    });
+    let granted = trace
+        .grants()
+        .filter(|grant| (grant.client, grant.lock) == (client, lock))
+        .last();
+    let since = trace.steps[granted.map_or(0, |grant| grant.step + 1)..]
+        .iter()
+        .flat_map(|step| &step.seen);
+    let is_open = since.rev().find_map(|seen| match *seen {
+        Observation::Wanted(who, it) if (who, it) == (client, lock) => Some(true),
+        Observation::Held {
+            client: who,
+            lock: it,
+            ..
+        }
+        | Observation::Dropped(who, it)
+            if (who, it) == (client, lock) =>
+        {
+            Some(false)
+        }
+        Observation::Rests(who) if who == client => Some(false),
+        _ => None,
+    });
+    wants_again(trace, client, lock, from)
+        || retries
+        || is_open == Some(true) && !trace.before(from).is_paused(program, client)
 }
 
 fn nobody(trace: &Trace, lock: LockId) -> String {
@@ -108,12 +170,23 @@ fn never_ends(trace: &Trace, holder: ClientId, lock: LockId, from: usize) -> Str
 /// Why the holder does not release.
 fn no_release(trace: &Trace, holder: ClientId, from: usize, name: &str) -> String {
     let program = trace.program();
-    let acts = trace.steps[from..].iter().any(|step| {
-        matches!(step.event, Event::Act { .. }) && step.client(program) == Some(holder)
-    });
+    let is_starved = |lock: &LockId| {
+        asks(trace, holder, *lock, from)
+            && !trace
+                .grants()
+                .any(|it| it.step >= from && (it.client, it.lock) == (holder, *lock))
+    };
+    if program.locks.len() > 1
+        && let Some(lock) = (0..).take(program.locks.len()).find(is_starved)
+    {
+        return format!(
+            "{name} itself asks for {} for ever",
+            phrase::lock(program, lock)
+        );
+    }
     let now = trace.before(from);
     let mut threads = program.clients[usize::from(holder)].threads.clone();
-    if acts {
+    if acts(trace, holder, from) {
         return format!("{name} goes on without releasing it");
     }
     if now.is_paused(program, holder) {
@@ -133,17 +206,11 @@ fn no_release(trace: &Trace, holder: ClientId, from: usize, name: &str) -> Strin
 }
 
 /// Who asks for ever.
-fn askers(trace: &Trace, from: usize) -> String {
-    let asks = |client: &ClientId| {
-        trace.steps[from..].iter().any(|step| {
-            step.seen
-                .iter()
-                .any(|seen| matches!(seen, Observation::Wanted(who, _) if who == client))
-        })
-    };
+fn askers(trace: &Trace, lock: LockId, from: usize) -> String {
+    let asks = |client: &ClientId| wants_again(trace, *client, lock, from);
     let askers: Vec<_> = trace.client_ids().filter(asks).collect();
     if askers.is_empty() {
-        return waiters(trace, from);
+        return waiters(trace, lock, from);
     }
     let (ask, are, they) = match askers.len() {
         1 => ("asks", "is", "it"),
@@ -171,27 +238,8 @@ fn is_unanswered(trace: &Trace, from: usize) -> bool {
 }
 
 /// Who asked once and waits for ever.
-fn waiters(trace: &Trace, from: usize) -> String {
-    let has_asked = |client: &ClientId| {
-        let granted = trace
-            .grants()
-            .filter(|grant| grant.client == *client && grant.step < from)
-            .last()
-            .map_or(0, |grant| grant.step + 1);
-        let last = trace.steps[granted..from]
-            .iter()
-            .rev()
-            .flat_map(|step| step.seen.iter().rev())
-            .find_map(|seen| match seen {
-                Observation::Wanted(who, _) if who == client => Some(true),
-                Observation::Rests(who) | Observation::Dropped(who, _) if who == client => {
-                    Some(false)
-                }
-                Observation::Held { client: who, .. } if who == client => Some(false),
-                _ => None,
-            });
-        last == Some(true) && !trace.before(from).is_paused(trace.program(), *client)
-    };
+fn waiters(trace: &Trace, lock: LockId, from: usize) -> String {
+    let has_asked = |client: &ClientId| asks(trace, *client, lock, from);
     let waiters: Vec<_> = trace.client_ids().filter(has_asked).collect();
     if waiters.is_empty() {
         return "Nobody asks for it in the part that repeats.".to_string();
@@ -222,7 +270,10 @@ pub(super) fn no_work_done(trace: &Trace) -> String {
         .flat_map(|step| &step.seen)
         .any(|seen| matches!(seen, Observation::WriteRefused(..)));
     let (who, want) = match who.len() {
-        0 => ("nobody".to_string(), "wants"),
+        0 if wanted(trace, from).is_some() => {
+            return paragraph([stuck_lock(trace), "No write is accepted again.".to_string()]);
+        }
+        0 => ("a client".to_string(), "asks for"),
         1 => (phrase::names(trace.program(), &who), "wants"),
         _ => (phrase::names(trace.program(), &who), "want"),
     };

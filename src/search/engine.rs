@@ -1,0 +1,58 @@
+//! The interface that every search engine implements.
+
+use std::sync::Arc;
+
+use super::outcome::{Failure, Limits, Outcome};
+use crate::language::program::Program;
+use crate::property::{Property, PropertySet};
+
+/// What is searched: a program, and the properties asked of it.
+#[derive(Clone, Debug)]
+pub struct Task {
+    /// The program.
+    pub program: Arc<Program>,
+    /// The properties.
+    pub asked: PropertySet,
+}
+
+impl Task {
+    /// The same with more properties.
+    pub(super) fn with(&self, more: PropertySet) -> Task {
+        Task {
+            asked: self.asked.union(more),
+            ..self.clone()
+        }
+    }
+}
+
+/// A way to walk the whole space of a program.
+pub trait Engine {
+    /// Explores every state, or as many as the limits allow.
+    ///
+    /// # Errors
+    /// If the model makes a mistake, or the checker panics; the error has the path that leads there.
+    fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure>;
+
+    /// As [`Engine::explore`], and of some properties of infinite executions besides it tells those that
+    /// none violates. Of the others nothing is known.
+    ///
+    /// # Errors
+    /// As [`Engine::explore`].
+    fn explore_and_rule_out(
+        &self,
+        task: &Task,
+        endless: PropertySet,
+        limits: &Limits,
+    ) -> Result<(Outcome, PropertySet), Failure> {
+        let mut outcome = self.explore(&task.with(endless), limits)?;
+        let is_open = |property: &Property| outcome.violations.contains_key(property);
+        let ruled_out = match outcome.is_whole() {
+            true => endless.iter().filter(|it| !is_open(it)).collect(),
+            false => PropertySet::EMPTY,
+        };
+        outcome
+            .violations
+            .retain(|property, _| !endless.contains(*property));
+        Ok((outcome, ruled_out))
+    }
+}
