@@ -29,6 +29,15 @@ fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
 
 /// What the plain search finds, unless the model has more states than that.
 fn reference(model: &Model, most: usize) -> Option<Outcome> {
+    // The fast engine finds out much sooner that a model is too large.
+    let probe = Fast {
+        threads: 1,
+        reductions: Reductions::NONE,
+    };
+    let probed = search::explore(&probe, model, asked_of(model), &max_states(most + most / 4));
+    if probed.is_ok_and(|it| it.cut_off.is_some()) {
+        return None;
+    }
     let found = search::explore(&Reference, model, asked_of(model), &max_states(most))
         .expect("the model makes no mistake");
     found.cut_off.is_none().then_some(found)

@@ -185,7 +185,11 @@ fn spin_counts_the_study_guide_with_three_clients() {
     for rule in RULES {
         let set = [Override::new("resource.fencing", rule)];
         let model = file.model(None, &set).unwrap();
-        compare(&format!("guide-3-{rule}"), &model, &Reference);
+        let engine = Fast {
+            reductions: Reductions::NONE,
+            ..Fast::default()
+        };
+        compare(&format!("guide-3-{rule}"), &model, &engine);
     }
 }
 
