@@ -7,7 +7,6 @@ mod asks;
 mod mistake;
 mod plan;
 mod remedy;
-mod vacuity;
 
 use std::collections::BTreeMap;
 
@@ -109,10 +108,12 @@ impl Run {
                 (Verdict::Unknown(_), Judge::Expectations(_))
             ) && outcome.cut_off.is_none()
                 && job.model.expected_unknown.contains(property);
-            let standing = match job.only_warns(property, &verdict) {
-                _ if is_accepted => Standing::Good,
-                true => Standing::Note,
-                false => job.judge.standing(&job.model, property, &verdict),
+            let standing = if is_accepted {
+                Standing::Good
+            } else if job.only_warns(property, &verdict) {
+                Standing::Note
+            } else {
+                job.judge.standing(&job.model, property, &verdict)
             };
             Row {
                 property,
@@ -181,7 +182,9 @@ impl Run {
 
     /// Why the row is a vacuous proof, if it is one.
     pub(crate) fn vacuity(&self, row: &Row) -> Option<String> {
-        vacuity::reason(&self.outcome, row.property, &row.verdict)
+        let is_proof = matches!(row.verdict, Verdict::Proved | Verdict::ProvedWithin(_));
+        let never = self.outcome.vacuity(row.property).filter(|_| is_proof)?;
+        Some(format!("{never} in this model"))
     }
 
     /// The error message if the run checked nothing, which fails it: no property applies to the model, or

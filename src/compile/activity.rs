@@ -12,7 +12,7 @@ impl World {
         state[usize::from(self.layout.threads[usize::from(thread)].pc)].into()
     }
 
-    fn is_paused(&self, thread: u8, state: &[u16]) -> bool {
+    pub(super) fn is_paused(&self, thread: u8, state: &[u16]) -> bool {
         self.pauses_of[usize::from(thread)]
             .iter()
             .any(|slot| state[usize::from(*slot)] > 0)

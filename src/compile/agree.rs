@@ -6,11 +6,12 @@
 
 use std::sync::Arc;
 
-use super::like::{uses_domain, uses_type, visit_line};
+use super::like::{uses_domain, uses_type};
 use crate::language::program::{
     Answer, Base, Call, CodeId, Domain, Expr, Line, Machine, Place, Program, Service, ServiceId,
     Type, Variable, Whom,
 };
+use crate::language::resolve::walk::each_expr;
 use crate::property::can_come_twice;
 
 /// The program with one server for all that agree, and how many each server stands for, by service.
@@ -120,7 +121,7 @@ fn goes_to_all(call: &Call) -> bool {
 fn is_same_everywhere(program: &Program, code: CodeId) -> bool {
     program.codes[usize::from(code)].lines.iter().all(|line| {
         let mut is_same = true;
-        visit_line(line, &mut |expr| {
+        each_expr(line, &mut |expr| {
             is_same &= !matches!(
                 expr,
                 Expr::MeServer | Expr::IsUp(_) | Expr::Pick(..) | Expr::AnyOf(..) | Expr::FreshId
@@ -188,7 +189,7 @@ fn leaves_servers_alone(program: &Program, code: CodeId) -> bool {
 fn expressions_of(program: &Program, code: CodeId, is_it: &dyn Fn(&Expr) -> bool) -> bool {
     let mut found = false;
     for line in &program.codes[usize::from(code)].lines {
-        visit_line(line, &mut |expr| found |= is_it(expr));
+        each_expr(line, &mut |expr| found |= is_it(expr));
     }
     found
 }

@@ -15,16 +15,9 @@ impl Forgets {
     pub(super) fn new(program: &Program, client: u8) -> Forgets {
         let known = &program.clients[usize::from(client)];
         let threads: Vec<u8> = known.threads.clone().collect();
-        let places = threads.iter().map(|thread| {
-            let rests = program
-                .thread_code(*thread)
-                .rests
-                .iter()
-                .map(|rest| rest.forget.clone());
-            rests
-                .chain([program.forget_when_stopped(*thread)])
-                .collect()
-        });
+        let places = threads
+            .iter()
+            .map(|thread| program.forgets_by_rest(*thread));
         Forgets {
             places: places.collect(),
             first: known.threads.start,

@@ -2,9 +2,9 @@
 
 use crate::language::clocks::ClockOf;
 use crate::language::program::{
-    Call, Domain, Expr, Line, Machine, PathStep, PauseOf, Place, Program, Service, Snapshot, Type,
-    Value, Variable, Whom,
+    Domain, Expr, Line, Machine, PauseOf, Place, Program, Service, Type, Value, Variable,
 };
+use crate::language::resolve::walk::{each_expr, each_part};
 
 /// Sets of clients that are interchangeable: copies of one kind, each alone on its node, about whom the
 /// adversary has the same rules, and whom nothing names.
@@ -102,9 +102,9 @@ fn have_like_clocks(program: &Program, number: u8, service: &Service) -> bool {
         let mut look = |expr: &Expr| found |= *expr == Expr::Now;
         condition
             .iter()
-            .for_each(|condition| visit(condition, &mut look));
+            .for_each(|condition| each_part(condition, &mut look));
         let lines = &program.codes[usize::from(code)].lines;
-        lines.iter().for_each(|line| visit_line(line, &mut look));
+        lines.iter().for_each(|line| each_expr(line, &mut look));
         found
     };
     let acts = service.acts.iter().filter(|act| !act.of_each_server);
@@ -229,138 +229,9 @@ fn has_value(value: &Value, is_it: &dyn Fn(&Value) -> bool) -> bool {
 
 /// Whether there is such an expression anywhere.
 pub(super) fn expressions(program: &Program, is_it: &dyn Fn(&Expr) -> bool) -> bool {
-    let acts = program.services.iter().flat_map(|service| &service.acts);
-    let faults = program.services.iter().flat_map(|service| &service.faults);
-    let conditions = acts
-        .map(|act| &act.condition)
-        .chain(faults.filter_map(|fault| fault.condition.as_ref()));
     let mut found = false;
-    let mut look = |expr: &Expr| found |= is_it(expr);
-    conditions.for_each(|condition| visit(condition, &mut look));
-    for line in program.codes.iter().flat_map(|code| &code.lines) {
-        visit_line(line, &mut look);
-    }
+    program.each_expression(&mut |_, expr| found |= is_it(expr));
     found
-}
-
-/// Visits every expression of a line.
-pub(super) fn visit_line(line: &Line, look: &mut dyn FnMut(&Expr)) {
-    match line {
-        Line::Branch(expr, _) | Line::WaitUntil(expr) => visit(expr, look),
-        Line::Set(place, expr)
-        | Line::StartTimer(place, expr)
-        | Line::Push(place, expr)
-        | Line::Remove(place, expr) => {
-            visit_place(place, look);
-            visit(expr, look);
-        }
-        Line::Grant {
-            place,
-            to,
-            length,
-            promised,
-            ..
-        } => {
-            visit_place(place, look);
-            visit(to, look);
-            length
-                .iter()
-                .chain(promised)
-                .for_each(|expr| visit(expr, look));
-        }
-        Line::Clear(place) | Line::Revoke(place) | Line::Raise(place) => visit_place(place, look),
-        Line::Read(data) => data.index.iter().for_each(|index| visit(index, look)),
-        Line::Write(data, basis) => {
-            data.index.iter().for_each(|index| visit(index, look));
-            if let crate::language::program::Basis::Copy(copy) = basis {
-                visit(copy, look);
-            }
-        }
-        Line::Return(exprs) => exprs.iter().for_each(|expr| visit(expr, look)),
-        Line::Call(call) | Line::Send(call) => visit_call(call, look),
-        Line::Notify { client, value, .. } => {
-            visit(client, look);
-            value.iter().for_each(|value| visit(value, look));
-        }
-        Line::Await { into, within, .. } => {
-            into.iter().for_each(|place| visit_place(place, look));
-            within.iter().for_each(|within| visit(within, look));
-        }
-        Line::Wait { least, most } => {
-            visit(least, look);
-            most.iter().for_each(|most| visit(most, look));
-        }
-        Line::Hold { while_, with, .. } => {
-            while_.iter().for_each(|place| visit_place(place, look));
-            with.iter().for_each(|with| visit(with, look));
-        }
-        Line::Serve(Snapshot::Copy(copy)) => visit(copy, look),
-        Line::Effect(_, job) => job.iter().for_each(|job| visit(job, look)),
-        _ => {}
-    }
-}
-
-fn visit_call(call: &Call, look: &mut dyn FnMut(&Expr)) {
-    call.args
-        .iter()
-        .chain(&call.within)
-        .for_each(|expr| visit(expr, look));
-    call.into.iter().for_each(|place| visit_place(place, look));
-    match &call.to {
-        Whom::One(expr) | Whom::Those(_, expr) => visit(expr, look),
-        Whom::AnyOne | Whom::All | Whom::Others => {}
-    }
-}
-
-fn visit_place(place: &Place, look: &mut dyn FnMut(&Expr)) {
-    for step in &place.path {
-        if let PathStep::Index(index, _) = step {
-            visit(index, look);
-        }
-    }
-}
-
-fn visit(expr: &Expr, look: &mut dyn FnMut(&Expr)) {
-    look(expr);
-    match expr {
-        Expr::Load(place)
-        | Expr::IsRunning(place)
-        | Expr::LeftOf(place)
-        | Expr::LengthOf(place) => {
-            visit_place(place, look);
-        }
-        Expr::Not(a) | Expr::IsUp(a) => visit(a, look),
-        Expr::And(a, b)
-        | Expr::Or(a, b)
-        | Expr::Is(a, b)
-        | Expr::Less(a, b)
-        | Expr::Plus(a, b)
-        | Expr::Minus(a, b) => {
-            visit(a, look);
-            visit(b, look);
-        }
-        Expr::Choose(a, b, c) => [a, b, c].into_iter().for_each(|expr| visit(expr, look)),
-        Expr::VersionOf(data) | Expr::SnapshotOf(data) => {
-            data.index.iter().for_each(|index| visit(index, look));
-        }
-        Expr::In(member, place) => {
-            visit(member, look);
-            visit_place(place, look);
-        }
-        Expr::First(place, filter) | Expr::Pick(place, filter) => {
-            visit_place(place, look);
-            filter.iter().for_each(|(_, is_so)| visit(is_so, look));
-        }
-        Expr::AnyOf(_, filter) => filter.iter().for_each(|(_, is_so)| visit(is_so, look)),
-        Expr::Record(fields) => fields.iter().for_each(|field| visit(field, look)),
-        Expr::Value(_)
-        | Expr::Caller
-        | Expr::MeClient
-        | Expr::MeServer
-        | Expr::Now
-        | Expr::IsStopped(_)
-        | Expr::FreshId => {}
-    }
 }
 
 /// Whether a domain stands anywhere: in a type, a binder, a choice.

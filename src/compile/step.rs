@@ -163,9 +163,7 @@ impl<'a> Run<'a> {
     }
 
     fn is_paused(&self, thread: u8) -> bool {
-        self.world.pauses_of[usize::from(thread)]
-            .iter()
-            .any(|slot| self.is(*slot))
+        self.world.is_paused(thread, &self.cells)
     }
 
     /// Whether a thread that rests here can take its step.

@@ -156,7 +156,7 @@ impl Maker<'_> {
     }
 
     fn thread_groups(&mut self, thread: u8, made: &mut Groups) -> Result<(), Unsupported> {
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         for (number, rest) in code.rests.iter().enumerate() {
             self.begin();
             let guard = self.can_act(thread, number)?;
@@ -186,7 +186,7 @@ impl Maker<'_> {
     /// Operations of a thread's calls that wait, by rest.
     fn waiting(&self, thread: u8) -> Vec<(Scope, CallVars, u16, usize)> {
         let program = self.program;
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         let mut all = Vec::new();
         for (pc, servers) in &self.world.threads[usize::from(thread)].calls {
             let Some(crate::language::program::Line::Call(call)) = code.lines.get(usize::from(*pc))
@@ -271,7 +271,7 @@ impl Maker<'_> {
                 self.is_ready(thread)?
             });
             let at = &self.world.threads[usize::from(thread)].at;
-            let rests = self.code_of(thread).rests.iter().enumerate();
+            let rests = self.program.thread_code(thread).rests.iter().enumerate();
             let idle = rests.filter(|(_, rest)| program.may_idle_as_holder(thread, rest.pc));
             delays.extend(idle.map(|(rest, _)| format!("({at} == {rest} && {is_endless})")));
         }

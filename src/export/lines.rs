@@ -782,10 +782,10 @@ impl Maker<'_> {
 
     /// Starts a thread; its first step is in the next tick.
     fn start(&mut self, thread: u8) -> Result<Block, Unsupported> {
-        let first = super::world::first_rest(self.code_of(thread))?;
+        let first = super::world::first_rest(self.program.thread_code(thread))?;
         let vars = &self.world.threads[usize::from(thread)];
         let mut starts = vec![set(&vars.at, &first.to_string()), set(&vars.acted, "1")];
-        let waits = self.code_of(thread).waits_first().to_string();
+        let waits = self.program.thread_code(thread).waits_first().to_string();
         starts.extend(vars.left.iter().map(|left| set(left, &waits)));
         Ok(vec![Stmt::If(
             vec![(self.is_stopped(thread), starts)],
@@ -817,7 +817,7 @@ impl Maker<'_> {
 
     /// Whether a thread ever wants a lock.
     pub(super) fn wants(&self, thread: u8) -> bool {
-        let lines = &self.code_of(thread).lines;
+        let lines = &self.program.thread_code(thread).lines;
         lines.iter().any(|line| matches!(line, Line::Want(_)))
     }
 }

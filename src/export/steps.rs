@@ -86,7 +86,7 @@ impl Maker<'_> {
 
     fn can_go_on(&mut self, thread: u8, rest: usize) -> Result<Vec<String>, Unsupported> {
         let vars = self.world.threads[usize::from(thread)].clone();
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         let pc = code.rests[rest].pc;
         let mut so = vec![format!("{} == {rest}", vars.at)];
         let waited = vars.left.as_ref().map(|left| format!("{left} == 0"));
@@ -134,7 +134,7 @@ impl Maker<'_> {
 
     /// Whether a thread may rest where it is for as long as it likes.
     fn is_free(&self, thread: u8, rest: usize) -> bool {
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         matches!(
             code.lines.get(usize::from(code.rests[rest].pc)),
             Some(Line::WaitAny | Line::Wait { most: None, .. })
@@ -171,7 +171,7 @@ impl Maker<'_> {
     /// A thread takes its step from a rest.
     pub(super) fn act(&mut self, thread: u8, rest: usize) -> Result<Block, Unsupported> {
         let vars = self.world.threads[usize::from(thread)].clone();
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         let client = self.program.threads[usize::from(thread)].client;
         let mut block = vec![set(&vars.acted, "1")];
         let places = self.places_before(client, Some(thread), &mut block);
@@ -205,7 +205,7 @@ impl Maker<'_> {
         scope: &Scope,
         at: At,
     ) -> Result<(Block, Next<At>), Unsupported> {
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         let vars = self.world.threads[usize::from(thread)].clone();
         let mut block = Vec::new();
         if at.pc == Pc::MAX {
@@ -445,7 +445,7 @@ impl Maker<'_> {
         pc: Pc,
         left: Option<&str>,
     ) -> Result<Block, Unsupported> {
-        let code = self.code_of(thread);
+        let code = self.program.thread_code(thread);
         let Some(rest) = rest_at(code, pc) else {
             return unsupported("a thread that stops where it cannot rest");
         };
@@ -530,14 +530,7 @@ impl Maker<'_> {
     /// Whether a thread is at one of the places for which this is so.
     fn is_at(&self, thread: u8, is_so: &dyn Fn(&Forget) -> bool) -> String {
         let at = &self.world.threads[usize::from(thread)].at;
-        let rests = self
-            .code_of(thread)
-            .rests
-            .iter()
-            .map(|rest| rest.forget.clone());
-        let places: Vec<Forget> = rests
-            .chain([self.program.forget_when_stopped(thread)])
-            .collect();
+        let places = self.program.forgets_by_rest(thread);
         if places.iter().all(is_so) {
             return "true".to_owned();
         }

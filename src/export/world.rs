@@ -323,12 +323,7 @@ impl<'a> Maker<'a> {
 
     /// The number of a thread's place if it is stopped.
     pub(super) fn rests(&self, thread: u8) -> usize {
-        self.code_of(thread).rests.len()
-    }
-
-    pub(super) fn code_of(&self, thread: u8) -> &'a Code {
-        let code = self.program.threads[usize::from(thread)].code;
-        &self.program.codes[usize::from(code)]
+        self.program.thread_code(thread).rests.len()
     }
 
     fn services(&mut self) -> Result<(), Unsupported> {
@@ -384,7 +379,7 @@ impl<'a> Maker<'a> {
 
     fn thread(&mut self, number: u8) -> Result<ThreadVars, Unsupported> {
         let program = self.program;
-        let code = self.code_of(number);
+        let code = self.program.thread_code(number);
         let known = &program.threads[usize::from(number)];
         let client = &program.clients[usize::from(known.client)];
         let kind = &program.kinds[usize::from(client.kind)];

@@ -33,7 +33,7 @@ impl Type {
 
 impl Program {
     /// Visits every expression and its parts, with the code that it belongs to.
-    pub(super) fn each_expression(&self, visit: &mut dyn FnMut(CodeId, &Expr)) {
+    pub(crate) fn each_expression(&self, visit: &mut dyn FnMut(CodeId, &Expr)) {
         for (code, it) in (0..).zip(&self.codes) {
             it.lines
                 .iter()

@@ -126,6 +126,15 @@ fn can_restart(program: &Program, kind: u8) -> bool {
 }
 
 impl Program {
+    /// What is dead at each rest of a thread, followed by what is dead while it is stopped.
+    pub(crate) fn forgets_by_rest(&self, thread: ThreadId) -> Vec<Forget> {
+        let rests = self.thread_code(thread).rests.iter();
+        rests
+            .map(|rest| rest.forget.clone())
+            .chain([self.forget_when_stopped(thread)])
+            .collect()
+    }
+
     /// What is dead, as far as a thread is concerned, while it is stopped.
     pub(crate) fn forget_when_stopped(&self, thread: ThreadId) -> Forget {
         let number = self.clients[usize::from(self.client_of(thread))].kind;

@@ -105,7 +105,7 @@ impl Ledger {
     }
 
     /// The lock and the client whose grant begins at this observation, if one does: its promises that
-    /// run reach the quorum, or it `is_new` the lock again while promises run that the servers have forgotten.
+    /// run reach the quorum, or it acquires the lock again (`is_new`) while promises run that the servers have forgotten.
     pub(crate) fn begins(
         &self,
         memory: &[u16],

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::coverage::Coverage;
+use super::coverage::{Coverage, Deed};
 use crate::document::words::counted;
 use crate::language::program::ClassId;
 use crate::property::{Level, Property, PropertySet};
@@ -294,14 +294,17 @@ impl Outcome {
         self.bounds.iter().any(|bound| bound == cutoff.reason())
     }
 
+    /// Why a proof of the property would be vacuous: the event that a violation needs never happens.
+    pub(crate) fn vacuity(&self, property: Property) -> Option<&'static str> {
+        let (deed, never) = Deed::needed_by(property);
+        (!self.coverage.as_ref()?.deeds.contains(&deed)).then_some(never)
+    }
+
     /// Why a search that ran to its end cannot prove a property, if so: a limit of the checker, or a bound that
     /// cuts off the executions that matter. The verdict is then [`Verdict::Unknown`], unless there is a counterexample.
     #[must_use]
     pub fn undecided(&self, property: Property) -> Option<&'static str> {
-        let is_vacuous = self.coverage.as_ref().is_some_and(|it| {
-            !it.deeds
-                .contains(&super::coverage::Deed::needed_by(property).0)
-        });
+        let is_vacuous = self.vacuity(property).is_some();
         let affects = |cutoff: &Cutoff| match cutoff {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
             Cutoff::InFlightBound => property.is_about_loops() || is_vacuous,

@@ -28,7 +28,7 @@ mod statement;
 pub(super) mod summary;
 mod types;
 mod unread;
-pub(super) mod walk;
+pub(crate) mod walk;
 
 #[cfg(test)]
 mod tests;

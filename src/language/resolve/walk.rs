@@ -5,7 +5,7 @@ use crate::language::program::{
 };
 
 /// Shows an expression and every part of it, indices of places included.
-pub(in crate::language) fn each_part(expr: &Expr, visit: &mut dyn FnMut(&Expr)) {
+pub(crate) fn each_part(expr: &Expr, visit: &mut dyn FnMut(&Expr)) {
     visit(expr);
     match expr {
         Expr::Value(_)
@@ -85,7 +85,7 @@ fn in_call(call: &Call, visit: &mut dyn FnMut(&Expr)) {
 }
 
 /// Shows every expression of a line, with all parts: indices of the places that it sets, too.
-pub(in crate::language) fn each_expr(line: &Line, visit: &mut dyn FnMut(&Expr)) {
+pub(crate) fn each_expr(line: &Line, visit: &mut dyn FnMut(&Expr)) {
     let maybe = |expr: &Option<Expr>, visit: &mut dyn FnMut(&Expr)| {
         if let Some(expr) = expr {
             each_part(expr, visit);
