@@ -39,7 +39,11 @@ impl Program {
     /// Whether a thread never reads a value itself, and so works with what other threads of its client read.
     pub(crate) fn borrows_reads(&self, thread: ThreadId, data: DataId) -> bool {
         let reads = |thread| {
-            self.lines_of(thread).any(|line| matches!(line, Line::Call(call) if self.callee(call).can_read.contains(&data)))
+            self.lines_of(thread).any(|line| match line {
+                Line::Send(call) if !self.send_is_read(call) => false,
+                Line::Call(call) | Line::Send(call) => self.callee(call).can_read.contains(&data),
+                _ => false,
+            })
         };
         !reads(thread) && self.siblings(thread).any(reads)
     }
@@ -74,6 +78,13 @@ impl Program {
     /// Whether a call writes nothing. On the instant network its reads then count even if it is a `send`.
     pub(crate) fn only_reads(&self, call: &Call) -> bool {
         self.callee(call).can_write.is_empty()
+    }
+
+    /// Whether a `send` of this call counts as a read of its sender.
+    pub(crate) fn send_is_read(&self, call: &Call) -> bool {
+        self.only_reads(call)
+            && !self.callee(call).can_read.is_empty()
+            && self.network.delay(call.service).is_none()
     }
 
     /// Whether, on the instant network, the answer to a thread's read can come later or not at all.

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use crate::document::words::counted;
 use crate::language::clocks::{Clock, ClockOf, Rate};
-use crate::language::program::{Delay, Lost, Machine, PauseOf, Program};
+use crate::language::program::{Delay, Line, Lost, Machine, PauseOf, Program, ServiceId};
 
 /// What a verdict assumes. `docs/json.md` describes the fields.
 #[derive(Serialize)]
@@ -27,9 +27,12 @@ impl Assumptions {
             };
             (client.name.as_str(), pace.to_string())
         });
-        let delays = (0..)
-            .zip(&program.services)
-            .map(|(id, service)| (service.name.as_str(), delay(program.network.delay(id))));
+        let delays = (0..).zip(&program.services).map(|(id, service)| {
+            (
+                service.name.as_str(),
+                delay(program.network.delay(id)) + &instant_rules(program, id),
+            )
+        });
         Assumptions {
             clients: program.clients.len(),
             pace: grouped(paces),
@@ -81,6 +84,38 @@ fn delay(delay: Option<Delay>) -> String {
         format!("{} to {} ticks", delay.least, delay.most)
     };
     format!("message delay of {length}")
+}
+
+/// The rules of the instant network that apply to a service and would not hold with a delay.
+fn instant_rules(program: &Program, service: ServiceId) -> String {
+    if program.network.delay(service).is_some() {
+        return String::new();
+    }
+    let mut lines = (0..)
+        .take(program.threads.len())
+        .flat_map(|it| program.lines_of(it));
+    let sends_read = lines.any(|line| matches!(line, Line::Send(call) if call.service == service && program.send_is_read(call)));
+    let mut losses = program.adversary.losses.iter();
+    let spares_one = program.services[usize::from(service)].servers > 1
+        && losses
+            .any(|it| it.service == service && it.what != Lost::Nothing && it.budget != Some(0));
+    let cancels = (0..).zip(&program.threads).any(|(thread, it)| {
+        let waits = |line: &Line| matches!(line, Line::Call(call) if call.service == service && program.callee(call).waits);
+        let mut siblings = program.siblings(thread).flat_map(|other| program.lines_of(other));
+        program.lines_of(thread).any(waits) && siblings.any(|line| *line == Line::StopThread(it.number))
+    });
+    let rules = [
+        (sends_read, " and `send` counts as a read"),
+        (
+            spares_one,
+            " and no call to several servers is lost at all of them",
+        ),
+        (cancels, " and `stop` cancels a waiting call"),
+    ];
+    rules
+        .into_iter()
+        .filter_map(|(applies, rule)| applies.then_some(rule))
+        .collect()
 }
 
 /// A part of the system, and whether a given fault can affect it.
@@ -239,6 +274,39 @@ mod tests {
             "2 clients; one step per tick; no message delay; faults off: pauses, crashes, restarts, \
              lost requests, lost answers, duplicates, reordering, partitions, clock offsets, clock drift, \
              clock jumps; fairness: time advances and every runnable thread eventually steps"
+        );
+    }
+
+    #[test]
+    fn rules_of_the_instant_network_are_stated_where_they_apply() {
+        let found = assumptions(
+            r#"
+            [client.C]
+            code = """
+              thread main
+                send cache.get to all
+                cache.slow from all
+              thread other
+                stop main
+            """
+            [service.cache]
+            servers = 2
+            code = """
+              shared
+                value: data
+              operation get
+                read value
+              operation slow
+                wait 2
+            """
+            [network]
+            cache.loss = 1
+            "#,
+        );
+        assert_eq!(
+            found.message_delays,
+            "no message delay (lock, store), no message delay and `send` counts as a read and no call to \
+             several servers is lost at all of them and `stop` cancels a waiting call (cache)"
         );
     }
 
