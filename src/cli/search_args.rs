@@ -298,6 +298,10 @@ impl SearchArgs {
 }
 
 impl Engine for Search<'_> {
+    fn local(&self) -> Option<Box<dyn Engine>> {
+        Some(self.args.engine(self.args.threads()))
+    }
+
     fn explore(&self, task: &Task, limits: &Limits) -> Result<search::Outcome, Failure> {
         match &self.team {
             Some(team) => self.args.fast().explore_together(task, limits, team),

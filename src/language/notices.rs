@@ -1,8 +1,11 @@
 //! The queue in which the notices of one name wait at a client.
 //!
 //! Each place in the queue is an entry of [`Program::notices`] with the same name. Code refers to the head.
+//!
+//! Notices with an idempotent handler are merged when their queue is full. That under-approximates the model, so a
+//! proof is confirmed on [`Program::with_repeated_handlers`] or on [`Program::without_merged_notices`].
 
-use super::program::{Base, ClientId, Expr, Line, Program, Type, Value};
+use super::program::{Base, ClientId, Expr, Line, Pc, Program, Ticks, Type, Value};
 use super::resolve::walk::each_place;
 
 /// How many notices of one name can wait at a client.
@@ -27,6 +30,51 @@ impl Program {
         for _ in 1..CAPACITY.min(usize::from(u8::MAX) / heads.max(1)) {
             self.notices.extend_from_within(..heads);
         }
+    }
+
+    /// An over-approximation, if any notices are merged: each of their handlers may notify its own client again, so
+    /// that one waiting notice stands for any number.
+    pub(crate) fn with_repeated_handlers(&self) -> Option<Program> {
+        self.prefix_merging_handlers(|notice, within| {
+            let again = Line::Notify {
+                client: Expr::MeClient,
+                notice,
+                value: None,
+                within,
+            };
+            vec![Line::Either(vec![2, 1]), again]
+        })
+    }
+
+    /// The exact model, if any notices are merged: a full queue cuts the search off. The handlers begin with a no-op
+    /// that keeps them from counting as idempotent.
+    pub(crate) fn without_merged_notices(&self) -> Option<Program> {
+        self.prefix_merging_handlers(|_, _| vec![Line::Jump(1)])
+    }
+
+    /// Puts lines, made from the notice and its longest delay, in front of each handler whose notices are merged.
+    fn prefix_merging_handlers(&self, prefix: impl Fn(u8, Ticks) -> Vec<Line>) -> Option<Program> {
+        let mut prefixes = std::collections::BTreeMap::new();
+        for (client, it) in (0..).zip(&self.clients) {
+            for handler in &self.kinds[usize::from(it.kind)].handlers {
+                if self.notice_queue(client, handler.notice).merges
+                    && let Some(delay) = self.notice_delay(client, handler.notice)
+                {
+                    prefixes.insert(handler.code, prefix(handler.notice, delay));
+                }
+            }
+        }
+        let mut program = (!prefixes.is_empty()).then(|| self.clone())?;
+        for (code, lines) in prefixes {
+            let code = &mut program.codes[usize::from(code)];
+            // An idempotent handler has no other jump.
+            if let Some(Line::Branch(_, otherwise)) = code.lines.first_mut() {
+                *otherwise += Pc::try_from(lines.len()).expect("a short prefix");
+            }
+            code.spans.splice(0..0, vec![0..0; lines.len()]);
+            code.lines.splice(0..0, lines);
+        }
+        Some(program)
     }
 
     /// How late a notice can be at a place of a client's queue; `None` if the place is never used.
@@ -75,8 +123,8 @@ impl Program {
                 _ => true,
             });
         // Within a tick, an idempotent handler matters once before and once after the step of each thread.
-        // docs/soundness.md says what merging leaves out.
         let needed = match (is_idempotent, handlers().next()) {
+            (_, Some(handler)) if repeats(&self.codes[usize::from(handler.code)].lines) => 1,
             (true, None) => 1,
             (true, Some(_)) if is_reply => 1,
             (true, Some(_)) => client.threads.len() + 1,
@@ -106,6 +154,11 @@ impl Program {
             session,
         }
     }
+}
+
+/// Whether a handler comes from [`Program::with_repeated_handlers`]. In a model's own text only services can notify.
+fn repeats(lines: &[Line]) -> bool {
+    matches!(lines, [_, Line::Notify { .. }, ..])
 }
 
 /// Whether running a handler twice in a row does the same as running it once: it only assigns constants and restarts

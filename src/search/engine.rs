@@ -27,11 +27,17 @@ impl Task {
 
 /// A way to walk the whole space of a program.
 pub trait Engine {
-    /// Explores every state, or as many as the limits allow.
+    /// Explores every state of the abstract model, or as many as the limits allow. For verdicts use
+    /// `explore` of this module, which also checks that the abstractions were exact.
     ///
     /// # Errors
     /// If the model makes a mistake, or the checker panics; the error has the path that leads there.
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure>;
+
+    /// For an engine that searches with other processes: one for further searches that only this process knows it needs.
+    fn local(&self) -> Option<Box<dyn Engine>> {
+        None
+    }
 
     /// As [`Engine::explore`], and of some properties of infinite executions besides it tells those that
     /// none violates. Of the others nothing is known.

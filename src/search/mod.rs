@@ -94,6 +94,51 @@ pub(crate) fn explore_widened(
     limits: &Limits,
 ) -> Result<(Outcome, Arc<Program>), Failure> {
     let limits = &limits.begun();
+    let (mut outcome, searched) = explore_values(engine, program, asked, limits)?;
+    let is_proved = |it: &Property| outcome.verdict(*it, &[]) == Verdict::Proved;
+    let proved: PropertySet = asked.iter().filter(is_proved).collect();
+    // In a cluster only the first process has an outcome.
+    if proved.is_empty() || outcome.states == 0 {
+        return Ok((outcome, searched));
+    }
+    let (Some(wider), Some(exact)) = (
+        program.with_repeated_handlers(),
+        program.without_merged_notices(),
+    ) else {
+        return Ok((outcome, searched));
+    };
+    let search = |program, asked| match engine.local() {
+        Some(local) => explore_values(&*local, &Arc::new(program), asked, limits),
+        None => explore_values(engine, &Arc::new(program), asked, limits),
+    };
+    match search(wider, proved) {
+        Ok((wider, _))
+            if wider.violations.is_empty()
+                && wider.bounds.iter().all(|it| outcome.bounds.contains(it)) =>
+        {
+            outcome.cut_off = wider.cut_off;
+            outcome.time += wider.time;
+            Ok((outcome, searched))
+        }
+        Err(failure) if failure.cause != Cause::Model => Err(failure),
+        // What the over-approximation found may be spurious.
+        _ => match search(exact, asked) {
+            // The path to this error does not replay in the caller's program.
+            Err(failure) if failure.cause == Cause::Model => {
+                Err(Failure::new(Cause::Model, failure.message))
+            }
+            result => result,
+        },
+    }
+}
+
+/// Searches until the abstractions of counters, ids and snapshots are exact or have reported a cutoff.
+fn explore_values(
+    engine: &(impl Engine + ?Sized),
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<(Outcome, Arc<Program>), Failure> {
     let mut program = Arc::clone(program);
     let mut bounds = guards::known_in_advance(&program, asked);
     // The compiled model does not record which of several values a snapshot is of.

@@ -71,7 +71,8 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<O
 
 pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {
     let mut found = Found::new();
-    let mut execution = Execution::new(program);
+    let exact = program.without_merged_notices();
+    let mut execution = Execution::new(exact.as_ref().unwrap_or(program));
     for depth in (4..effort.length).step_by(4) {
         if !all_executions(
             &mut execution,
