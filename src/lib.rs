@@ -122,21 +122,15 @@
 #[doc = include_str!("../README.md")]
 struct Readme;
 
+pub mod catalogue;
 pub mod check;
-pub mod compile;
-pub mod document;
-#[cfg(test)]
-mod effort;
+mod compat;
 pub mod explore;
-pub mod export;
-pub mod language;
-mod oracle;
-pub mod property;
 pub mod report;
+mod resolve;
 pub mod schedule;
-pub mod search;
-pub mod spec;
 pub mod study;
 pub mod sweep;
-pub mod trace;
-pub mod world;
+
+pub use compat::*;
+pub use resolve::resolve;

@@ -1,11 +1,11 @@
 //! A mistake that a model makes while it runs: what it is, where it stands, and how it comes to that.
 
-use crate::document::SpecError;
-use crate::property::PropertySet;
-use crate::search::{Cause, Failure};
-use crate::spec::Model;
-use crate::trace::{Trace, describe_event};
-use crate::world::{Checked, Event, ModelError, StoppedTime};
+use fencepost_language::document::SpecError;
+use fencepost_loader::Model;
+use fencepost_search::{Cause, Failure};
+use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::world::{Checked, Event, ModelError, StoppedTime};
+use fencepost_trace::{Trace, describe_event};
 
 /// A mistake that shows only on the way: a bound that is left, an order on `none`, …
 #[derive(Clone, Debug)]
@@ -149,9 +149,9 @@ fn attempted(model: &Model, event: &Event) -> String {
 #[cfg(test)]
 mod tests {
     use super::Mistake;
-    use crate::property::Property;
-    use crate::search::{self, Limits, Reference};
-    use crate::spec::ModelFile;
+    use fencepost_loader::ModelFile;
+    use fencepost_search::{Limits, Reference};
+    use fencepost_semantics::property::Property;
 
     /// Whoever has more clients than before is told which queue has no room for them.
     #[test]
@@ -164,7 +164,7 @@ mod tests {
         let file = file.unwrap_or_else(|found| panic!("{}", found[0]));
         let model = file.model(None, &[]).expect("it can be searched");
         let asked = [Property::GrantOverlap].into_iter().collect();
-        let found = search::explore(&Reference, &model, asked, &Limits::default());
+        let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default());
         let failure = found.expect_err("it makes a mistake");
         let told = Mistake::of(&failure, &model).expect("it is the model's");
         let told = told.render(false);

@@ -3,7 +3,6 @@
 //! [`plan`] says which worlds are checked and what decides each of them; [`Run::of`] explores one
 //! world and holds what was found against that.
 
-mod asks;
 mod mistake;
 mod plan;
 mod remedy;
@@ -14,11 +13,11 @@ pub use mistake::Mistake;
 pub use plan::{Job, Judge, PlanError, one_world, plan, rendered};
 pub use remedy::{Known, Remedy};
 
-use crate::property::{Property, PropertySet};
-use crate::search::{self, Counterexample, Engine, Failure, Limits, Outcome, Verdict};
-use crate::spec::{Expected, Model};
-use crate::trace::Trace;
-use crate::world::Checked;
+use fencepost_loader::{Expected, Model};
+use fencepost_search::{Counterexample, Engine, Failure, Limits, Outcome, Verdict};
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::world::Checked;
+use fencepost_trace::Trace;
 
 /// A world that was explored, and what became of each property.
 #[derive(Debug)]
@@ -97,8 +96,8 @@ impl Run {
     pub fn of(mut job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
         let asked: PropertySet = job.asked.iter().copied().collect();
         let (outcome, program) =
-            search::explore_widened(engine, &job.model.program, asked, limits)?;
-        crate::oracle::confirm_all(&program, &outcome)?;
+            fencepost_search::explore_widened(engine, &job.model.program, asked, limits)?;
+        fencepost_oracle::confirm_all(&program, &outcome)?;
         job.model.program = program;
         let bounds = outcome.bounds(&job.model);
         let row = |property| {

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::document::{Override, SpecError};
-use crate::property::{Property, PropertySet};
-use crate::spec::Expected;
-use crate::spec::{Model, ModelFile, Settings};
+use fencepost_language::document::{Override, SpecError};
+use fencepost_loader::{Expected, Model, ModelFile, Settings};
+use fencepost_semantics::property::{Property, PropertySet};
 
 /// One world to explore.
 #[derive(Clone, Debug)]

@@ -1,8 +1,8 @@
 //! What closes a violation: it is computed from the other variants of the model, not written down.
 
-use crate::property::{Property, PropertySet};
-use crate::search::Verdict;
-use crate::spec::{Change, ExpectedVerdict, Settings, Variant};
+use fencepost_loader::{Change, ExpectedVerdict, Settings, Variant};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::{Property, PropertySet};
 
 use super::Run;
 

@@ -3,9 +3,8 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost::check::{Conclusion, Job, Run, plan};
-use fencepost::property::Property;
 use fencepost::report::human;
-use fencepost::spec;
+use fencepost_semantics::property::Property;
 
 use super::invocation::invocation;
 use super::mistakes::{all_wrong, wrong_plan};
@@ -107,7 +106,7 @@ impl Check {
             .iter()
             .filter_map(|name| Property::from_name(name))
             .collect();
-        let default = [spec::DEFAULT_MODEL.to_string()];
+        let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
         let models = if self.models.is_empty() {
             &default[..]
         } else {
@@ -115,7 +114,7 @@ impl Check {
         };
         let mut jobs = Vec::new();
         for argument in models {
-            for file in spec::resolve(argument).map_err(all_wrong)? {
+            for file in fencepost::resolve(argument).map_err(all_wrong)? {
                 let variant = self.world.variant.as_deref();
                 let planned = plan(&file, variant, &overrides, &properties);
                 jobs.extend(planned.map_err(wrong_plan)?);

@@ -7,11 +7,10 @@ use std::sync::atomic::AtomicBool;
 use clap::Args;
 use fencepost::check::{Conclusion, Job, one_world};
 use fencepost::explore::{self, Address, Listing, Server, Stateright};
-use fencepost::property::Property;
 use fencepost::report::human;
-use fencepost::search::Limit;
-use fencepost::spec;
-use fencepost::trace::words;
+use fencepost_search::Limit;
+use fencepost_semantics::property::Property;
+use fencepost_trace::words;
 use tempfile::TempDir;
 
 use super::check::properties;
@@ -32,7 +31,7 @@ use super::{Outcome, Stop, ctrl_c};
   fencepost explore no-expiry --addr 127.0.0.1:8080")]
 pub(super) struct Explore {
     /// A model file, or the name of one of the catalogue
-    #[arg(value_name = "MODEL", default_value = spec::DEFAULT_MODEL)]
+    #[arg(value_name = "MODEL", default_value = fencepost_loader::DEFAULT_MODEL)]
     model: String,
 
     #[command(flatten)]
@@ -72,7 +71,7 @@ impl Explore {
             emit(&human::report(std::slice::from_ref(&run), &look))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
-        let explain = |property, found: &fencepost::search::Counterexample| {
+        let explain = |property, found: &fencepost_search::Counterexample| {
             words::explain(&run.trace(found), property)
         };
         let model = &run.job.model;

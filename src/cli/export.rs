@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use fencepost::check::one_world;
-use fencepost::export::{self, Head};
-use fencepost::property::Property;
 use fencepost::report::files::place;
-use fencepost::spec::{DEFAULT_MODEL, ModelFile};
+use fencepost_loader::{DEFAULT_MODEL, ModelFile};
+use fencepost_promela::Head;
+use fencepost_semantics::property::Property;
 
 use super::mistakes::wrong_plan;
 use super::output::emit;
@@ -88,7 +88,7 @@ impl Export {
             source: job.origin,
             counts: None,
         };
-        export::promela(
+        fencepost_promela::promela(
             &job.model.program,
             asked
                 .filter(|property| !property.is_about_loops())

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use fencepost::document::read;
 use fencepost::report::door::Shown;
-use fencepost::spec::SpecError;
-use fencepost::spec::formatted::{self, Difference, Formatted};
+use fencepost_language::document::read;
+use fencepost_loader::SpecError;
+use fencepost_loader::formatted::{self, Difference, Formatted};
 
 use super::mistakes::{all_wrong, wrong};
 use super::output::emit;

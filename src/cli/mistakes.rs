@@ -2,7 +2,7 @@
 
 use fencepost::check::{PlanError, rendered};
 use fencepost::report::door::Shown;
-use fencepost::spec::SpecError;
+use fencepost_loader::SpecError;
 
 use super::Stop;
 use super::output::wants_color_in_errors;

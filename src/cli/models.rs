@@ -1,11 +1,12 @@
 //! `models`: what the catalogue has.
 
 use clap::{Args, ValueEnum};
-use fencepost::compile::{Compiled, Options};
-use fencepost::property::Property;
+use fencepost::catalogue;
 use fencepost::report::catalogue as report;
 use fencepost::report::door::Shown;
-use fencepost::spec::{ModelFile, catalogue};
+use fencepost_compiler::{Compiled, Options};
+use fencepost_loader::ModelFile;
+use fencepost_semantics::property::Property;
 
 use super::mistakes::{all_wrong, wrong};
 use super::output::emit;

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use fencepost::spec::template;
+use fencepost_loader::template;
 
 use super::output::emit;
 use super::{Outcome, Stop};

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use fencepost::search::{Limits, Watch};
+use fencepost_search::{Limits, Watch};
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
 use super::output::is_watched;

@@ -1,7 +1,7 @@
 //! `schema`: the JSON Schema of model files.
 
 use clap::Args;
-use fencepost::spec::schema;
+use fencepost_loader::schema;
 
 use super::output::emit;
 use super::{Outcome, Stop};

@@ -9,13 +9,13 @@ use std::time::Duration;
 
 use clap::Args;
 use fencepost::check::{Conclusion, Job, Mistake, Run};
-use fencepost::document::read;
-use fencepost::property::PropertySet;
 use fencepost::report::human;
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::swift::cluster::{Cluster, Team};
-use fencepost::search::{self, Cause, Engine, Failure, Limits, Reference, Spent, Stock, Task};
-use fencepost::spec::Model;
+use fencepost_language::document::read;
+use fencepost_loader::Model;
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::swift::cluster::{Cluster, Team};
+use fencepost_search::{Cause, Engine, Failure, Limits, Reference, Spent, Stock, Task};
+use fencepost_semantics::property::PropertySet;
 
 use super::output::complain;
 use super::outputs::name;
@@ -93,7 +93,7 @@ impl Search<'_> {
             Some(team) if !team.reports() => {
                 // Takes part in every walk of the process that reports.
                 let asked = job.asked.iter().copied().collect();
-                search::explore(self, &model, asked, &limits).map_err(told)?;
+                fencepost_search::explore(self, &model, asked, &limits).map_err(told)?;
                 Ok(None)
             }
             _ => {
@@ -302,7 +302,7 @@ impl Engine for Search<'_> {
         Some(self.args.engine(self.args.threads()))
     }
 
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<search::Outcome, Failure> {
+    fn explore(&self, task: &Task, limits: &Limits) -> Result<fencepost_search::Outcome, Failure> {
         match &self.team {
             Some(team) => self.args.fast().explore_together(task, limits, team),
             None => self.args.engine(self.args.threads()).explore(task, limits),
@@ -314,7 +314,7 @@ impl Engine for Search<'_> {
         task: &Task,
         endless: PropertySet,
         limits: &Limits,
-    ) -> Result<(search::Outcome, PropertySet), Failure> {
+    ) -> Result<(fencepost_search::Outcome, PropertySet), Failure> {
         match &self.team {
             Some(team) => {
                 let fast = self.args.fast();

@@ -4,8 +4,8 @@ use clap::Args;
 use fencepost::check::Conclusion;
 use fencepost::report::door::Shown;
 use fencepost::report::human;
-use fencepost::search::Limit;
 use fencepost::study::{self, Effort, Section, Untold};
+use fencepost_search::Limit;
 
 use super::invocation::invocation;
 use super::output::{emit, painted, wants_color};

@@ -4,13 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
-use fencepost::property::Property;
 use fencepost::report::door::Shown;
-use fencepost::search::Limits;
-use fencepost::spec;
 use fencepost::sweep::{
     self, Axis, CellFailure, Effort, Formula, Measured, Plan, Prediction, Target, picture,
 };
+use fencepost_search::Limits;
+use fencepost_semantics::property::Property;
 
 use super::check::properties;
 use super::mistakes::{wrong, wrong_plan};
@@ -165,7 +164,7 @@ impl Sweep {
     }
 
     fn prediction(&self, plan: &Plan) -> Result<Option<Prediction>, Stop> {
-        let predict = |text: &String| -> Result<Prediction, spec::SpecError> {
+        let predict = |text: &String| -> Result<Prediction, fencepost_loader::SpecError> {
             Prediction::new(&Formula::parse(text, plan.axes())?, plan)
         };
         self.formula

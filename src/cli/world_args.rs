@@ -2,9 +2,7 @@
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost::spec::Fencing;
-use fencepost::spec::Override;
-use fencepost::spec::{self, ModelFile};
+use fencepost_loader::{Fencing, ModelFile, Override};
 
 use super::Stop;
 use super::mistakes::{all_wrong, wrong};
@@ -95,7 +93,7 @@ fn twice(overrides: &[Override]) -> Option<String> {
 
 /// The one model that an argument stands for, where a verb takes no more.
 pub(super) fn one_model(verb: &str, argument: &str) -> Result<ModelFile, Stop> {
-    let files = spec::resolve(argument).map_err(all_wrong)?;
+    let files = fencepost::resolve(argument).map_err(all_wrong)?;
     match <[ModelFile; 1]>::try_from(files) {
         Ok([file]) => Ok(file),
         Err(files) => Err(Stop::WrongInput(format!(

@@ -1,10 +1,9 @@
 //! What the page is told about steps and paths, evaluated where it is shown.
 
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::{Checked, Event, Node};
+use fencepost_trace::Trace;
 use serde::Serialize;
-
-use crate::property::Property;
-use crate::trace::{self, Trace};
-use crate::world::{Checked, Event, Node};
 
 /// A whole path, told from its beginning.
 #[derive(Debug, Serialize)]
@@ -75,7 +74,7 @@ impl Situation {
             .filter(|step| step.event == Event::Tick);
         Situation {
             time: ticks.count(),
-            table: trace::describe_node(trace, trace.before(position)),
+            table: fencepost_trace::describe_node(trace, trace.before(position)),
             same_as: before
                 .iter()
                 .position(|other| *other == searched[here])
@@ -94,7 +93,7 @@ pub(super) fn step(trace: &Trace, position: usize) -> Step {
     let it = &trace.steps[position];
     let (notes, violates): (Vec<_>, Vec<_>) = it.violated.iter().partition(|p| p.is_note());
     Step {
-        what: trace::describe_event(trace, position),
+        what: fencepost_trace::describe_event(trace, position),
         fault: it.faults > 0,
         violates: names(&violates),
         notes: names(&notes),

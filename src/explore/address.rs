@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
-use crate::search::Counterexample;
+use fencepost_search::Counterexample;
 
 /// Where the front server mounts stateright's page.
 pub(super) const STATERIGHT_UI: &str = "/stateright/";

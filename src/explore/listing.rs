@@ -1,12 +1,12 @@
 //! What the page says before anybody has walked a step: the verdicts of the search.
 
+use fencepost_loader::Model;
+use fencepost_search::{Counterexample, Outcome, Verdict};
+use fencepost_semantics::property::Property;
+use fencepost_trace::harmless::json_in_html;
 use serde::Serialize;
 
 use super::address::fragment;
-use crate::property::Property;
-use crate::search::{Counterexample, Outcome, Verdict};
-use crate::spec::Model;
-use crate::trace::harmless::json_in_html;
 
 /// What is known of the world before a person walks through it.
 #[derive(Clone, Debug)]

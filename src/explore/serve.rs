@@ -5,11 +5,12 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use fencepost_semantics::world::Checked;
+
 use super::names::{Address, Names};
 use super::routes::Routes;
 use super::walk::Walk;
 use super::{Listing, ServeError, Stateright, http, page};
-use crate::world::Checked;
 
 /// The Explorer where it listens, before it has anything to show.
 #[derive(Debug)]

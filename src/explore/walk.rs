@@ -3,12 +3,12 @@
 //! A way is a list of choices: for each step, the place of its event among those that were possible. It is
 //! followed anew for every answer, with the real tokens: the searched space is finite because it forgets them.
 
+use fencepost_search::Counterexample;
+use fencepost_semantics::world::{Checked, Event};
+use fencepost_trace::Trace;
 use serde::Serialize;
 
 use super::account::{self, Account, Step};
-use crate::search::Counterexample;
-use crate::trace::{self, Trace};
-use crate::world::{Checked, Event};
 
 /// The searched world, walked by a person.
 pub(super) struct Walk {
@@ -77,6 +77,6 @@ impl Walk {
         let known = self.loops.iter().find(|found| found.choices == choices);
         let loop_from = known.and_then(|found| found.loop_from);
         let trace = Trace::replay(&self.checked, way, loop_from);
-        trace::svg::draw(&trace.unwrap_or_else(|_| Trace::beginning(&self.checked)))
+        fencepost_trace::svg::draw(&trace.unwrap_or_else(|_| Trace::beginning(&self.checked)))
     }
 }

@@ -1,8 +1,9 @@
 //! What to do about a finding that does not decide a check.
 
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
 use crate::check::{Row, Run, Standing};
-use crate::property::Property;
-use crate::spec::Fencing;
 
 /// Why the finding is no failure under this rule, and how to close it.
 pub(super) fn of_finding(run: &Run, row: &Row) -> Option<&'static str> {

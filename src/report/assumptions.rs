@@ -2,11 +2,10 @@
 
 use std::fmt;
 
+use fencepost_language::clocks::{Clock, ClockOf, Rate};
+use fencepost_language::document::words::counted;
+use fencepost_language::program::{Delay, Line, Lost, Machine, PauseOf, Program, ServiceId};
 use serde::Serialize;
-
-use crate::document::words::counted;
-use crate::language::clocks::{Clock, ClockOf, Rate};
-use crate::language::program::{Delay, Line, Lost, Machine, PauseOf, Program, ServiceId};
 
 /// What a verdict assumes. `docs/json.md` describes the fields.
 #[derive(Serialize)]
@@ -257,7 +256,7 @@ fn clock_faults(program: &Program) -> [(&'static str, Vec<Target>); 3] {
 #[cfg(test)]
 mod tests {
     use super::Assumptions;
-    use crate::spec::{ModelFile, template};
+    use fencepost_loader::{ModelFile, template};
 
     /// The assumptions of the template model, with more tables.
     fn assumptions(tables: &str) -> Assumptions {

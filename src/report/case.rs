@@ -1,10 +1,11 @@
 //! One counterexample, replayed: what every form of it is drawn from.
 
+use fencepost_language::document::Override;
+use fencepost_search::Counterexample;
+use fencepost_trace::{About, Trace, words};
+
 use super::Invocation;
 use crate::check::{Row, Run};
-use crate::document::Override;
-use crate::search::Counterexample;
-use crate::trace::{About, Trace, words};
 
 /// A counterexample, or the example of a note, in the run that found it.
 #[derive(Debug)]

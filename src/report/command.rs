@@ -1,9 +1,10 @@
 //! The commands that show something again.
 
+use fencepost_language::document::Override;
+use fencepost_semantics::property::Property;
+use fencepost_trace::harmless::printable;
+
 use crate::check::Job;
-use crate::document::Override;
-use crate::property::Property;
-use crate::trace::harmless::printable;
 
 /// How the user calls the program, and where the Explorer would listen.
 #[derive(Clone, Debug)]
@@ -68,7 +69,7 @@ fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> Stri
     let set = overrides.iter().flat_map(override_arguments);
     // The default model needs no name, unless its name is all there is to say.
     let model = Some(model.to_string())
-        .filter(|argument| argument != crate::document::DEFAULT_MODEL || nothing_else);
+        .filter(|argument| argument != fencepost_language::document::DEFAULT_MODEL || nothing_else);
     model
         .into_iter()
         .chain(variant)

@@ -7,7 +7,7 @@
 
 use std::fmt::Write as _;
 
-use crate::document::text::is_harmful;
+use fencepost_language::document::text::is_harmful;
 
 /// What stands in the place of a character that would be obeyed.
 const REPLACED: char = '\u{fffd}';

@@ -1,13 +1,14 @@
 //! A counterexample as a person reads it: the timeline, the same in words, and how to see it again.
 
+use fencepost_language::document::words::counted;
+use fencepost_search::{Counterexample, Verdict};
+use fencepost_trace::{Trace, timeline, words};
+
 use super::advice;
 use super::look::{Look, WIDTH, ruled, wrapped};
 use super::paint::Paint;
 use crate::check::{Row, Run, Standing};
-use crate::document::words::counted;
 use crate::explore;
-use crate::search::{Counterexample, Verdict};
-use crate::trace::{Trace, timeline, words};
 
 /// The path that shows the verdict of this row, as a timeline and in words, without what leads back to
 /// it; `None` if no path does.

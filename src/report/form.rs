@@ -1,7 +1,8 @@
 //! The forms that a counterexample can be given.
 
+use fencepost_trace::{itf, json, mermaid, svg, timeline};
+
 use super::{Case, Invocation, finding, wrapped};
-use crate::trace::{itf, json, mermaid, svg, timeline};
 
 /// A form of a counterexample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,11 +3,12 @@
 
 use std::path::{Component, Path, PathBuf};
 
+use fencepost_loader::path_of;
+use fencepost_trace::harmless::printable;
+
 use super::verdict::said;
 use super::{Invocation, finding};
 use crate::check::{Row, Run, Standing};
-use crate::spec::path_of;
-use crate::trace::harmless::printable;
 
 /// The annotations on a whole check: an error for everything that fails it, a warning for what is
 /// unknown or newer than the file format, and nothing for the rest.

@@ -6,18 +6,19 @@ use std::fmt::Write as _;
 use super::assumptions::Assumptions;
 use super::finding::{counterexample, finding};
 pub use super::look::Look;
+use fencepost_language::document::words::{counted, grouped, listed};
+use fencepost_loader::Model;
+use fencepost_search::{Cause, Failure, Verdict};
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::world::Checked;
+use fencepost_trace::harmless::printable;
+use fencepost_trace::{Trace, capital, describe_event};
+
 use super::look::wrapped;
 use super::paint::Paint;
 use super::{remedies, untaken, verdict, warning};
 use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
-use crate::document::words::{counted, grouped, listed};
 use crate::explore;
-use crate::property::{Property, PropertySet};
-use crate::search::{Cause, Failure, Verdict};
-use crate::spec::Model;
-use crate::trace::harmless::printable;
-use crate::trace::{Trace, capital, describe_event};
-use crate::world::Checked;
 
 /// The report on one run. Runs of a whole model file are told briefly, and in full only where they
 /// are not as expected.

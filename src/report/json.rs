@@ -1,13 +1,13 @@
 //! A check as another program reads it. The shape is described in `docs/json.md`.
 
+use fencepost_semantics::property::Level;
+use fencepost_trace::view::{self, LeaseView, StepView};
 use serde::Serialize;
 
 use super::assumptions::Assumptions;
 use super::{Case, Invocation, untaken, warning};
 use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
 use crate::explore;
-use crate::property::Level;
-use crate::trace::view::{self, LeaseView, StepView};
 
 /// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
 /// not change it.
@@ -114,7 +114,7 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
             .job
             .overrides
             .iter()
-            .map(crate::document::Override::argument)
+            .map(fencepost_language::document::Override::argument)
             .collect(),
         world: run.job.model.line(),
         bounds: run.outcome.bounds(&run.job.model),

@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
+use fencepost_trace::harmless::printable;
 use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
 use super::verdict::said;
 use super::{Invocation, finding, wrapped};
 use crate::check::{Mistake, Row, Run, Standing};
-use crate::trace::harmless::printable;
 
 /// The report on a whole check, with a line break at its end.
 ///

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_semantics::property::Property;
+use fencepost_trace::harmless::printable;
+
 use super::look::wrapped;
 use crate::check::{Known, Remedy, Run};
-use crate::property::Property;
-use crate::trace::harmless::printable;
 
 /// For each variant with violations, what closes them, and what nothing closes; nothing if variants of
 /// several models were checked, or only one.

@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use fencepost_language::document::{Override, SpecError};
+use fencepost_semantics::property::Property;
+use fencepost_trace::{timeline, words};
+
 use super::Invocation;
 use super::advice::advice;
 use super::human::verdict_columns;
 use super::look::{Look, WIDTH, ruled, wrapped};
 use super::paint::Paint;
-use crate::document::{Override, SpecError};
-use crate::property::Property;
 use crate::schedule::{Ran, ScheduleFile};
-use crate::trace::{timeline, words};
 
 /// The command that explores every schedule of the model in which this one was run; `overrides` are what the
 /// command line changes.

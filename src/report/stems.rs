@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_semantics::property::Property;
+
 use crate::check::Run;
-use crate::property::Property;
 
 /// The most characters of a model's or a variant's name in the name of a file.
 const LONGEST_NAME: usize = 40;

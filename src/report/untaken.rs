@@ -1,7 +1,8 @@
 //! What was never taken in a complete search.
 
+use fencepost_semantics::coverage::{Untaken, What};
+
 use crate::check::Run;
-use crate::search::coverage::{Untaken, What};
 
 /// What of the model was never taken, each in a line: its place, what it is, and that it never happened.
 pub(super) fn lines(run: &Run) -> Vec<String> {

@@ -1,11 +1,12 @@
 //! Warnings about properties that are newer than the format of a model file.
 
+use fencepost_loader::FileFormat;
+use fencepost_search::Verdict;
+use fencepost_trace::harmless::printable;
+
 use super::look::{Look, wrapped};
 use super::paint::Paint;
 use crate::check::{Judge, Row, Run};
-use crate::search::Verdict;
-use crate::spec::FileFormat;
-use crate::trace::harmless::printable;
 
 /// The warning for one row, without a full stop.
 pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use fencepost_language::document::SpecError;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+
 use super::ScheduleFile;
-use crate::document::SpecError;
-use crate::document::words::{did_you_mean, listed, quoted};
-use crate::spec::catalogue as models;
+use crate::catalogue as models;
 
 macro_rules! catalogue {
     ($($name:literal),* $(,)?) => {

@@ -1,15 +1,16 @@
 //! `[[client]]` of a schedule: when it comes, when it is paused, or which steps it takes when.
 
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::Node;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{Errors, SpecError};
+use fencepost_language::program::ClientId;
+use fencepost_loader::{Arrival, Model};
+
 use super::keys;
 use super::places::ClientPlaces;
 use super::plan::{Course, Free, Stop};
 use super::step::{self, LATEST};
-use crate::document::fields::{Field, Fields};
-use crate::document::node::Node;
-use crate::document::words::{did_you_mean, listed, quoted};
-use crate::document::{Errors, SpecError};
-use crate::language::program::ClientId;
-use crate::spec::{Arrival, Model};
 
 /// The course of one client, and where it is written.
 pub(super) struct Written {
@@ -17,7 +18,7 @@ pub(super) struct Written {
     pub course: Course,
     pub places: ClientPlaces,
     /// Where its name stands.
-    pub name: crate::document::text::Place,
+    pub name: fencepost_language::document::text::Place,
 }
 
 /// Reads one client of the world; nothing if it has no name, or one that the model does not know.

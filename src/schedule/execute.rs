@@ -1,12 +1,13 @@
 //! From a plan to a path of the world.
 
+use fencepost_language::program::{ClientId, Ticks};
+use fencepost_loader::Model;
+use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::world::{Checked, Event, Stands};
+
 use super::obstacle::{Obstacle, Spot, Trouble};
 use super::plan::{Course, Intent, Plan};
 use super::walk::Walk;
-use crate::language::program::{ClientId, Ticks};
-use crate::property::PropertySet;
-use crate::spec::Model;
-use crate::world::{Checked, Event, Stands};
 
 /// A run that has not ended before this tick does not end. The longest lease, the latest arrival and
 /// the longest pause that can be written down fit into it.

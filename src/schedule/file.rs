@@ -2,19 +2,19 @@
 
 use std::path::Path;
 
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::{Entry, Node};
+use fencepost_language::document::text::Text;
+use fencepost_language::document::words::quoted;
+use fencepost_language::document::{Errors, Override, Place, SpecError, kind, read, setting, toml};
+use fencepost_language::program::ClientId;
+use fencepost_loader::{Arrival, Model, ModelFile};
+
 use super::client::{self, Written};
-use super::keys;
 use super::places::{ClientPlaces, Places};
 use super::plan::{Course, Plan};
 use super::step::LATEST;
-use super::{Ran, happenings, model};
-use crate::document::fields::{Field, Fields};
-use crate::document::node::{Entry, Node};
-use crate::document::text::Text;
-use crate::document::words::quoted;
-use crate::document::{Errors, Override, Place, SpecError, kind, read, setting, toml};
-use crate::language::program::ClientId;
-use crate::spec::{Arrival, Model, ModelFile};
+use super::{Ran, happenings, keys, model};
 
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
@@ -168,7 +168,9 @@ fn fields<'a>(document: &'a Node, errors: &mut Errors) -> Option<Fields<'a>> {
 }
 
 fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<Written> {
-    let Some(nodes) = errors.take(crate::document::client::tables(field, "client")) else {
+    let Some(nodes) = errors.take(fencepost_language::document::client::tables(
+        field, "client",
+    )) else {
         return Vec::new();
     };
     if nodes.is_empty() {

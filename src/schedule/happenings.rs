@@ -1,10 +1,11 @@
 //! `happens`: what is no step of a client, each with its tick.
 
+use fencepost_language::document::fields::{Field, must_be};
+use fencepost_language::document::node::Node;
+use fencepost_language::document::{Errors, Place, SpecError};
+
 use super::plan::Happening;
 use super::step::LATEST;
-use crate::document::fields::{Field, must_be};
-use crate::document::node::Node;
-use crate::document::{Errors, Place, SpecError};
 
 /// Reads the happenings, each with its place. Whether there is such a thing shows when the schedule runs.
 pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Vec<(Happening, Place)> {

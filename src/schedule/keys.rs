@@ -1,6 +1,6 @@
 //! The keys of a schedule.
 
-use crate::document::keys::{Key, key};
+use fencepost_language::document::keys::{Key, key};
 
 /// Keys of the file as a whole.
 pub(super) const SCHEDULE: &[Key] = &[

@@ -2,11 +2,12 @@
 
 use std::cmp::Reverse;
 
+use fencepost_semantics::world::Event;
+use fencepost_trace::describe_next;
+
 use super::obstacle::{Obstacle, Spot, Trouble};
 use super::plan::Happening;
 use super::walk::Walk;
-use crate::trace::describe_next;
-use crate::world::Event;
 
 impl Walk<'_> {
     /// What happens in a tick before anybody acts.

@@ -2,7 +2,7 @@
 //!
 //! A search looks at every schedule of a world. Here a person writes down one, and it is executed as
 //! a path of the same world: in every state the written event is looked up among
-//! [`World::events`](crate::world::World::events), and what is not among them is a mistake in the
+//! [`World::events`](fencepost_semantics::world::World::events), and what is not among them is a mistake in the
 //! schedule. There is no second implementation of the protocol, and nothing can be written that a
 //! search would not find.
 //!

@@ -2,10 +2,12 @@
 
 use std::path::Path;
 
-use crate::document::SpecError;
-use crate::document::fields::Field;
-use crate::document::words::{did_you_mean, listed, quoted};
-use crate::spec::{ModelFile, catalogue};
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_loader::ModelFile;
+
+use crate::catalogue;
 
 /// Reads the model: a name of the catalogue, or the path of a file, beginning at the directory of the
 /// schedule.

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use crate::document::words::{counted, quoted};
-use crate::language::program::ClientId;
-use crate::property::PropertySet;
-use crate::spec::Model;
-use crate::trace::{Trace, describe_event};
-use crate::world::{Checked, Event, ModelError};
+use fencepost_language::document::words::{counted, quoted};
+use fencepost_language::program::ClientId;
+use fencepost_loader::Model;
+use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::world::{Checked, Event, ModelError};
+use fencepost_trace::{Trace, describe_event};
 
 /// What keeps a schedule from being a path of its world.
 #[derive(Clone, Debug, PartialEq, Eq)]

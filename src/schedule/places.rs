@@ -1,10 +1,11 @@
 //! Where a schedule says what it says, so that an obstacle can be shown where it was written.
 
+use fencepost_language::document::SpecError;
+use fencepost_language::document::text::Place;
+use fencepost_language::program::ClientId;
+use fencepost_loader::Model;
+
 use super::obstacle::{Obstacle, Spot};
-use crate::document::SpecError;
-use crate::document::text::Place;
-use crate::language::program::ClientId;
-use crate::spec::Model;
 
 /// The places of a plan.
 #[derive(Clone, Debug)]

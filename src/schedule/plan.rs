@@ -1,6 +1,6 @@
 //! What a schedule says, without the words in which it says it.
 
-use crate::language::program::ClientId;
+use fencepost_language::program::ClientId;
 
 /// A written schedule for one world. Ticks are absolute, from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]

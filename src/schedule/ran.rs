@@ -1,11 +1,12 @@
 //! A schedule that was executed, and what can be asked of the run.
 
+use fencepost_language::program::ClientId;
+use fencepost_loader::Model;
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::world::{Checked, Observation};
+use fencepost_trace::{LeaseInterval, Step, Trace};
+
 use super::{Obstacle, Plan, execute};
-use crate::language::program::ClientId;
-use crate::property::{Property, PropertySet};
-use crate::spec::Model;
-use crate::trace::{LeaseInterval, Step, Trace};
-use crate::world::{Checked, Observation};
 
 /// One run of one model, watched by every monitor that says something about it.
 #[derive(Clone, Debug)]

@@ -1,11 +1,12 @@
 //! `steps`: the steps of a client, each with its tick.
 
+use fencepost_language::document::fields::{Field, must_be};
+use fencepost_language::document::node::Node;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{Errors, Place, SpecError};
+use fencepost_language::program::{ClientId, Program};
+
 use super::plan::WrittenStep;
-use crate::document::fields::{Field, must_be};
-use crate::document::node::Node;
-use crate::document::words::{did_you_mean, listed, quoted};
-use crate::document::{Errors, Place, SpecError};
-use crate::language::program::{ClientId, Program};
 
 /// The latest tick that can be written.
 pub(super) const LATEST: u16 = 10_000;

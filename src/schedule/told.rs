@@ -1,10 +1,11 @@
 //! Steps that are written as a timeline says them.
 
+use fencepost_language::program::ClientId;
+use fencepost_semantics::world::Event;
+use fencepost_trace::timeline::in_lane;
+
 use super::plan::{Course, says};
 use super::walk::Walk;
-use crate::language::program::ClientId;
-use crate::trace::timeline::in_lane;
-use crate::world::Event;
 
 impl Walk<'_> {
     /// The next step of a client that does what is written at this position, in the words of a timeline. `None` if

@@ -1,10 +1,11 @@
 //! A path of the world that is being walked along a plan.
 
+use fencepost_language::program::{ClientId, Machine, PauseOf, Sender, ThreadId};
+use fencepost_loader::Model;
+use fencepost_semantics::world::{Checked, Event, Node, Observation, Stands};
+
 use super::obstacle::{Obstacle, Spot, Trouble};
 use super::plan::{Intent, Plan};
-use crate::language::program::{ClientId, Machine, PauseOf, Sender, ThreadId};
-use crate::spec::Model;
-use crate::world::{Checked, Event, Node, Observation, Stands};
 
 /// Where the walk is, and how it came there.
 pub(super) struct Walk<'a> {

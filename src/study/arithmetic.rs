@@ -1,12 +1,13 @@
 //! Section 6.2: why every number of the run has to be what it is.
 
+use fencepost_language::program::ClientId;
+use fencepost_semantics::world::Event;
+use fencepost_trace::{Trace, describe_event};
+
 use super::Untold;
 use super::lab::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table};
-use crate::language::program::ClientId;
 use crate::schedule::Ran;
-use crate::trace::{Trace, describe_event};
-use crate::world::Event;
 
 pub(super) fn tell() -> Result<String, Untold> {
     let ran = Experiment::guide()?.run()?;

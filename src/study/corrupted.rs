@@ -1,11 +1,12 @@
 //! Section 6.1: the run that corrupts the value.
 
+use fencepost_semantics::property::Property;
+use fencepost_trace::words;
+
 use super::Untold;
 use super::lab::Experiment;
 use super::table::{paragraph, timeline_of};
-use crate::property::Property;
 use crate::report::human::Look;
-use crate::trace::words;
 
 pub(super) fn tell(look: &Look) -> Result<String, Untold> {
     let ran = Experiment::guide()?.run()?;

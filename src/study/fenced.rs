@@ -1,11 +1,12 @@
 //! Section 6.3: the same schedule, and a resource that compares tokens.
 
+use fencepost_trace::describe_event;
+
 use super::Untold;
 use super::lab::{A, Experiment};
 use super::table::{paragraph, timeline_of};
 use crate::report::human::Look;
 use crate::schedule::Ran;
-use crate::trace::describe_event;
 
 /// A line for each event of the run: its tick, and the event as a sentence.
 #[must_use]

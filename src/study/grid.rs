@@ -1,11 +1,12 @@
 //! The lengths of A's pause against the lengths of a lease: written runs, a closed form, and a search.
 
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
 use super::Untold;
 use super::lab::{B, Experiment};
 use super::search::{Effort, Question};
-use crate::property::Property;
 use crate::schedule::Ran;
-use crate::spec::Fencing;
 
 /// The lengths of a lease in the guide's grid, in ticks.
 pub const TTLS: [u16; 10] = [1, 3, 5, 10, 13, 15, 17, 25, 40, 1000];

@@ -2,12 +2,13 @@
 
 use std::sync::LazyLock;
 
+use fencepost_language::document::{Override, SpecError};
+use fencepost_language::program::ClientId;
+use fencepost_loader::{Model, first};
+use fencepost_semantics::property::{Level, Property};
+
 use super::Untold;
-use crate::document::{Override, SpecError};
-use crate::language::program::ClientId;
-use crate::property::{Level, Property};
 use crate::schedule::{Course, Plan, Ran, ScheduleFile, Stop, catalogue};
-use crate::spec::{Model, first};
 
 /// The client that is paused.
 pub const A: ClientId = 0;

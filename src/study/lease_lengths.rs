@@ -1,15 +1,16 @@
 //! Section 6.5: other lengths of the lease and of the pause.
 
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::Checked;
+use fencepost_trace::{Trace, words};
+
 use super::Untold;
 use super::grid::{self, Cell, Outcome, PAUSES, TTLS, count};
 use super::lab::{A, B, Experiment};
 use super::search::Effort;
 use super::table::{or_none, paragraph, table, write_of, yes};
-use crate::property::Property;
 use crate::schedule::Ran;
-use crate::spec::Fencing;
-use crate::trace::{Trace, words};
-use crate::world::Checked;
 
 /// The lengths of a lease in the first table: the guide's, and those in between where it matters.
 const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];

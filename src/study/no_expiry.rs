@@ -1,10 +1,11 @@
 //! Section 5.1: with the clause that ends a lease, and without.
 
+use fencepost_semantics::property::Property;
+
 use super::Untold;
 use super::lab::{A, B, Experiment};
 use super::search::{Effort, Question};
 use super::table::{NONE, or_none, paragraph, table, yes};
-use crate::property::Property;
 use crate::schedule::Ran;
 
 /// Where a run is cut off in which somebody asks for ever.

@@ -1,17 +1,17 @@
 //! Section 9: the seven questions, with answers that are computed.
 
-use super::Untold;
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::Observation;
+use fencepost_trace::{Step, Trace};
+
 use super::grid::{self, PAUSES, TTLS};
 use super::lab::{A, B, Experiment};
 use super::search::{Effort, Question};
 use super::table::{table, write_of};
-use super::{recheck, servers};
-use crate::property::Property;
+use super::{Untold, recheck, servers};
 use crate::report::wrapped;
 use crate::schedule::Ran;
-use crate::spec::Fencing;
-use crate::trace::{Step, Trace};
-use crate::world::Observation;
 
 pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
     let answers = [
@@ -111,7 +111,7 @@ fn half_open() -> Result<String, Untold> {
 /// Whether some lease begins when another of its server ends.
 fn touches(trace: &Trace) -> bool {
     trace.leases.iter().any(|lease| {
-        let begins_there = |other: &&crate::trace::LeaseInterval| {
+        let begins_there = |other: &&fencepost_trace::LeaseInterval| {
             (other.lock, other.server) == (lease.lock, lease.server)
                 && Some(other.start) == lease.end
         };

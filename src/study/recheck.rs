@@ -1,13 +1,14 @@
 //! Section 7.2: ask the lock service once more before the write.
 
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::{Answered, Observation};
+use fencepost_trace::Step;
+
 use super::Untold;
 use super::lab::{A, Experiment};
 use super::search::{Effort, Question};
 use super::table::{NONE, paragraph, table, write_of, yes};
-use crate::property::Property;
 use crate::schedule::Ran;
-use crate::trace::Step;
-use crate::world::{Answered, Observation};
 
 /// The ticks at which A asks: the guide's, and the first at which its lease is over.
 const CHECKS: [u64; 5] = [2, 5, 9, 10, 16];

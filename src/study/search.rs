@@ -3,11 +3,13 @@
 use std::cell::Cell;
 use std::time::Instant;
 
+use fencepost_language::document::Override;
+use fencepost_loader::{Model, first};
+use fencepost_search::{Engine, Limits, Outcome};
+use fencepost_semantics::property::Property;
+
 use super::Untold;
-use crate::document::Override;
-use crate::property::Property;
-use crate::search::{self, Engine, Limits, Outcome};
-use crate::spec::{Model, catalogue, first};
+use crate::catalogue;
 
 /// A model to be searched: a model of the catalogue, a variant of it, and changes.
 #[derive(Clone, Debug)]
@@ -71,7 +73,7 @@ impl<'a> Effort<'a> {
         if let Some(limit) = limits.is_over(Instant::now()) {
             return Err(Untold::CutOff(limit));
         }
-        let outcome = search::explore(self.engine, &question.model()?, asked, &limits)?;
+        let outcome = fencepost_search::explore(self.engine, &question.model()?, asked, &limits)?;
         self.found.set(self.found.get() + outcome.states);
         match outcome.cut_off {
             Some(limit) => Err(Untold::CutOff(limit)),

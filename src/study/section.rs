@@ -102,7 +102,7 @@ pub struct UnknownSection(String);
 
 impl fmt::Display for UnknownSection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let asked = crate::document::words::quoted(&self.0);
+        let asked = fencepost_language::document::words::quoted(&self.0);
         writeln!(f, "error: there is no section {asked}; the sections are")?;
         for section in Section::ALL {
             writeln!(f, "  {:<3}  {}", section.number(), section.title())?;

@@ -1,9 +1,10 @@
 //! Section 6.4: the same schedule with one lock server and with many.
 
+use fencepost_semantics::property::Property;
+
 use super::Untold;
 use super::lab::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table, write_of, yes};
-use crate::property::Property;
 use crate::schedule::Ran;
 
 /// The numbers of lock servers that are tried: those of the catalogue's `server-counts`.

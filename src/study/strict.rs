@@ -1,11 +1,12 @@
 //! Section 7.3: `<` or `<=` in the comparison of tokens.
 
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
 use super::Untold;
 use super::lab::{A, Experiment};
 use super::table::{paragraph, table, yes};
-use crate::property::Property;
 use crate::schedule::Ran;
-use crate::spec::Fencing;
 
 /// The run of 6.1 under this rule.
 pub(super) fn late_write(rule: Fencing) -> Result<Ran, Untold> {

@@ -1,11 +1,11 @@
 //! Tables and paragraphs.
 
 use comfy_table::{CellAlignment, Table, presets};
+use fencepost_language::program::ClientId;
+use fencepost_trace::timeline;
 
-use crate::language::program::ClientId;
 use crate::report::wrapped;
 use crate::schedule::Ran;
-use crate::trace::timeline;
 
 /// A table in plain text: titles, a rule, rows. Columns of numbers are flush right.
 pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {

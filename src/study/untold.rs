@@ -2,10 +2,11 @@
 
 use std::fmt;
 
-use crate::document::SpecError;
+use fencepost_language::document::SpecError;
+use fencepost_loader::first;
+use fencepost_search::{Failure, Limit};
+
 use crate::schedule::Obstacle;
-use crate::search::{Failure, Limit};
-use crate::spec::first;
 
 /// Why a section cannot be told.
 #[derive(Clone, Debug, PartialEq, Eq)]

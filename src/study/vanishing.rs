@@ -1,13 +1,14 @@
 //! Section 6.6: where the effect vanishes, and why that is no comfort.
 
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
 use super::Untold;
 use super::grid::{self, Outcome, count};
 use super::lab::Experiment;
 use super::table::{paragraph, timeline_of};
-use crate::property::Property;
 use crate::report::human::Look;
 use crate::schedule::Ran;
-use crate::spec::Fencing;
 
 /// The tick in which B comes when nobody else wants the lock during A's pause.
 const LATE: u64 = 100;

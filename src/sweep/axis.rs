@@ -3,9 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::document::words::{did_you_mean, listed, quoted};
-use crate::document::{NUMERIC_KEYS, Override, Place, Quantity, SpecError, Text};
-use crate::spec::ModelFile;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{NUMERIC_KEYS, Override, Place, Quantity, SpecError, Text};
+use fencepost_loader::ModelFile;
 
 /// What an axis looks like, for messages.
 const SHAPE: &str = "an axis is KEY=FROM..TO or KEY=FROM..TO..STEP, with whole numbers";

@@ -11,9 +11,10 @@
 //! Where several numbers fit, a `d` near zero is taken, and a `c` that is the value of a violating
 //! cell.
 
+use fencepost_semantics::property::Property;
+
 use super::formula::name_of;
 use super::{Axis, Grid};
-use crate::property::Property;
 
 /// What a sweep says of one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -345,10 +346,10 @@ fn shifted(name: Option<&str>, shift: i64) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::property::PropertySet;
-    use crate::search::Limits;
-    use crate::spec::catalogue;
+    use crate::catalogue;
     use crate::sweep::{Cell, Formula, Plan};
+    use fencepost_search::Limits;
+    use fencepost_semantics::property::PropertySet;
     use proptest::prelude::*;
 
     /// A grid in which the property is violated where the function says so.
@@ -457,7 +458,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(crate::effort::cases(4, 256))]
+        #![proptest_config(fencepost_test_support::effort::cases(4, 256))]
 
         /// Whatever is proposed is true of every cell; and what lies in the family is found.
         #[test]

@@ -1,9 +1,10 @@
 //! A formula held against every cell.
 
+use fencepost_language::document::SpecError;
+use fencepost_semantics::property::PropertySet;
+
 use super::plan::combinations;
 use super::{Formula, Grid, Plan};
-use crate::document::SpecError;
-use crate::property::PropertySet;
 
 /// What a formula says of every cell of a plan, worked out before anything is computed.
 #[derive(Clone, Debug)]

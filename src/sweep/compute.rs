@@ -6,11 +6,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
+use fencepost_loader::Model;
+use fencepost_search::{Engine, Failure, Limit, Limits};
+use fencepost_semantics::property::PropertySet;
+
 use super::grid::{Cell, Grid};
 use super::plan::Plan;
-use crate::property::PropertySet;
-use crate::search::{self, Engine, Failure, Limit, Limits};
-use crate::spec::Model;
 
 /// How much may be spent on a sweep, and who is told how far it is.
 pub struct Effort<'a> {
@@ -144,13 +145,11 @@ impl Pool<'_> {
 
     fn explore(&self, number: usize, model: &Model) -> Result<Cell, CellFailure> {
         let asked = self.plan.asked;
-        let outcome =
-            search::explore(self.effort.engine, model, asked, &self.limits).map_err(|failure| {
-                CellFailure {
-                    failure,
-                    model: Box::new(model.clone()),
-                    cell: self.plan.name_of(number),
-                }
+        let outcome = fencepost_search::explore(self.effort.engine, model, asked, &self.limits)
+            .map_err(|failure| CellFailure {
+                failure,
+                model: Box::new(model.clone()),
+                cell: self.plan.name_of(number),
             })?;
         let violated: PropertySet = outcome.violations.keys().copied().collect();
         let proved = asked.iter().filter(|property| {

@@ -1,8 +1,9 @@
 //! The numbers of a model that are the same in every cell.
 
+use fencepost_language::document::Quantity;
+use fencepost_loader::Model;
+
 use super::Axis;
-use crate::document::Quantity;
-use crate::spec::Model;
 
 /// What no axis varies, as formulas would call it: "ttl = 10". What has no bound is no number and is
 /// not named.

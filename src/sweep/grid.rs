@@ -1,11 +1,12 @@
 //! What was found: a cell for each combination of values.
 
+use fencepost_language::document::words::grouped;
+use fencepost_loader::Fencing;
+use fencepost_search::Limit;
+use fencepost_semantics::property::{Property, PropertySet};
+
 use super::plan::{Plan, Subject, combinations};
 use super::{Axis, fixed};
-use crate::document::words::grouped;
-use crate::property::{Property, PropertySet};
-use crate::search::Limit;
-use crate::spec::Fencing;
 
 /// What is known of one world of a sweep.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

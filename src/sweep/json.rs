@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_semantics::property::Property;
 use serde::Serialize;
 
 use super::boundary::{Shape, boundaries};
 use super::{Axis, Comparison, Grid, Measured};
-use crate::property::Property;
 
 /// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
 /// not change it.
@@ -27,7 +27,7 @@ pub fn json(measured: &Measured) -> Result<String, serde_json::Error> {
         origin: &subject.origin,
         variant: subject.variant.as_deref(),
         set: &subject.set,
-        fencing: grid.fencing.map(crate::spec::Fencing::name),
+        fencing: grid.fencing.map(fencepost_loader::Fencing::name),
         axes: grid.axes().iter().map(AxisView::of).collect(),
         complete: grid.is_complete(),
         cut_off: grid.cut_off().map(|limit| limit.to_string()),

@@ -2,12 +2,13 @@
 
 use std::time::Instant;
 
+use fencepost_language::document::{Override, Quantity, SpecError};
+use fencepost_loader::{Model, ModelFile};
+use fencepost_search::Limits;
+use fencepost_semantics::property::{Property, PropertySet};
+
 use super::Axis;
 use crate::check::{PlanError, one_world};
-use crate::document::{Override, Quantity, SpecError};
-use crate::property::{Property, PropertySet};
-use crate::search::Limits;
-use crate::spec::{Model, ModelFile};
 
 /// The most cells of a sweep.
 pub const MOST_CELLS: usize = 100_000;

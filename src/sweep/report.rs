@@ -2,9 +2,10 @@
 
 use std::fmt::Write as _;
 
+use fencepost_language::document::words::{counted, grouped};
+
 use super::{Comparison, Grid, sentences};
 use crate::check::Conclusion;
-use crate::document::words::{counted, grouped};
 use crate::report::{Paint, WIDTH, wrapped};
 
 /// A sweep and what a formula said of it.

@@ -1,11 +1,12 @@
 //! What a sweep has found, in sentences.
 
+use fencepost_language::document::words::{counted, grouped};
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::{Property, PropertySet};
+
 use super::boundary::{Boundary, Shape, boundaries};
 use super::{Comparison, Grid, Kind};
-use crate::document::words::{counted, grouped};
-use crate::property::{Property, PropertySet};
 use crate::report::advice;
-use crate::spec::Fencing;
 
 /// The sentences about a grid, one paragraph each.
 pub(super) fn about(grid: &Grid) -> Vec<String> {

@@ -5,10 +5,10 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use fencepost_language::document::harmless;
+use fencepost_language::document::words::for_a_shell;
 use tempfile::NamedTempFile;
 
-use crate::document::harmless;
-use crate::document::words::for_a_shell;
 use crate::report::files::place;
 
 /// Where a result goes.

@@ -255,7 +255,7 @@ fn memory_ends_near_what_was_asked() {
 /// An error has a form for programmers, and a form for people. Only the second is for messages.
 #[test]
 fn no_message_has_the_debug_form_of_an_error() {
-    let mut waiting = vec![PathBuf::from("src")];
+    let mut waiting = vec![PathBuf::from("src"), PathBuf::from("crates")];
     while let Some(path) = waiting.pop() {
         if path.ends_with("tests") {
             continue; // Nobody but us reads what they say.

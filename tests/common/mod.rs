@@ -6,8 +6,8 @@
     reason = "every test file uses its own part of this"
 )]
 
-#[path = "../../src/effort.rs"]
-pub mod effort;
+#[allow(unused_imports, reason = "not every test binary scales its tests")]
+pub use fencepost_test_support::effort;
 
 use std::sync::Arc;
 

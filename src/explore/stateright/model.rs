@@ -3,15 +3,15 @@
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
+use fencepost_search::memory::{self, Lookout};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::Checked;
 use stateright::{Model, Path};
 
 use super::failure::Failure;
 use super::state::State;
 use super::view;
 use crate::explore::Listing;
-use crate::property::Property;
-use crate::search::memory::{self, Lookout};
-use crate::world::Checked;
 
 /// stateright shows this type's name as the name of the model.
 pub(super) struct Fencepost {

@@ -1,10 +1,12 @@
 //! Starts stateright's server and forwards requests to it.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
-
 use std::time::Duration;
 use std::{io, thread};
 
+use fencepost_loader::Model;
+use fencepost_search::Outcome;
+use fencepost_semantics::world::Checked;
 use hyper::{Method, StatusCode};
 use stateright::Model as _;
 
@@ -12,10 +14,6 @@ use super::failure::Failure;
 use super::model::Fencepost;
 use crate::explore::Listing;
 use crate::explore::http::{self, Response};
-
-use crate::search::Outcome;
-use crate::spec::Model;
-use crate::world::Checked;
 
 /// A running instance of stateright's Explorer, for [`Server::serve_with`](crate::explore::Server::serve_with).
 #[derive(Clone, Debug)]
@@ -94,11 +92,11 @@ mod tests {
 
     use super::*;
     use crate::explore::Server;
-    use crate::property::PropertySet;
+    use fencepost_semantics::property::PropertySet;
 
     #[test]
     fn a_failure_of_stateright_stops_the_front_server_with_the_reason() {
-        let file = crate::spec::resolve("study-guide").unwrap().remove(0);
+        let file = crate::resolve("study-guide").unwrap().remove(0);
         let checked = Checked::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
         let listing = Listing {
             world: String::new(),

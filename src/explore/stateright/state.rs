@@ -7,8 +7,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
-use crate::trace::{self, Trace};
-use crate::world::{Checked, Event, Node};
+use fencepost_semantics::world::{Checked, Event, Node};
+use fencepost_trace::Trace;
 
 pub(super) struct State {
     checked: Arc<Checked>,
@@ -122,7 +122,7 @@ impl Hash for State {
 impl fmt::Debug for State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let trace = self.trace(None);
-        f.write_str(&trace::describe_node(
+        f.write_str(&fencepost_trace::describe_node(
             &trace,
             trace.before(trace.steps.len()),
         ))?;

@@ -1,10 +1,11 @@
 //! What stateright's page shows for a state. It inserts the drawing as HTML and the rest as text.
 
+use fencepost_search::Counterexample;
+use fencepost_trace::svg::Picture;
+
 use super::state::State;
 use crate::explore::Listing;
 use crate::explore::address::fragment;
-use crate::search::Counterexample;
-use crate::trace::{self, svg::Picture};
 
 /// A wide drawing shrinks to this fraction of its size before it scrolls.
 const MIN_SCALE: f64 = 0.75;
@@ -15,7 +16,7 @@ pub(super) fn label(state: &State) -> String {
         return format!("error: {error}");
     }
     let trace = state.trace(None);
-    let action = trace::describe_event(&trace, trace.steps.len() - 1);
+    let action = fencepost_trace::describe_event(&trace, trace.steps.len() - 1);
     let violated = state
         .node
         .violated
@@ -55,7 +56,7 @@ pub(super) fn drawing(state: &State, listing: &Listing) -> String {
     let choices = state.choices();
     let lasso = listing.loops().find(|found| found.choices == choices);
     let loop_from = lasso.and_then(|found| found.loop_from);
-    let Picture { svg, width, .. } = trace::svg::picture(&state.trace(loop_from), "");
+    let Picture { svg, width, .. } = fencepost_trace::svg::picture(&state.trace(loop_from), "");
     let min_width = width * MIN_SCALE;
     let link = fragment(&Counterexample { choices, loop_from });
     // Without `contain`, a wide drawing pushes the state below the list of actions. `row-reverse`

@@ -1,7 +1,7 @@
 //! What stands in a cell of a table.
 
-use crate::property::Property;
-use crate::spec::{ModelFile, Variant};
+use fencepost_loader::{ModelFile, Variant};
+use fencepost_semantics::property::Property;
 
 /// What is violated stands out, and leads to the command that shows it.
 pub(super) fn violated(model: &ModelFile, variant: &Variant, property: Property) -> String {

@@ -9,11 +9,11 @@ use std::fmt::Write as _;
 use serde::Serialize;
 
 pub use self::page::markdown;
+use fencepost_loader::{ExpectedVerdict, ModelFile, Variant, path_of};
+use fencepost_semantics::property::Property;
+
 use super::json::FORMAT;
 use super::look::wrapped;
-use crate::property::Property;
-use crate::spec::path_of;
-use crate::spec::{ExpectedVerdict, ModelFile, Variant};
 
 /// Columns that the names of variants take, with what stands before and after them.
 const NAMES: usize = 26;
@@ -67,7 +67,7 @@ fn expected(variant: &Variant) -> String {
 }
 
 fn properties(variant: &Variant, verdict: ExpectedVerdict) -> impl Iterator<Item = &'static str> {
-    let of_it = move |(property, expected): (&Property, &crate::spec::Expected)| {
+    let of_it = move |(property, expected): (&Property, &fencepost_loader::Expected)| {
         (expected.verdict == verdict).then(|| property.name())
     };
     variant.expect.iter().filter_map(of_it)
@@ -121,7 +121,7 @@ fn model_view(model: &ModelFile) -> ModelView<'_> {
 }
 
 fn variant_view(variant: &Variant) -> VariantView<'_> {
-    let expected = |(property, expected): (&Property, &crate::spec::Expected)| {
+    let expected = |(property, expected): (&Property, &fencepost_loader::Expected)| {
         (property.name().to_string(), expected.verdict.word().into())
     };
     let unknown = variant
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn the_table_for_a_person_keeps_to_its_width() {
-        for line in human(&crate::spec::catalogue::models()).lines() {
+        for line in human(&crate::catalogue::models()).lines() {
             assert!(line.chars().count() <= WIDTH, "{line}");
         }
     }

@@ -2,11 +2,12 @@
 
 use std::fmt::Write as _;
 
+use fencepost_loader::{ModelFile, Settings, Variant};
+use fencepost_semantics::property::Property;
+
 use super::cell::{cell, violated};
 use crate::check::Known;
-use crate::property::Property;
 use crate::report::remedies::{in_words, price};
-use crate::spec::{ModelFile, Settings, Variant};
 
 /// The columns: what people ask first.
 const ASKED: [(Property, &str); 4] = [

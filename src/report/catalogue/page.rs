@@ -2,10 +2,11 @@
 
 use std::fmt::Write as _;
 
+use fencepost_loader::{ExpectedVerdict, ModelFile, Variant, path_of};
+use fencepost_semantics::property::Property;
+
 use super::cell::{cell, line, violated};
 use super::overview;
-use crate::property::Property;
-use crate::spec::{ExpectedVerdict, ModelFile, Variant, path_of};
 
 /// The parts of the catalogue: the directory below `models/`, the heading, and what is in it.
 const SHELVES: [(&str, &str, &str); 3] = [

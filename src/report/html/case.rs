@@ -1,15 +1,15 @@
 //! One counterexample: what went wrong, the drawing, the steps, the writes, the leases, and how to see
 //! it again.
 
+use fencepost_trace::harmless::markup;
+use fencepost_trace::svg::{self, Picture};
+use fencepost_trace::timeline::{self, audit};
+use fencepost_trace::{capital, view};
+
 use super::moves::mark;
 use super::parts::{cell, table, world_name};
 use crate::check::Standing;
-use crate::report::advice;
-use crate::report::{Case, Invocation, finding, human};
-use crate::trace::harmless::markup;
-use crate::trace::svg::{self, Picture};
-use crate::trace::timeline::audit;
-use crate::trace::{capital, timeline, view};
+use crate::report::{Case, Invocation, advice, finding, human};
 
 /// A drawing that is wider does not fit on a sheet of paper; the timeline in text stands in for it.
 const WIDEST_ON_PAPER: f64 = 1500.0;

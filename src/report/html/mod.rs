@@ -12,10 +12,11 @@ mod moves;
 mod parts;
 mod verdicts;
 
+use fencepost_trace::harmless::{json_in_html, markup};
+
 use super::stems::stems;
 use super::{Case, Invocation};
 use crate::check::Run;
-use crate::trace::harmless::{json_in_html, markup};
 use moves::Moves;
 
 const FRAME: &str = include_str!("page.html");

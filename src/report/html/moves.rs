@@ -1,12 +1,12 @@
 //! What the script needs to walk through the steps of a counterexample.
 
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_trace::situation::Situation;
+use fencepost_trace::svg::Picture;
+use fencepost_trace::view;
 use serde::Serialize;
 
-use crate::property::{Property, PropertySet};
 use crate::report::Case;
-use crate::trace::situation::Situation;
-use crate::trace::svg::Picture;
-use crate::trace::view;
 
 /// The steps of one counterexample and the states between them.
 #[derive(Serialize)]

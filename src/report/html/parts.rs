@@ -1,8 +1,9 @@
 //! What both parts of the page are made of.
 
+use fencepost_language::document::Override;
+use fencepost_trace::harmless::markup;
+
 use crate::check::Run;
-use crate::document::Override;
-use crate::trace::harmless::markup;
 
 /// What this world is called: the model, the variant, and what was set.
 pub(super) fn world_name(run: &Run) -> String {

@@ -1,10 +1,11 @@
 //! The verdicts on one world as a table.
 
+use fencepost_trace::harmless::markup;
+
 use super::parts::{cell, table, world_name};
 use crate::check::{Row, Run, Standing};
 use crate::report::assumptions::Assumptions;
 use crate::report::{human, untaken, warning};
-use crate::trace::harmless::markup;
 
 /// The verdicts, each with a way to its counterexample. `ids` are the names of the counterexamples.
 pub(super) fn table_of(run: &Run, ids: &[String]) -> String {

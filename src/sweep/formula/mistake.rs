@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::document::{Place, SpecError, Text};
+use fencepost_language::document::{Place, SpecError, Text};
 
 pub(super) fn mistake(text: &Arc<Text>, span: Range<usize>, title: &str, label: &str) -> SpecError {
     SpecError::at(&Place::new(text, span), title, label)

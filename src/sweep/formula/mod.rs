@@ -12,8 +12,9 @@ mod tree;
 
 use std::sync::Arc;
 
+use fencepost_language::document::{SpecError, Text};
+
 use super::Axis;
-use crate::document::{SpecError, Text};
 use mistake::mistake;
 use tree::Truth;
 

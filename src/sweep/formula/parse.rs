@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::document::{SpecError, Text};
 use winnow::ascii::{digit1, multispace0};
 use winnow::combinator::{
     alt, cut_err, delimited, eof, fail, opt, preceded, repeat, separated, terminated,
@@ -14,7 +15,6 @@ use winnow::token::{take_till, take_while};
 
 use super::mistake::mistake;
 use super::tree::{Arithmetic, Comparison, Extreme, Part, What};
-use crate::document::{SpecError, Text};
 
 type Input<'a> = LocatingSlice<&'a str>;
 type Error = ErrMode<ContextError>;

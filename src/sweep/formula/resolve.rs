@@ -3,11 +3,12 @@
 
 use std::sync::Arc;
 
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{SpecError, Text};
+
 use super::Axis;
 use super::mistake::mistake;
 use super::tree::{Part, Truth, What, Whole, WholeWhat};
-use crate::document::words::{did_you_mean, listed, quoted};
-use crate::document::{SpecError, Text};
 
 /// The part as a statement about cells.
 pub(super) fn truth(text: &Arc<Text>, axes: &[Axis], part: &Part) -> Result<Truth, SpecError> {

@@ -1,7 +1,8 @@
 //! Where everything lies, in pixels from the upper left corner.
 
+use fencepost_language::document::harmless;
+
 use super::paint::{BODY, TITLE};
-use crate::document::harmless;
 use crate::sweep::{Axis, Grid, Kind, sentences};
 
 /// A point, in pixels.

@@ -10,11 +10,11 @@ mod layout;
 mod paint;
 mod signs;
 
+use fencepost_trace::harmless::markup;
 use plotters::backend::{BitMapBackend, SVGBackend};
 use plotters::drawing::IntoDrawingArea;
 
 use super::{Grid, sentences};
-use crate::trace::harmless::markup;
 pub use error::PictureError;
 use error::failed;
 use layout::{Layout, axis_name, heading};

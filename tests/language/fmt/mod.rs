@@ -58,7 +58,8 @@ fn in_repository(path: &str) -> PathBuf {
 /// Every model file and every piece of the library, from disk.
 #[test]
 fn what_the_repository_has_is_laid_out_already() {
-    let files = formatted::files(&in_repository("models")).unwrap();
+    let mut files = formatted::files(&in_repository("models")).unwrap();
+    files.extend(formatted::files(&in_repository("models/library")).unwrap());
     assert!(files.len() > 20, "only {} files", files.len());
     assert!(files.contains(&in_repository("models/library/steps.lock")));
     assert!(files.contains(&in_repository("models/study/seeded-faults.toml")));
@@ -88,7 +89,7 @@ fn all_code_of_the_repository_says_the_same_when_it_is_laid_out() {
 /// Whole files that use all of the language: some of it is not executed yet, and the rest is what the
 /// tests of names and types resolve.
 fn whole_files() -> Vec<PathBuf> {
-    let directories = ["tests/language/fmt", "src/language/resolve/tests"];
+    let directories = ["tests/language/fmt", "crates/language/src/resolve/tests"];
     let files = directories.map(|path| formatted::files(&in_repository(path)).unwrap());
     files.concat()
 }

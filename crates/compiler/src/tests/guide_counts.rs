@@ -1,0 +1,125 @@
+//! The study guide's world has the states that are known of it.
+
+use std::sync::Arc;
+
+use fencepost_semantics::naive::{Walked, walk};
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::rules::Rules;
+use fencepost_test_support::guide::{Fencing, program};
+
+use crate::{Compiled, Options};
+
+fn walked(servers: u8, fencing: Fencing, options: Options) -> (Compiled, Walked) {
+    let program = Arc::new(program(2, servers, 10, fencing));
+    let compiled = Compiled::new(&program, six(), options).expect("it compiles");
+    let walked = walk(&compiled, 1_000_000).expect("no error of the model");
+    assert!(!compiled.has_lagged() && !compiled.is_underived());
+    (compiled, walked)
+}
+
+#[test]
+fn forgetting_dead_values_saves_states_and_changes_no_verdict() {
+    let options = Options {
+        forgets: false,
+        ..Options::default()
+    };
+    let (_, kept) = walked(5, Fencing::Reads, options);
+    let (_, reduced) = walked(5, Fencing::Reads, Options::default());
+    assert!(kept.states > 2 * reduced.states);
+    assert_eq!((kept.violated, reduced.violated), (0, 0));
+}
+
+#[test]
+fn servers_that_always_agree_are_one_and_nothing_else_changes() {
+    for fencing in [Fencing::Off, Fencing::On, Fencing::Reads] {
+        let (one, alone) = walked(1, fencing, Options::default());
+        for servers in [3, 5] {
+            let (merged, as_one) = walked(servers, fencing, Options::default());
+            assert_eq!(as_one, alone);
+            assert_eq!(merged.slots(), one.slots());
+        }
+        let each = Options {
+            merges_servers: false,
+            ..Options::default()
+        };
+        let (several, apart) = walked(3, fencing, each);
+        assert_eq!(apart, alone);
+        assert!(several.slots().len() > one.slots().len());
+        assert_eq!(several.like_servers(), [0]);
+    }
+}
+
+#[test]
+fn promises_are_what_the_fields_say() {
+    let stored = Options {
+        derives_promises: false,
+        ..Options::default()
+    };
+    for fencing in [Fencing::On, Fencing::Reads] {
+        let (derived, less) = walked(3, fencing, Options::default());
+        let (_, more) = walked(3, fencing, stored);
+        assert_eq!(less, more);
+        assert_eq!(derived.derived().len(), 4);
+    }
+}
+
+/// How long a lease lasts yet is nobody's business but of time: otherwise a step would have to be worked
+/// out anew for each tick.
+#[test]
+fn no_act_looks_at_how_long_a_lease_lasts() {
+    for merges_servers in [true, false] {
+        let options = Options {
+            merges_servers,
+            ..Options::default()
+        };
+        let (compiled, _) = walked(3, Fencing::Reads, options);
+        for group in compiled.groups() {
+            let names = group
+                .reads
+                .iter()
+                .map(|slot| &compiled.slots()[usize::from(*slot)].name);
+            let left: Vec<_> = names.filter(|name| name.contains("left")).collect();
+            assert!(left.is_empty(), "{} reads {left:?}", group.label);
+        }
+    }
+}
+
+#[test]
+fn copies_of_a_client_are_interchangeable() {
+    let (compiled, _) = walked(1, Fencing::On, Options::default());
+    assert_eq!(compiled.like_clients(), [vec![0, 1]]);
+}
+
+#[test]
+fn every_line_of_the_guide_is_covered() {
+    let (compiled, _) = walked(1, Fencing::Reads, Options::default());
+    let mut never = Vec::new();
+    for (number, code) in (0u16..).zip(&compiled.program().codes) {
+        for (pc, line) in (0u16..).zip(&code.lines) {
+            if !compiled.coverage().was_executed(number, pc) {
+                never.push(format!("{} {pc}: {line:?}", code.name));
+            }
+        }
+    }
+    assert!(never.is_empty(), "{never:?}");
+}
+
+#[test]
+fn the_picture_of_the_guide() {
+    let (compiled, _) = walked(5, Fencing::Reads, Options::default());
+    insta::assert_snapshot!(compiled.describe().text());
+}
+
+/// The properties whose counts are known: those that speak of grants and of the stored value.
+fn six() -> PropertySet {
+    [
+        Property::GrantOverlap,
+        Property::DoubleGrant,
+        Property::TokenOrder,
+        Property::StaleOverwrite,
+        Property::LostUpdate,
+        Property::FalseRejection,
+    ]
+    .into_iter()
+    .collect()
+}

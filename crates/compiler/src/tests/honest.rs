@@ -1,0 +1,185 @@
+//! What a group does depends on what it reads, and changes what it writes, and nothing else.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::naive::{rename, transitions};
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::rules::{Kind, Rules};
+use fencepost_test_support::dice::{Dice, seeds};
+use fencepost_test_support::guide;
+use fencepost_test_support::random::{program, show};
+
+use crate::{Compiled, Options};
+
+fn all() -> PropertySet {
+    Property::ALL.into_iter().collect()
+}
+
+/// The first states of a world; what is an error of the model has no successors.
+fn some_states(rules: &dyn Rules, most: usize) -> Vec<Vec<u16>> {
+    let mut initial = rules.initial();
+    rename(rules, &mut initial);
+    let mut known = HashSet::from([initial.clone()]);
+    let mut states = vec![initial];
+    let mut at = 0;
+    while at < states.len() && states.len() < most {
+        for (_, mut after) in transitions(rules, &states[at]).unwrap_or_default() {
+            if let Some((slot, _)) = rules.violated() {
+                after[usize::from(slot)] = 0;
+            }
+            if known.insert(after.clone()) {
+                states.push(after);
+            }
+        }
+        at += 1;
+    }
+    states
+}
+
+type Fired = Result<Vec<(Kind, Vec<u16>)>, String>;
+
+fn fire(rules: &dyn Rules, group: usize, state: &[u16]) -> Fired {
+    let mut all = Vec::new();
+    rules.fire(group, state, &mut |kind, after| {
+        all.push((kind, after.to_vec()));
+    })?;
+    Ok(all)
+}
+
+/// The state, with what is not in the set taken from another.
+fn mixed(rules: &dyn Rules, state: &[u16], other: &[u16], kept: &[u16]) -> Vec<u16> {
+    let mut mixed = other.to_vec();
+    for slot in kept {
+        mixed[usize::from(*slot)] = state[usize::from(*slot)];
+    }
+    rules.derive(&mut mixed);
+    mixed
+}
+
+/// What is wrong with a group in two states that agree in what it reads.
+fn wrong(rules: &dyn Rules, group: usize, state: &[u16], mixed: &[u16]) -> Option<String> {
+    let known = &rules.groups()[group];
+    let (one, other) = (fire(rules, group, state), fire(rules, group, mixed));
+    let (one, other) = match (one, other) {
+        (Ok(one), Ok(other)) => (one, other),
+        (Err(_), Err(_)) => return None,
+        (one, other) => return Some(format!("{one:?} or {other:?}")),
+    };
+    let kinds =
+        |fired: &[(Kind, Vec<u16>)]| fired.iter().map(|(kind, _)| *kind).collect::<Vec<_>>();
+    if kinds(&one) != kinds(&other) {
+        return Some(format!("kinds {:?} or {:?}", kinds(&one), kinds(&other)));
+    }
+    for ((_, one), (_, other)) in one.iter().zip(&other) {
+        for (slot, name) in rules.slots().iter().map(|slot| &slot.name).enumerate() {
+            let number = u16::try_from(slot).expect("slots are few");
+            if rules.derived().contains(&number) {
+                continue;
+            }
+            let is_kept = one[slot] == state[slot] && other[slot] == mixed[slot];
+            let is_set = known.writes.contains(&number) && one[slot] == other[slot];
+            if !is_kept && !is_set {
+                let (from, to) = (state[slot], mixed[slot]);
+                return Some(format!(
+                    "{name}: {from} to {}, {to} to {}",
+                    one[slot], other[slot]
+                ));
+            }
+        }
+    }
+    None
+}
+
+/// Holds every group of a world against what it says of itself.
+fn check(rules: &dyn Rules, dice: &mut Dice, most: usize) -> Result<usize, String> {
+    let states = some_states(rules, most);
+    for state in &states {
+        let mut state = state.clone();
+        rules.derive(&mut state);
+        for group in 0..rules.groups().len() {
+            let other = &states[dice.below(states.len())];
+            let mixed = mixed(rules, &state, other, &rules.groups()[group].reads);
+            if let Some(wrong) = wrong(rules, group, &state, &mixed) {
+                return Err(format!(
+                    "{}: {wrong}\n{state:?}\n{mixed:?}",
+                    rules.groups()[group].label
+                ));
+            }
+        }
+        let other = &states[dice.below(states.len())];
+        let mixed_ = mixed(rules, &state, other, rules.tick_reads());
+        if rules.can_tick(&state) != rules.can_tick(&mixed_) {
+            return Err(format!("the tick: {state:?}\n{mixed_:?}"));
+        }
+        for (part, known) in rules.parts().iter().enumerate() {
+            let mut after = state.clone();
+            rules.tick(part, &mut after);
+            let mut other = mixed(rules, &state, other, &known.slots);
+            let before = other.clone();
+            rules.tick(part, &mut other);
+            for slot in 0..state.len() {
+                let number = u16::try_from(slot).expect("slots are few");
+                let is_so = match known.slots.contains(&number) {
+                    true => rules.derived().contains(&number) || after[slot] == other[slot],
+                    false => after[slot] == state[slot] && other[slot] == before[slot],
+                };
+                if !is_so {
+                    return Err(format!(
+                        "part {}: {}",
+                        known.label,
+                        rules.slots()[slot].name
+                    ));
+                }
+            }
+        }
+    }
+    Ok(states.len())
+}
+
+fn compile(program: &Arc<Program>, options: Options) -> Compiled {
+    Compiled::new(program, all(), options).expect("it compiles")
+}
+
+#[test]
+fn the_study_guide_does_what_it_says() {
+    for fencing in [
+        guide::Fencing::Off,
+        guide::Fencing::On,
+        guide::Fencing::Reads,
+    ] {
+        let program = Arc::new(guide::program(2, 3, 4, fencing));
+        for merges_servers in [true, false] {
+            let options = Options {
+                merges_servers,
+                ..Options::default()
+            };
+            let compiled = compile(&program, options);
+            check(&compiled, &mut Dice::new(1), 1_500).unwrap_or_else(|wrong| panic!("{wrong}"));
+        }
+    }
+}
+
+#[test]
+fn random_programs_do_what_they_say() {
+    let mut states = 0;
+    let seeds = seeds(12, 300);
+    for seed in seeds.clone() {
+        let program = Arc::new(program(seed));
+        let options = Options {
+            derives_promises: false,
+            ..Options::default()
+        };
+        let compiled = match Compiled::new(&program, all(), options) {
+            Ok(compiled) => compiled,
+            Err(wrong) => panic!("{seed}: {wrong}\n{}", show(&program)),
+        };
+        states += check(&compiled, &mut Dice::new(seed), 150)
+            .unwrap_or_else(|wrong| panic!("{seed}: {wrong}\n{}", show(&program)));
+    }
+    assert!(
+        states > 10 * seeds.count(),
+        "only {states} states were checked"
+    );
+}

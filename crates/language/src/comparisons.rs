@@ -1,0 +1,154 @@
+//! Finds where a program compares two stored values of an abstracted type.
+//!
+//! Old instants, outdated versions and outdated snapshots are merged by default. That is exact only while they are
+//! compared with current values alone.
+
+use super::program::{Answer, CodeId, Expr, Line, Program, Type};
+use super::resolve::summary::values_of;
+use super::resolve::walk::{each_expr, each_part};
+
+impl Type {
+    /// How many scalars of a kind a value of this type can contain.
+    pub(super) fn count(&self, is_kind: fn(&Type) -> bool, program: &Program) -> usize {
+        use super::program::Domain;
+        match self {
+            Type::Queue(of, most) | Type::Set(of, most) => {
+                usize::from(*most).saturating_mul(of.count(is_kind, program))
+            }
+            Type::Table(domain, of) => of.count(is_kind, program).saturating_mul(match domain {
+                Domain::Client => program.clients.len(),
+                Domain::Server(service) => program.services[usize::from(*service)].servers.into(),
+                Domain::Number(low, high) => (*low..=*high).count(),
+                Domain::Choice(words) => (*words).into(),
+                Domain::YesNo => 2,
+            }),
+            Type::Record(fields) => fields
+                .iter()
+                .map(|(_, of)| of.count(is_kind, program))
+                .sum(),
+            scalar => is_kind(scalar).into(),
+        }
+    }
+}
+
+impl Program {
+    /// Visits every expression and its parts, with the code that it belongs to.
+    pub fn each_expression(&self, visit: &mut dyn FnMut(CodeId, &Expr)) {
+        for (code, it) in (0..).zip(&self.codes) {
+            it.lines
+                .iter()
+                .for_each(|line| each_expr(line, &mut |expr| visit(code, expr)));
+        }
+        for service in &self.services {
+            let acts = service.acts.iter().map(|it| (it.code, &it.condition));
+            let faults = service
+                .faults
+                .iter()
+                .filter_map(|it| Some((it.code, it.condition.as_ref()?)));
+            for (code, condition) in acts.chain(faults) {
+                each_part(condition, &mut |expr| visit(code, expr));
+            }
+        }
+    }
+
+    /// Whether the value of an expression can contain a stored scalar of a kind.
+    fn loads(&self, expr: &Expr, is_kind: fn(&Type) -> bool) -> bool {
+        match expr {
+            Expr::Load(place) | Expr::First(place, _) | Expr::Pick(place, _) => {
+                place.ty.count(is_kind, self) > 0
+            }
+            Expr::Plus(inner, _) | Expr::Minus(inner, _) => self.loads(inner, is_kind),
+            Expr::Choose(_, a, b) => self.loads(a, is_kind) || self.loads(b, is_kind),
+            Expr::Record(fields) => fields.iter().any(|it| self.loads(it, is_kind)),
+            _ => false,
+        }
+    }
+
+    /// Whether two stored values of a kind can be compared, by an operator or as members of a collection.
+    /// `is_current` exempts operands that are known to be current.
+    pub(super) fn compares_stored(
+        &self,
+        is_kind: fn(&Type) -> bool,
+        is_current: &dyn Fn(CodeId, &Expr) -> bool,
+    ) -> bool {
+        let has_kind = |ty: &Type| ty.count(is_kind, self) > 0;
+        let mut compares = false;
+        self.each_expression(&mut |code, expr| {
+            let is_stored = |expr: &Expr| self.loads(expr, is_kind) && !is_current(code, expr);
+            compares |= match expr {
+                Expr::Is(a, b) | Expr::Less(a, b) => is_stored(a) && is_stored(b),
+                Expr::In(member, _) => is_stored(member),
+                _ => false,
+            };
+        });
+        compares
+            || self
+                .codes
+                .iter()
+                .flat_map(|code| &code.lines)
+                .any(|line| match line {
+                    Line::Push(place, _) => {
+                        matches!(place.ty, Type::Set(..)) && has_kind(&place.ty)
+                    }
+                    Line::Remove(place, member) => {
+                        has_kind(&place.ty) && *member != Expr::First(place.clone(), None)
+                    }
+                    Line::Call(call) => {
+                        call.answer == Answer::Same && call.into.iter().any(|it| has_kind(&it.ty))
+                    }
+                    _ => false,
+                })
+    }
+
+    /// Whether one bit, current or outdated, is too little for the versions of this program.
+    pub(super) fn needs_version_counters(&self) -> bool {
+        let mut has_several = false;
+        self.each_expression(&mut |_, expr| {
+            has_several |=
+                matches!(expr, Expr::VersionOf(data) if values_of(data, &self.data).len() > 1);
+        });
+        has_several || self.compares_stored(|ty| matches!(ty, Type::Version(_)), &|_, _| false)
+    }
+
+    /// Whether two snapshots can be compared, as parts of records or members of collections.
+    pub fn compares_snapshots(&self) -> bool {
+        self.compares_stored(|ty| matches!(ty, Type::Copy(_)), &|_, _| false)
+    }
+
+    /// Whether a kept snapshot that is served or written from can be of one of several values: the entries of a
+    /// table, or the replicas on several servers.
+    pub fn has_ambiguous_snapshots(&self) -> bool {
+        use super::program::{Basis, Snapshot};
+        let mut has_several = false;
+        self.each_expression(&mut |_, expr| {
+            has_several |=
+                matches!(expr, Expr::SnapshotOf(data) if values_of(data, &self.data).len() > 1);
+        });
+        has_several
+            && self.reachable_lines().any(|line| {
+                matches!(
+                    line,
+                    Line::Serve(Snapshot::Copy(_)) | Line::Write(_, Basis::Copy(_))
+                )
+            })
+    }
+}
+
+impl Expr {
+    /// The class of the counter that this evaluates to, if it is one.
+    pub fn counter_class(&self) -> Option<super::program::ClassId> {
+        let ty = match self {
+            Expr::Choose(_, a, b) => return a.counter_class().or(b.counter_class()),
+            Expr::Load(place) | Expr::First(place, _) | Expr::Pick(place, _) => match &place.ty {
+                Type::Queue(member, _) | Type::Set(member, _) => member,
+                ty => ty,
+            },
+            _ => return None,
+        };
+        if let Type::Counter(class) = ty {
+            Some(*class)
+        } else {
+            None
+        }
+    }
+}

@@ -1,0 +1,39 @@
+//! Clients and variants: lists of tables, and names.
+
+use super::SpecError;
+use super::fields::Field;
+use super::node::{Node, Value};
+
+/// The most clients of a model: letters in the value, and lanes in a drawing, run out.
+pub const MOST_CLIENTS: usize = 8;
+
+/// The most characters of a client's name: it heads a narrow lane in drawings.
+pub const LONGEST_NAME: usize = 12;
+
+/// The tables of a list that is written as `[[name]]`.
+pub fn tables<'a>(field: &Field<'a>, name: &str) -> Result<&'a [Node], SpecError> {
+    match field.node.value {
+        Value::List(ref list) => Ok(list),
+        Value::Table(_) => Err(field
+            .must_be("a list of tables")
+            .help([format!("write `[[{name}]]` in double brackets")])),
+        _ => Err(field.must_be("a list of tables")),
+    }
+}
+
+/// The name of a client.
+pub fn client_name<'a>(field: &Field<'a>) -> Result<&'a str, SpecError> {
+    let name = field.text()?;
+    let starts_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
+    let goes_on_well = name
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || c == '_' || c == '-');
+    if starts_well && goes_on_well && name.len() <= LONGEST_NAME {
+        Ok(name)
+    } else {
+        Err(field.must_be(&format!(
+            "a letter and up to {} letters, digits, `_` or `-`",
+            LONGEST_NAME - 1
+        )))
+    }
+}

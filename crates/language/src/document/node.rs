@@ -1,0 +1,221 @@
+//! A model file as a tree in which everything knows its place, so that a mistake can be shown where
+//! it was made, even after an override has put a word from the command line into the tree.
+
+use super::text::Place;
+use super::words::quoted;
+
+/// A value and where it stands.
+#[derive(Clone, Debug)]
+pub struct Node {
+    /// The parsed value.
+    pub value: Value,
+    /// Its source location.
+    pub place: Place,
+}
+
+/// A value as TOML knows it.
+#[derive(Clone, Debug)]
+pub enum Value {
+    /// Words.
+    Text(String),
+    /// A whole number.
+    Whole(i64),
+    /// A number that is not whole, or beyond all bounds, as it was written.
+    Number(String),
+    /// `true` or `false`.
+    Flag(bool),
+    /// A date or a time, which no key takes.
+    Date(String),
+    /// A list.
+    List(Vec<Node>),
+    /// A table.
+    Table(Table),
+}
+
+/// Keys and their values, in the order of the file.
+#[derive(Clone, Debug, Default)]
+pub struct Table {
+    /// The entries, in source order.
+    pub entries: Vec<Entry>,
+}
+
+/// One key and its value.
+#[derive(Clone, Debug)]
+pub struct Entry {
+    /// The key, unquoted.
+    pub key: String,
+    /// The source location of the key.
+    pub key_place: Place,
+    /// The value.
+    pub node: Node,
+}
+
+impl Value {
+    /// The value as TOML: one that is no table or list of tables stands in one line.
+    pub fn written(&self) -> String {
+        match self {
+            Value::Text(text) => written_text(text),
+            Value::Whole(number) => number.to_string(),
+            Value::Number(number) | Value::Date(number) => number.clone(),
+            Value::Flag(flag) => flag.to_string(),
+            Value::List(list) => {
+                let items: Vec<String> = list.iter().map(|node| node.value.written()).collect();
+                format!("[{}]", items.join(", "))
+            }
+            Value::Table(table) => {
+                let entry = |entry: &Entry| {
+                    format!(
+                        "{} = {}",
+                        written_text(&entry.key),
+                        entry.node.value.written()
+                    )
+                };
+                let entries: Vec<String> = table.entries.iter().map(entry).collect();
+                format!("{{ {} }}", entries.join(", "))
+            }
+        }
+    }
+}
+
+/// A text in quotes.
+fn written_text(text: &str) -> String {
+    let mut written = String::from('"');
+    for character in text.chars() {
+        match character {
+            '"' => written.push_str("\\\""),
+            '\\' => written.push_str("\\\\"),
+            control if control.is_control() => {
+                written.push_str(&format!("\\u{:04X}", u32::from(control)));
+            }
+            plain => written.push(plain),
+        }
+    }
+    written.push('"');
+    written
+}
+
+impl Table {
+    /// The entry with this key.
+    pub fn get(&self, key: &str) -> Option<&Entry> {
+        self.entries.iter().find(|entry| entry.key == key)
+    }
+
+    /// The value of this key.
+    pub fn get_mut(&mut self, key: &str) -> Option<&mut Node> {
+        let entry = self.entries.iter_mut().find(|entry| entry.key == key);
+        entry.map(|entry| &mut entry.node)
+    }
+
+    /// Puts the entry in the place of the one with the same key, or after all others.
+    pub fn put(&mut self, entry: Entry) {
+        match self.entries.iter_mut().find(|old| old.key == entry.key) {
+            Some(old) => *old = entry,
+            None => self.entries.push(entry),
+        }
+    }
+}
+
+impl Node {
+    /// The value, if it is a table.
+    pub fn table(&self) -> Option<&Table> {
+        match &self.value {
+            Value::Table(table) => Some(table),
+            _ => None,
+        }
+    }
+
+    /// The value, if it is a table.
+    pub fn table_mut(&mut self) -> Option<&mut Table> {
+        match &mut self.value {
+            Value::Table(table) => Some(table),
+            _ => None,
+        }
+    }
+
+    /// The items, if the value is a list.
+    pub fn list(&self) -> Option<&[Node]> {
+        match &self.value {
+            Value::List(list) => Some(list),
+            _ => None,
+        }
+    }
+
+    /// The items, if the value is a list.
+    pub fn list_mut(&mut self) -> Option<&mut Vec<Node>> {
+        match &mut self.value {
+            Value::List(list) => Some(list),
+            _ => None,
+        }
+    }
+
+    /// The value, if it is a string.
+    pub fn text(&self) -> Option<&str> {
+        match &self.value {
+            Value::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    /// An integer, written with or without quotes.
+    pub fn whole(&self) -> Option<i64> {
+        match &self.value {
+            Value::Whole(number) => Some(*number),
+            Value::Text(text) => text.trim().parse().ok(),
+            _ => None,
+        }
+    }
+
+    /// The entry of a key, if this is a table that has it.
+    pub fn entry(&self, key: &str) -> Option<&Entry> {
+        self.table()?.get(key)
+    }
+
+    /// What stands here, for a message: "the word `ten`".
+    pub fn described(&self) -> String {
+        match &self.value {
+            Value::Text(text) if text.trim().is_empty() => "an empty text".into(),
+            Value::Text(text) if text.contains(char::is_whitespace) => {
+                format!("the words {}", quoted(text))
+            }
+            Value::Text(text) => format!("the word {}", quoted(text)),
+            Value::Whole(number) => number.to_string(),
+            Value::Number(number) | Value::Date(number) => quoted(number),
+            Value::Flag(flag) => format!("`{flag}`"),
+            Value::List(list) if list.is_empty() => "an empty list".into(),
+            Value::List(_) => "a list".into(),
+            Value::Table(_) => "a table".into(),
+        }
+    }
+
+    /// The same value, said so late (see [`Place::layer`]).
+    pub fn in_layer(self, layer: usize) -> Node {
+        let value = match self.value {
+            Value::List(list) => {
+                Value::List(list.into_iter().map(|node| node.in_layer(layer)).collect())
+            }
+            Value::Table(table) => Value::Table(Table {
+                entries: table
+                    .entries
+                    .into_iter()
+                    .map(|entry| entry.in_layer(layer))
+                    .collect(),
+            }),
+            simple => simple,
+        };
+        Node {
+            value,
+            place: self.place.in_layer(layer),
+        }
+    }
+}
+
+impl Entry {
+    /// Assigns the key and value to an override layer.
+    pub fn in_layer(self, layer: usize) -> Entry {
+        Entry {
+            key: self.key,
+            key_place: self.key_place.in_layer(layer),
+            node: self.node.in_layer(layer),
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! What people write who come from other languages, and how it is said here.
+
+/// The operator of another language that a text begins with, and the words for it here.
+pub(super) fn operator(text: &str) -> Option<(&'static str, &'static [&'static str])> {
+    const OPERATORS: [(&str, &[&str]); 5] = [
+        ("==", &["is"]),
+        ("!=", &["is", "not"]),
+        ("&&", &["and"]),
+        ("||", &["or"]),
+        ("!", &["not"]),
+    ];
+    OPERATORS
+        .into_iter()
+        .find(|(sign, _)| text.starts_with(sign))
+}
+
+/// How to say here what a word says in other languages.
+pub(super) fn instead_of(word: &str) -> Option<&'static str> {
+    Some(match word {
+        "true" => "write `yes`",
+        "false" => "write `no`",
+        "null" | "nil" | "undefined" => "write `none`",
+        "bool" | "boolean" => "write `yes/no`",
+        "number" | "int" | "integer" | "nat" | "uint" => "a number has bounds: `0..9`",
+        "elif" | "elsif" | "elseif" => "write `else if`",
+        "goto" => "write `go to`",
+        "while" => "`loop` goes on until `break`, and `wait until` waits",
+        "then" | "do" | "begin" | "end" => {
+            "leave it out: what belongs to a line stands below it, deeper"
+        }
+        "sleep" => "write `wait`",
+        "exit" => "write `stop`",
+        "let" | "var" | "const" => "leave it out: a name that is assigned is a variable",
+        "def" | "func" | "function" | "fn" | "method" => {
+            "a service has an `operation`; code that is used twice is a `procedure`"
+        }
+        _ => return None,
+    })
+}
+
+/// The hint for `ttl-1`, which is a name with a hyphen in it, if its parts are known.
+pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<String> {
+    let is_value = |part: &str| is_known(part) || part.parse::<u32>().is_ok();
+    let hyphens = name.match_indices('-').map(|(at, _)| at);
+    let parts = hyphens.map(|at| (&name[..at], &name[at + 1..]));
+    let (one, other) = parts
+        .into_iter()
+        .find(|(one, other)| is_known(one) && is_value(other))?;
+    Some(format!("a minus has spaces around it: `{one} - {other}`"))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::parse;
+
+    /// The ways out that are shown for a line of an operation.
+    fn ways_out(line: &str) -> Vec<String> {
+        let (_, mistakes) = parse(&format!("operation x\n  {line}\n    return\n"));
+        mistakes
+            .into_iter()
+            .flat_map(|mistake| mistake.help)
+            .collect()
+    }
+
+    #[test]
+    fn what_other_languages_say_gets_the_word_of_this_one() {
+        let pairs = [
+            ("if a && b", "write `and`"),
+            ("if a || b", "write `or`"),
+            ("if !a", "write `not`"),
+            ("if a = b", "`=` assigns; to compare, write `is`"),
+            (
+                "if a:",
+                "leave out the colon: what belongs to a line stands below it, deeper",
+            ),
+            ("loop:", "leave out the colon"),
+            ("if a // why", "a comment begins with `#`"),
+            (
+                "while a",
+                "`loop` goes on until `break`, and `wait until` waits",
+            ),
+        ];
+        for (line, way) in pairs {
+            assert_eq!(
+                ways_out(line).first().map(String::as_str),
+                Some(way),
+                "{line}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_minus_without_spaces_is_told_from_a_name() {
+        let known = |part: &str| ["ttl", "retry-period", "drift"].contains(&part);
+        let told = |name| super::minus(name, known);
+        assert_eq!(
+            told("ttl-1").as_deref(),
+            Some("a minus has spaces around it: `ttl - 1`")
+        );
+        assert_eq!(
+            told("retry-period-drift").as_deref(),
+            Some("a minus has spaces around it: `retry-period - drift`")
+        );
+        assert_eq!(told("time-to-live"), None);
+    }
+}

@@ -1,0 +1,162 @@
+//! Where in its code a client may hold or want a lock: a conservative forward reachability analysis.
+
+use super::program::{ClientId, Line, LockId, Pc, Program, ThreadId};
+use super::resolve::paths::successors;
+
+fn holds(line: &Line, lock: LockId) -> bool {
+    matches!(line, Line::Hold { lock: it, .. } if *it == lock)
+}
+
+impl Program {
+    /// Whether a thread can wait at a line for ever while its client acts as holder. A pause that begins there and
+    /// never ends turns a live holder into a dead one.
+    pub fn may_idle_as_holder(&self, thread: ThreadId, pc: Pc) -> bool {
+        let is_endless = match self.thread_code(thread).lines.get(usize::from(pc)) {
+            Some(
+                Line::WaitAny
+                | Line::WaitUntil(_)
+                | Line::Wait { most: None, .. }
+                | Line::Await { within: None, .. },
+            ) => true,
+            // A working thread that waits for an answer for ever is not live in any case.
+            Some(Line::Call(call)) => call.within.is_none() && !self.is_working_thread(thread),
+            _ => false,
+        };
+        is_endless
+            && (0..)
+                .take(self.locks.len())
+                .any(|lock| self.may_hold(thread, lock)[usize::from(pc)])
+    }
+
+    /// Whether a client can act as holder of one lock while it has an attempt open for another, or for the same.
+    pub fn may_want_as_holder(&self, held: LockId, wanted: LockId) -> bool {
+        let wants = |line: &Line| *line == Line::Want(wanted);
+        let closes = |line: &Line| {
+            holds(line, wanted) || *line == Line::Drop(wanted) || *line == Line::WaitAny
+        };
+        (0..).take(self.threads.len()).any(|thread| {
+            let wanting = self.may_be_between(thread, &wants, &closes);
+            self.may_hold(thread, held)
+                .into_iter()
+                .zip(wanting)
+                .any(|(holds, wants)| holds && wants)
+        })
+    }
+
+    /// Whether a client works in separate rounds: one thread does all its wanting, holding and writing, and releases
+    /// the lock on every path from a `hold` to the next `want`.
+    /// That `want` then ends its old grant, unless it still has a quorum.
+    pub fn has_separate_rounds(&self, client: ClientId, lock: LockId) -> bool {
+        let threads = &self.clients[usize::from(client)].threads;
+        let uses_grant = |line: &Line| match line {
+            Line::Call(call) | Line::Send(call) => {
+                let codes = self.with_callees([self.callee(call).code].into());
+                codes
+                    .iter()
+                    .flat_map(|it| &self.codes[usize::from(*it)].lines)
+                    .any(|it| matches!(it, Line::Write(..)))
+            }
+            line => holds(line, lock) || *line == Line::Want(lock),
+        };
+        let mut users = threads
+            .clone()
+            .map(|it| &self.thread_code(it).lines)
+            .filter(|lines| lines.iter().any(uses_grant));
+        let (Some(lines), None) = (users.next(), users.next()) else {
+            return false;
+        };
+        if self.handler_lines(threads.start).any(uses_grant) {
+            return false;
+        }
+        let releases = |line: &Line| matches!(line, Line::Call(call) | Line::Send(call) if self.callee(call).can_clear.contains(&lock));
+        let unreleased = reach(lines, &|line| holds(line, lock), &releases);
+        unreleased.contains(&true)
+            && !lines
+                .iter()
+                .zip(unreleased)
+                .any(|(line, is_unreleased)| is_unreleased && *line == Line::Want(lock))
+    }
+
+    fn may_hold(&self, thread: ThreadId, lock: LockId) -> Vec<bool> {
+        self.may_be_between(thread, &|line| holds(line, lock), &|line| {
+            *line == Line::Drop(lock)
+        })
+    }
+
+    /// For each line of a thread, whether its client can have executed an opening line and no closing one since.
+    fn may_be_between(
+        &self,
+        thread: ThreadId,
+        opens: &dyn Fn(&Line) -> bool,
+        closes: &dyn Fn(&Line) -> bool,
+    ) -> Vec<bool> {
+        let lines = &self.thread_code(thread).lines;
+        let kind = &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)];
+        let is_restarted = self.is_started(kind, self.threads[usize::from(thread)].number);
+        let others = self.siblings(thread).filter(|other| *other != thread);
+        if others
+            .flat_map(|other| &self.thread_code(other).lines)
+            .chain(self.handler_lines(thread))
+            .any(opens)
+        {
+            return vec![true; lines.len()];
+        }
+        let reached = reach(lines, opens, closes);
+        // A thread that is stopped in between, and started again, is in between from its beginning.
+        let stop = Line::StopThread(self.threads[usize::from(thread)].number);
+        let mut codes = kind
+            .threads
+            .iter()
+            .map(|it| it.code)
+            .chain(kind.other_codes());
+        let is_interrupted = codes.any(|code| {
+            let lines = &self.codes[usize::from(code)].lines;
+            let rests = |line: &Line| {
+                matches!(
+                    line,
+                    Line::Step
+                        | Line::Call(_)
+                        | Line::Wait { .. }
+                        | Line::WaitUntil(_)
+                        | Line::WaitAny
+                        | Line::NextTick
+                        | Line::Await { .. }
+                )
+            };
+            let begins =
+                |line: &Line| rests(line) || opens(line) || *line == lines[0] && !closes(line);
+            lines[0] == stop
+                || lines
+                    .iter()
+                    .zip(reach(lines, &begins, closes))
+                    .any(|(line, is_open)| is_open && *line == stop)
+        });
+        let ends = lines
+            .iter()
+            .zip(&reached)
+            .any(|(line, is_open)| *is_open && matches!(line, Line::Stop | Line::End));
+        if is_restarted && (ends || is_interrupted) && reached.contains(&true) {
+            vec![true; lines.len()]
+        } else {
+            reached
+        }
+    }
+}
+
+/// For each line, whether a path leads there from an opening line without passing a closing one.
+fn reach(
+    lines: &[Line],
+    opens: &dyn Fn(&Line) -> bool,
+    closes: &dyn Fn(&Line) -> bool,
+) -> Vec<bool> {
+    let mut reached = vec![false; lines.len()];
+    let mut todo: Vec<usize> = (0..lines.len()).filter(|at| opens(&lines[*at])).collect();
+    while let Some(at) = todo.pop() {
+        for next in successors(lines, at) {
+            if !std::mem::replace(&mut reached[next], true) && !closes(&lines[next]) {
+                todo.push(next);
+            }
+        }
+    }
+    reached
+}

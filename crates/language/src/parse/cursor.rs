@@ -1,0 +1,265 @@
+//! A way through the tokens of one line, and what to say where it ends.
+
+use super::token::{Piece, Token};
+use crate::ast::{At, Name, Span};
+use crate::diagnostic::Diagnostic;
+use crate::{foreign, limits};
+
+/// How deep expressions and blocks can lie in one another.
+pub(super) const MOST_DEPTH: usize = 64;
+
+/// What can go wrong with a line.
+pub(super) type Read<T> = Result<T, Diagnostic>;
+
+/// A way through the tokens of one line.
+pub(super) struct Cursor<'a> {
+    pieces: &'a [Piece],
+    at: usize,
+    /// How deep the expression is that is being read.
+    pub(super) depth: usize,
+    /// The most levels of operators, indexes and fields in any operand of the current chain.
+    pub(super) height: usize,
+}
+
+impl<'a> Cursor<'a> {
+    /// At the beginning of a line, which has at least one token.
+    pub(super) fn new(pieces: &'a [Piece]) -> Cursor<'a> {
+        Cursor {
+            pieces,
+            at: 0,
+            depth: 0,
+            height: 0,
+        }
+    }
+
+    /// The token so far ahead.
+    pub(super) fn ahead(&self, by: usize) -> Option<&'a Token> {
+        self.pieces.get(self.at + by).map(|piece| &piece.token)
+    }
+
+    pub(super) fn is_at_end(&self) -> bool {
+        self.at >= self.pieces.len()
+    }
+
+    /// What is left of the line.
+    pub(super) fn rest(&self) -> &'a [Piece] {
+        &self.pieces[self.at..]
+    }
+
+    /// Where the next token stands, or the end of the line.
+    pub(super) fn here(&self) -> Span {
+        match self.pieces.get(self.at) {
+            Some(piece) => piece.span.clone(),
+            None => {
+                let end = self.pieces.last().map_or(0, |piece| piece.span.end);
+                end..end
+            }
+        }
+    }
+
+    /// Where the next token begins.
+    pub(super) fn start(&self) -> usize {
+        self.here().start
+    }
+
+    /// The span from there to the last token that was taken.
+    pub(super) fn since(&self, start: usize) -> Span {
+        let end = self
+            .at
+            .checked_sub(1)
+            .map_or(start, |last| self.pieces[last].span.end);
+        start..end.max(start)
+    }
+
+    /// The next word, if it is one.
+    pub(super) fn peek_word(&self) -> Option<&'a str> {
+        self.word_ahead(0)
+    }
+
+    /// The word so far ahead.
+    pub(super) fn word_ahead(&self, by: usize) -> Option<&'a str> {
+        match self.ahead(by) {
+            Some(Token::Word(word)) => Some(word),
+            _ => None,
+        }
+    }
+
+    /// Whether the next words are these.
+    pub(super) fn is_at(&self, words: &[&str]) -> bool {
+        (0..)
+            .zip(words)
+            .all(|(by, word)| self.word_ahead(by) == Some(word))
+    }
+
+    /// Takes these words if they are next.
+    pub(super) fn take(&mut self, words: &[&str]) -> bool {
+        let is = self.is_at(words);
+        if is {
+            self.at += words.len();
+        }
+        is
+    }
+
+    pub(super) fn is_at_sign(&self, sign: &str) -> bool {
+        matches!(self.ahead(0), Some(Token::Sign(next)) if *next == sign)
+    }
+
+    /// Takes a sign if it is next.
+    pub(super) fn take_sign(&mut self, sign: &str) -> bool {
+        let is = self.is_at_sign(sign);
+        if is {
+            self.at += 1;
+        }
+        is
+    }
+
+    /// Takes any token.
+    pub(super) fn advance(&mut self) {
+        self.at += 1;
+    }
+
+    /// These words, or a mistake.
+    pub(super) fn expect(&mut self, words: &[&str]) -> Read<()> {
+        if self.take(words) {
+            return Ok(());
+        }
+        Err(self.unexpected(&format!("`{}`", words.join(" "))))
+    }
+
+    pub(super) fn expect_sign(&mut self, sign: &'static str) -> Read<()> {
+        if self.take_sign(sign) {
+            return Ok(());
+        }
+        Err(self.unexpected(&format!("`{sign}`")))
+    }
+
+    /// A name; `what` says of what.
+    pub(super) fn name(&mut self, what: &str) -> Read<Name> {
+        match self.ahead(0) {
+            Some(Token::Word(word)) => {
+                let span = self.here();
+                if is_reserved(word) {
+                    return Err(Diagnostic::new(
+                        span,
+                        format!("`{word}` is a word of the language and names nothing"),
+                        format!("expected {what}"),
+                    )
+                    .help([format!("choose another name, for example `the-{word}`")]));
+                }
+                self.at += 1;
+                Ok(At {
+                    node: word.clone(),
+                    span,
+                })
+            }
+            _ => Err(self.unexpected(what)),
+        }
+    }
+
+    /// That the line goes on where it should end.
+    pub(super) fn end(&self) -> Read<()> {
+        if self.is_at_end() {
+            return Ok(());
+        }
+        Err(self.unexpected("the end of the line"))
+    }
+
+    /// Something else than was expected.
+    pub(super) fn unexpected(&self, expected: &str) -> Diagnostic {
+        let found = match self.ahead(0) {
+            Some(Token::Word(word)) => format!("`{word}`"),
+            Some(Token::Number(number)) => format!("`{number}`"),
+            Some(Token::Sign(sign)) => format!("`{sign}`"),
+            None => "the end of the line".to_string(),
+        };
+        let title = format!("expected {expected}, found {found}");
+        Diagnostic::new(self.here(), title, "not this").help(self.way_out())
+    }
+
+    /// What people mean who write the next token where it does not belong.
+    fn way_out(&self) -> Option<String> {
+        let way = match self.ahead(0)? {
+            Token::Sign("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
+            Token::Sign(":") if self.ahead(1).is_none() => {
+                "leave out the colon: what belongs to a line stands below it, deeper"
+            }
+            Token::Word(word) => foreign::instead_of(word)?,
+            _ => return None,
+        };
+        Some(way.to_string())
+    }
+
+    /// Accounts for tree levels that a loop builds above the operands parsed so far.
+    pub(super) fn add_height(&mut self, levels: usize) -> Read<()> {
+        self.height += levels;
+        limits::EXPRESSION_DEPTH.check(self.height, &self.here())
+    }
+
+    /// Goes one level deeper; too deep is a mistake.
+    pub(super) fn deeper<T>(&mut self, read: impl FnOnce(&mut Cursor<'a>) -> Read<T>) -> Read<T> {
+        if self.depth >= MOST_DEPTH {
+            return Err(Diagnostic::new(
+                self.here(),
+                format!("an expression that is more than {MOST_DEPTH} levels deep"),
+                "too deep",
+            )
+            .help(["give a part of it a name of its own".to_string()]));
+        }
+        self.depth += 1;
+        let result = read(self);
+        self.depth -= 1;
+        result
+    }
+}
+
+/// Words that name nothing.
+pub(super) fn is_reserved(word: &str) -> bool {
+    RESERVED.contains(&word)
+}
+
+/// Words that name nothing.
+pub(super) const RESERVED: [&str; 31] = [
+    "any",
+    "all",
+    "none",
+    "nobody",
+    "majority",
+    "me",
+    "caller",
+    "now",
+    "yes",
+    "no",
+    "not",
+    "and",
+    "or",
+    "if",
+    "else",
+    "is",
+    "in",
+    "loop",
+    "repeat",
+    "otherwise",
+    "either",
+    "break",
+    "continue",
+    "wait",
+    "return",
+    "refuse",
+    "thread",
+    "operation",
+    "procedure",
+    "while",
+    "unless",
+];
+
+impl Cursor<'_> {
+    /// A place to go back to.
+    pub(super) fn mark(&self) -> usize {
+        self.at
+    }
+
+    /// Goes back to a place.
+    pub(super) fn back_to(&mut self, mark: usize) {
+        self.at = mark;
+    }
+}

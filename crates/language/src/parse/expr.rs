@@ -1,0 +1,539 @@
+//! Expressions: what binds most is read last.
+
+use super::cursor::{Cursor, Read};
+use super::token::Token;
+use crate::ast::{
+    At, BinaryOp, Call, Domain, Enough, Expr, ExprAt, Gather, Name, Pick, Span, StateWord,
+    TypeExpr, Whom,
+};
+use crate::diagnostic::Diagnostic;
+
+/// What an expression is expected to begin with, for messages.
+const BEGINNING: &str = "a value: a name, a number, a call, `yes`, `no`, `nobody`, `none`, `me`, …";
+
+impl Cursor<'_> {
+    /// An expression; `a if C else b` binds least.
+    pub(super) fn expr(&mut self) -> Read<ExprAt> {
+        self.deeper(|line| {
+            let start = line.start();
+            let value = line.or()?;
+            if !line.is_at(&["if"]) {
+                return Ok(value);
+            }
+            line.advance();
+            let condition = line.or()?;
+            line.expect(&["else"])?;
+            let otherwise = line.expr()?;
+            let choice = Expr::Choose(Box::new(value), Box::new(condition), Box::new(otherwise));
+            Ok(at(choice, line.since(start)))
+        })
+    }
+
+    /// An expression that is no choice: in front of `if` and the like.
+    pub(super) fn or(&mut self) -> Read<ExprAt> {
+        self.chain(&[("or", BinaryOp::Or)], Cursor::and)
+    }
+
+    fn and(&mut self) -> Read<ExprAt> {
+        self.chain(&[("and", BinaryOp::And)], Cursor::not)
+    }
+
+    fn not(&mut self) -> Read<ExprAt> {
+        if !self.is_at(&["not"]) {
+            return self.comparison();
+        }
+        self.deeper(|line| {
+            let start = line.start();
+            line.advance();
+            let inner = line.not()?;
+            Ok(at(Expr::Not(Box::new(inner)), line.since(start)))
+        })
+    }
+
+    fn comparison(&mut self) -> Read<ExprAt> {
+        let start = self.start();
+        let one = self.sum()?;
+        let op_span = self.here();
+        if self.take(&["is"]) {
+            let negated = self.take(&["not"]);
+            if self.take(&["in"]) {
+                let other = self.sum()?;
+                let within = Expr::In(Box::new(one), Box::new(other), negated);
+                return Ok(at(within, self.since(start)));
+            }
+            if let Some(word) = self.state_word() {
+                let state = Expr::IsState(Box::new(one), word, negated);
+                return Ok(at(state, self.since(start)));
+            }
+            let op = if negated {
+                BinaryOp::IsNot
+            } else {
+                BinaryOp::Is
+            };
+            let other = self.sum()?;
+            let binary = Expr::Binary(Box::new(one), at(op, op_span), Box::new(other));
+            return Ok(at(binary, self.since(start)));
+        }
+        if self.is_at(&["in"]) || self.is_at(&["not", "in"]) {
+            let negated = self.take(&["not"]);
+            self.advance();
+            let other = self.sum()?;
+            let within = Expr::In(Box::new(one), Box::new(other), negated);
+            return Ok(at(within, self.since(start)));
+        }
+        let orders = [
+            ("<=", BinaryOp::AtMost),
+            (">=", BinaryOp::AtLeast),
+            ("<", BinaryOp::Less),
+            (">", BinaryOp::Greater),
+        ];
+        for (sign, op) in orders {
+            if self.take_sign(sign) {
+                let other = self.sum()?;
+                let binary = Expr::Binary(Box::new(one), at(op, op_span), Box::new(other));
+                return Ok(at(binary, self.since(start)));
+            }
+        }
+        if self.is_at_sign("=") {
+            return Ok(one); // An assignment, perhaps; whoever expects none says so.
+        }
+        Ok(one)
+    }
+
+    /// `running`, `over`, `empty`, …, where nothing follows that would make it a name.
+    fn state_word(&mut self) -> Option<At<StateWord>> {
+        let word = match self.peek_word()? {
+            "running" => StateWord::Running,
+            "over" => StateWord::Over,
+            "stopped" => StateWord::Stopped,
+            "up" => StateWord::Up,
+            "down" => StateWord::Down,
+            "empty" => StateWord::Empty,
+            _ => return None,
+        };
+        if matches!(self.ahead(1), Some(Token::Sign("." | "[" | "("))) {
+            return None;
+        }
+        let span = self.here();
+        self.advance();
+        Some(at(word, span))
+    }
+
+    /// A sum: what stands in bounds, times, and sides of comparisons.
+    pub(super) fn sum(&mut self) -> Read<ExprAt> {
+        self.chain(
+            &[("+", BinaryOp::Plus), ("-", BinaryOp::Minus)],
+            Cursor::product,
+        )
+    }
+
+    fn product(&mut self) -> Read<ExprAt> {
+        self.chain(
+            &[("*", BinaryOp::Times), ("/", BinaryOp::Over)],
+            Cursor::unary,
+        )
+    }
+
+    fn unary(&mut self) -> Read<ExprAt> {
+        if !self.is_at_sign("-") {
+            return self.called();
+        }
+        self.deeper(|line| {
+            let start = line.start();
+            line.advance();
+            let inner = line.unary()?;
+            Ok(at(Expr::Minus(Box::new(inner)), line.since(start)))
+        })
+    }
+
+    /// A value, and if it can be a call what belongs to that.
+    fn called(&mut self) -> Read<ExprAt> {
+        let start = self.start();
+        let value = self.place()?;
+        let begins_suffix = ["at", "to", "from", "within"]
+            .iter()
+            .any(|word| self.is_at(&[word]));
+        let can_be_call = matches!(value.node, Expr::Call(_) | Expr::Field(..));
+        if !begins_suffix || !can_be_call {
+            return Ok(value);
+        }
+        let mut call = into_call(value)?;
+        self.deeper(|line| line.suffixes(&mut call))?;
+        Ok(at(Expr::Call(Box::new(call)), self.since(start)))
+    }
+
+    /// A value with its fields, indices and arguments, and nothing behind them: what is assigned to,
+    /// pushed, sent.
+    pub(super) fn place(&mut self) -> Read<ExprAt> {
+        let start = self.start();
+        let siblings = std::mem::take(&mut self.height);
+        let mut value = self.primary()?;
+        loop {
+            if self.take_sign(".") {
+                let name = self.field_name()?;
+                value = at(Expr::Field(Box::new(value), name), self.since(start));
+            } else if self.take_sign("[") {
+                let index = self.expr()?;
+                self.expect_sign("]")?;
+                value = at(
+                    Expr::Index(Box::new(value), Box::new(index)),
+                    self.since(start),
+                );
+            } else if self.is_at_sign("(") && matches!(value.node, Expr::Name(_) | Expr::Field(..))
+            {
+                value = self.arguments(value, start)?;
+            } else {
+                self.height = self.height.max(siblings);
+                return Ok(value);
+            }
+            self.add_height(1)?;
+        }
+    }
+
+    /// A field or an operation may have any name.
+    fn field_name(&mut self) -> Read<Name> {
+        match self.ahead(0) {
+            Some(Token::Word(word)) => {
+                let span = self.here();
+                self.advance();
+                Ok(At {
+                    node: word.clone(),
+                    span,
+                })
+            }
+            _ => Err(self.unexpected("the name of a field or an operation")),
+        }
+    }
+
+    /// `(a, b)` of a call, or `(name: v, done: no)` of a record.
+    fn arguments(&mut self, callee: ExprAt, start: usize) -> Read<ExprAt> {
+        self.expect_sign("(")?;
+        let is_record = matches!(self.ahead(0), Some(Token::Word(_)))
+            && matches!(self.ahead(1), Some(Token::Sign(":")));
+        if is_record {
+            return self.record(callee, start);
+        }
+        let mut args = Vec::new();
+        while !self.is_at_sign(")") {
+            args.push(self.expr()?);
+            if !self.take_sign(",") {
+                break;
+            }
+        }
+        self.expect_sign(")")?;
+        let mut call = into_call(callee)?;
+        call.args = args;
+        Ok(at(Expr::Call(Box::new(call)), self.since(start)))
+    }
+
+    fn record(&mut self, callee: ExprAt, start: usize) -> Read<ExprAt> {
+        let Expr::Name(name) = callee.node else {
+            return Err(Diagnostic::new(
+                callee.span,
+                "fields belong to a record, and this is none",
+                "expected the name of a record",
+            ));
+        };
+        let mut fields = Vec::new();
+        while !self.is_at_sign(")") {
+            let field = self.field_name()?;
+            self.expect_sign(":")?;
+            fields.push((field, self.expr()?));
+            if !self.take_sign(",") {
+                break;
+            }
+        }
+        self.expect_sign(")")?;
+        let name = At {
+            node: name,
+            span: callee.span,
+        };
+        Ok(at(Expr::Record(name, fields), self.since(start)))
+    }
+
+    fn primary(&mut self) -> Read<ExprAt> {
+        let start = self.start();
+        match self.ahead(0) {
+            Some(Token::Number(number)) => {
+                self.advance();
+                Ok(at(Expr::Number(*number), self.since(start)))
+            }
+            Some(Token::Sign("(")) => {
+                self.advance();
+                let inner = self.expr()?;
+                self.expect_sign(")")?;
+                Ok(at(inner.node, self.since(start)))
+            }
+            Some(Token::Word(word)) => self.word(word, start),
+            _ => Err(self.unexpected(BEGINNING)),
+        }
+    }
+
+    fn word(&mut self, word: &str, start: usize) -> Read<ExprAt> {
+        let simple = match word {
+            "yes" => Some(Expr::Yes),
+            "no" => Some(Expr::No),
+            "none" | "nobody" => Some(Expr::None),
+            "me" => Some(Expr::Me),
+            "caller" => Some(Expr::Caller),
+            "now" => Some(Expr::Now),
+            _ => None,
+        };
+        if let Some(simple) = simple {
+            self.advance();
+            return Ok(at(simple, self.since(start)));
+        }
+        if self.take(&["fresh", "id"]) {
+            return Ok(at(Expr::FreshId, self.since(start)));
+        }
+        if let Some(found) = self.of_word(start)? {
+            return Ok(found);
+        }
+        // `first` alone is a name like any other.
+        let is_first = self.word_ahead(1) == Some("of") || self.word_ahead(2) == Some("in");
+        if self.is_at(&["any"]) || is_first && self.is_at(&["first"]) {
+            return self.deeper(|line| line.pick(start));
+        }
+        // A variable may be named so, too.
+        if self.word_ahead(2) == Some("with") && self.take(&["record"]) {
+            return self.deeper(|line| line.record_with(start));
+        }
+        if super::cursor::is_reserved(word) {
+            return Err(self.unexpected(BEGINNING));
+        }
+        self.advance();
+        Ok(at(Expr::Name(word.to_string()), self.since(start)))
+    }
+
+    /// `left of t`, `version of d`, `length of q`, `highest of CALL`, …
+    fn of_word(&mut self, start: usize) -> Read<Option<ExprAt>> {
+        if self.word_ahead(1) != Some("of") {
+            return Ok(None);
+        }
+        let gather = match self.peek_word() {
+            Some("left" | "version" | "length") => None,
+            Some("highest") => Some(Gather::Highest),
+            Some("lowest") => Some(Gather::Lowest),
+            Some("count") => Some(Gather::Count),
+            Some("same") => Some(Gather::Same),
+            Some("each") => Some(Gather::Each),
+            _ => return Ok(None),
+        };
+        let word = self.peek_word();
+        let gather_span = start..self.since(start).end.max(start);
+        self.advance();
+        self.advance();
+        let gather_span = gather_span.start..self.since(start).end;
+        let Some(gather) = gather else {
+            let inner = Box::new(self.deeper(Cursor::place)?);
+            let found = match word {
+                Some("left") => Expr::LeftOf(inner),
+                Some("version") => Expr::VersionOf(inner),
+                _ => Expr::LengthOf(inner),
+            };
+            return Ok(Some(at(found, self.since(start))));
+        };
+        let inner = self.deeper(Cursor::called)?;
+        if gather == Gather::Count && matches!(inner.node, Expr::Name(_) | Expr::Index(..)) {
+            return Ok(Some(at(Expr::LengthOf(Box::new(inner)), self.since(start))));
+        }
+        let mut call = into_call(inner)?;
+        call.gather = Some(At {
+            node: gather,
+            span: gather_span,
+        });
+        Ok(Some(at(Expr::Call(Box::new(call)), self.since(start))))
+    }
+
+    /// `first of line`, `first p in line where C`, `any p in s where C`, `any server [that is up]`.
+    fn pick(&mut self, start: usize) -> Read<ExprAt> {
+        let first = self.take(&["first"]);
+        if !first {
+            self.advance();
+        }
+        let mut pick = Pick {
+            first,
+            binder: None,
+            over: Domain::Members(at(Expr::Error, start..start)),
+            condition: None,
+        };
+        if self.take(&["of"]) {
+            pick.over = Domain::Members(self.place()?);
+        } else if self.word_ahead(1) == Some("in") {
+            pick.binder = Some(self.name("a name for the member")?);
+            self.advance();
+            pick.over = self.domain()?;
+            if self.take(&["where"]) {
+                pick.condition = Some(self.or()?);
+            }
+        } else {
+            pick.over = Domain::Type(self.simple_type()?);
+            if self.take(&["that"]) {
+                pick.binder = Some(At {
+                    node: THAT.to_string(),
+                    span: self.here(),
+                });
+                pick.condition = Some(self.that_is()?);
+            } else if self.is_at(&["where"]) || matches!(self.ahead(0), Some(Token::Word(_))) {
+                let is_binder = self.word_ahead(1) == Some("where");
+                if is_binder {
+                    pick.binder = Some(self.name("a name for it")?);
+                    self.expect(&["where"])?;
+                    pick.condition = Some(self.or()?);
+                }
+            }
+        }
+        Ok(at(Expr::Pick(Box::new(pick)), self.since(start)))
+    }
+
+    /// `that is up`.
+    fn that_is(&mut self) -> Read<ExprAt> {
+        let start = self.start();
+        self.expect(&["is"])?;
+        let negated = self.take(&["not"]);
+        let that = Box::new(at(Expr::Name(THAT.to_string()), start..start));
+        match self.state_word() {
+            Some(word) => Ok(at(Expr::IsState(that, word, negated), self.since(start))),
+            None => Err(self.unexpected("`up` or `down`")),
+        }
+    }
+
+    /// What a binder goes over: bounds, a type, or the members of a collection.
+    pub(super) fn domain(&mut self) -> Read<Domain> {
+        if self.is_type_word() {
+            return Ok(Domain::Type(self.simple_type()?));
+        }
+        let start = self.start();
+        let low = self.sum()?;
+        if self.take_sign("..") {
+            let high = self.sum()?;
+            let range = TypeExpr::Range(Box::new(low), Box::new(high));
+            return Ok(Domain::Type(at(range, self.since(start))));
+        }
+        Ok(Domain::Members(low))
+    }
+
+    /// `record job with name = v, done = no`.
+    fn record_with(&mut self, start: usize) -> Read<ExprAt> {
+        let name = self.name("the name of a record")?;
+        let mut fields = Vec::new();
+        if self.take(&["with"]) {
+            loop {
+                let field = self.field_name()?;
+                self.expect_sign("=")?;
+                fields.push((field, self.or()?));
+                if !self.take_sign(",") {
+                    break;
+                }
+            }
+        }
+        Ok(at(Expr::Record(name, fields), self.since(start)))
+    }
+
+    /// `at S`, `to all`, `from majority`, `within d`, in any order.
+    pub(super) fn suffixes(&mut self, call: &mut Call) -> Read<()> {
+        loop {
+            if self.take(&["at"]) {
+                call.to = self.server()?;
+            } else if self.take(&["to"]) {
+                call.to = self.whom()?;
+            } else if self.take(&["from"]) {
+                call.enough = Some(self.enough()?);
+            } else if self.take(&["within"]) {
+                call.within = Some(Box::new(self.sum()?));
+            } else {
+                return Ok(());
+            }
+        }
+    }
+
+    fn server(&mut self) -> Read<Whom> {
+        if self.take(&["any", "server"]) {
+            return Ok(Whom::AnyOne);
+        }
+        Ok(Whom::At(Box::new(self.sum()?)))
+    }
+
+    fn whom(&mut self) -> Read<Whom> {
+        if self.take(&["all"]) {
+            Ok(Whom::All)
+        } else if self.take(&["others"]) {
+            Ok(Whom::Others)
+        } else if self.take(&["those", "where"]) {
+            Ok(Whom::Those(Box::new(self.or()?)))
+        } else if self.take(&["any", "server"]) {
+            Ok(Whom::AnyOne)
+        } else {
+            Ok(Whom::To(Box::new(self.place()?)))
+        }
+    }
+
+    fn enough(&mut self) -> Read<Enough> {
+        if self.take(&["majority"]) {
+            Ok(Enough::Majority)
+        } else if self.take(&["all"]) {
+            Ok(Enough::All)
+        } else if self.take(&["any"]) {
+            Ok(Enough::Any)
+        } else {
+            Ok(Enough::Number(Box::new(self.sum()?)))
+        }
+    }
+
+    /// A call, where nothing else can stand.
+    pub(super) fn call(&mut self) -> Read<Call> {
+        let value = self.place()?;
+        let mut call = into_call(value)?;
+        self.suffixes(&mut call)?;
+        Ok(call)
+    }
+}
+
+/// The name that `that` stands for in conditions.
+const THAT: &str = "that";
+
+/// A value as the call that it can be: `lock.acquire`, `copy(v)`.
+pub(super) fn into_call(value: ExprAt) -> Read<Call> {
+    let blank = |service: Option<Name>, operation: Name| Call {
+        service,
+        operation,
+        args: Vec::new(),
+        to: Whom::Unsaid,
+        enough: None,
+        gather: None,
+        within: None,
+    };
+    match value.node {
+        Expr::Call(call) => Ok(*call),
+        Expr::Name(name) => Ok(blank(
+            None,
+            At {
+                node: name,
+                span: value.span,
+            },
+        )),
+        Expr::Field(base, operation) => match base.node {
+            Expr::Name(service) => Ok(blank(
+                Some(At {
+                    node: service,
+                    span: base.span,
+                }),
+                operation,
+            )),
+            _ => Err(no_call(value.span)),
+        },
+        _ => Err(no_call(value.span)),
+    }
+}
+
+fn no_call(span: Span) -> Diagnostic {
+    Diagnostic::new(
+        span,
+        "only operations of services are called",
+        "expected `service.operation`",
+    )
+}
+
+pub(super) fn at<T>(node: T, span: Span) -> At<T> {
+    At { node, span }
+}

@@ -1,0 +1,729 @@
+//! Statements, line by line, and the blocks below them.
+
+use super::block::{Tree, label_body_indent, trees};
+use super::cursor::{Cursor, MOST_DEPTH, Read};
+use super::expr::{at, into_call};
+use super::token::{Line, Piece, Token};
+use crate::ast::{At, Basis, Binder, Block, Expr, ExprAt, Guard, Most, Stmt};
+use crate::diagnostic::Diagnostic;
+use crate::foreign;
+
+/// Reads blocks of statements, and goes on after mistakes.
+pub(super) struct Reader {
+    pub(super) mistakes: Vec<Diagnostic>,
+    /// How deep the block is that is being read.
+    depth: usize,
+}
+
+impl Reader {
+    pub(super) fn new() -> Reader {
+        Reader {
+            mistakes: Vec::new(),
+            depth: 0,
+        }
+    }
+
+    /// The statements of a block.
+    pub(super) fn block(&mut self, lines: &[Line]) -> Block {
+        let trees = trees(lines, &mut self.mistakes);
+        self.statements(&trees)
+    }
+
+    fn statements(&mut self, trees: &[Tree<'_>]) -> Block {
+        let mut block = Block::new();
+        let mut at = 0;
+        while at < trees.len() {
+            let (statement, used) = self.statement(&trees[at..]);
+            block.extend(statement);
+            at += used;
+        }
+        block
+    }
+
+    /// The first statement of these lines, and how many of them it takes: `else`, `or` and `otherwise`
+    /// stand beside what they belong to.
+    fn statement(&mut self, trees: &[Tree<'_>]) -> (Option<At<Stmt>>, usize) {
+        let tree = &trees[0];
+        if self.depth >= MOST_DEPTH {
+            let span = tree.pieces[0].span.clone();
+            let title = format!("blocks that are more than {MOST_DEPTH} levels deep");
+            self.mistakes.push(
+                Diagnostic::new(span, title, "too deep")
+                    .help(["make a procedure of a part of it".to_string()]),
+            );
+            return (None, 1);
+        }
+        self.depth += 1;
+        let found = self.statement_here(trees);
+        self.depth -= 1;
+        found
+    }
+
+    fn statement_here(&mut self, trees: &[Tree<'_>]) -> (Option<At<Stmt>>, usize) {
+        let tree = &trees[0];
+        if let Some(label) = self.label(tree) {
+            return (Some(label), 1);
+        }
+        let mut line = Cursor::new(tree.pieces);
+        let start = line.start();
+        let has_block = match self.compound(&mut line, trees) {
+            Ok(Some((statement, used))) => {
+                let span = line.since(start);
+                return (Some(at(statement, span)), used);
+            }
+            Ok(None) => false,
+            Err(mistake) => {
+                self.mistakes.push(mistake);
+                // What stands below is looked at all the same.
+                self.block(tree.below);
+                return (Some(at(Stmt::Error, start..start)), 1);
+            }
+        };
+        debug_assert!(!has_block, "statements with blocks are compound");
+        let statement = line.simple().and_then(|statement| {
+            line.end()?;
+            Ok(statement)
+        });
+        let span = line.since(start);
+        match statement {
+            Ok(statement) => {
+                self.nothing_below(tree);
+                (Some(at(statement, span)), 1)
+            }
+            Err(mistake) => {
+                self.mistakes.push(mistake);
+                // It may have been meant to take a block: what stands below is looked at all the same.
+                self.block(tree.below);
+                (Some(at(Stmt::Error, span)), 1)
+            }
+        }
+    }
+
+    /// That a statement has a block although it takes none.
+    fn nothing_below(&mut self, tree: &Tree<'_>) {
+        if let Some(line) = tree.below.first() {
+            let span = line.pieces[0].span.clone();
+            self.mistakes.push(
+                Diagnostic::new(
+                    span,
+                    "this line stands deeper, but nothing above takes a block",
+                    "",
+                )
+                .note("`if`, `loop`, `repeat`, `either`, `for each` and labels take blocks"),
+            );
+            self.block(tree.below);
+        }
+    }
+
+    /// `name: …`, with the first statement behind it and the others below that.
+    fn label(&mut self, tree: &Tree<'_>) -> Option<At<Stmt>> {
+        let (Some(Token::Word(_)), Some(Token::Sign(":"))) =
+            (token(tree.pieces, 0), token(tree.pieces, 1))
+        else {
+            return None;
+        };
+        let mut line = Cursor::new(tree.pieces);
+        let start = line.start();
+        let name = match line.name("a label") {
+            Ok(name) => name,
+            Err(mut mistake) => {
+                if matches!(
+                    line.peek_word(),
+                    Some("loop" | "either" | "or" | "else" | "otherwise")
+                ) {
+                    mistake.help = vec!["leave out the colon".to_string()];
+                }
+                self.mistakes.push(mistake);
+                At {
+                    node: String::new(),
+                    span: line.here(),
+                }
+            }
+        };
+        let rest = &tree.pieces[2..];
+        let lines: Vec<Line> = match rest.first() {
+            Some(_) => {
+                let head = Line {
+                    indent: label_body_indent(tree.indent, tree.pieces, tree.below),
+                    has_tabs: false,
+                    pieces: rest.to_vec(),
+                };
+                std::iter::once(head)
+                    .chain(tree.below.iter().cloned())
+                    .collect()
+            }
+            None => tree.below.to_vec(),
+        };
+        if lines.is_empty() {
+            self.mistakes.push(
+                Diagnostic::new(
+                    name.span.clone(),
+                    "a label without a statement",
+                    "nothing follows",
+                )
+                .help(["write a statement behind it, or a block below it".to_string()]),
+            );
+        }
+        let body = self.block(&lines);
+        let span = start..tree.pieces.last().map_or(start, |piece| piece.span.end);
+        Some(at(Stmt::Label { name, body }, span))
+    }
+
+    /// A statement with a block; the answer has how many lines it takes.
+    fn compound(
+        &mut self,
+        line: &mut Cursor<'_>,
+        trees: &[Tree<'_>],
+    ) -> Read<Option<(Stmt, usize)>> {
+        if line.take(&["if"]) {
+            return self.if_(line, trees).map(Some);
+        }
+        if line.is_at(&["loop"]) && line.ahead(1).is_none() {
+            line.advance();
+            let body = self.needed(line, &trees[0], "`loop`");
+            return Ok(Some((Stmt::Loop(body), 1)));
+        }
+        if line.is_at(&["repeat"]) && !matches!(line.ahead(1), Some(Token::Sign("="))) {
+            line.advance();
+            return self.repeat(line, trees).map(Some);
+        }
+        if line.is_at(&["either"]) && line.ahead(1).is_none() {
+            line.advance();
+            return Ok(Some(self.either(line, trees)));
+        }
+        if line.take(&["for", "each"]) {
+            let name = line.name("a name for each")?;
+            line.expect(&["in"])?;
+            let over = line.domain()?;
+            line.end()?;
+            let body = self.needed(line, &trees[0], "`for each`");
+            return Ok(Some((
+                Stmt::ForEach {
+                    binder: Binder { name, over },
+                    body,
+                },
+                1,
+            )));
+        }
+        for (word, of) in [
+            ("else", "`if`"),
+            ("or", "`either`"),
+            ("otherwise", "`repeat`"),
+        ] {
+            if line.is_at(&[word]) {
+                let title = format!("`{word}` without {of}");
+                let label = format!("no {of} stands just above, equally deep");
+                return Err(Diagnostic::new(line.here(), title, label));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The block below a line, which has to be there.
+    fn needed(&mut self, line: &Cursor<'_>, tree: &Tree<'_>, of: &str) -> Block {
+        if tree.below.is_empty() {
+            let title = format!("{of} without a block");
+            self.mistakes.push(
+                Diagnostic::new(line.here(), title, "nothing stands below, deeper")
+                    .help(["indent what belongs to it by two spaces".to_string()]),
+            );
+        }
+        self.block(tree.below)
+    }
+
+    fn if_(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> Read<(Stmt, usize)> {
+        let condition = line.or()?;
+        line.end()?;
+        let mut arms = vec![(condition, self.needed(line, &trees[0], "`if`"))];
+        let mut otherwise = None;
+        let mut used = 1;
+        while let Some(tree) = trees.get(used) {
+            let mut next = Cursor::new(tree.pieces);
+            if otherwise.is_some() || !next.take(&["else"]) {
+                break;
+            }
+            used += 1;
+            if next.take(&["if"]) {
+                match next
+                    .or()
+                    .and_then(|condition| next.end().map(|()| condition))
+                {
+                    Ok(condition) => arms.push((condition, self.needed(&next, tree, "`else if`"))),
+                    Err(mistake) => {
+                        self.mistakes.push(mistake);
+                        self.block(tree.below);
+                    }
+                }
+            } else {
+                if let Err(mistake) = next.end() {
+                    self.mistakes.push(mistake);
+                }
+                otherwise = Some(self.needed(&next, tree, "`else`"));
+            }
+        }
+        Ok((Stmt::If { arms, otherwise }, used))
+    }
+
+    fn repeat(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> Read<(Stmt, usize)> {
+        let times = line.sum()?;
+        line.end()?;
+        let body = self.needed(line, &trees[0], "`repeat`");
+        let mut used = 1;
+        let mut otherwise = None;
+        if let Some(tree) = trees.get(1) {
+            let mut next = Cursor::new(tree.pieces);
+            if next.take(&["otherwise"]) {
+                if let Err(mistake) = next.end() {
+                    self.mistakes.push(mistake);
+                }
+                otherwise = Some(self.needed(&next, tree, "`otherwise`"));
+                used = 2;
+            }
+        }
+        Ok((
+            Stmt::Repeat {
+                times,
+                body,
+                otherwise,
+            },
+            used,
+        ))
+    }
+
+    fn either(&mut self, line: &Cursor<'_>, trees: &[Tree<'_>]) -> (Stmt, usize) {
+        let mut ways = vec![self.needed(line, &trees[0], "`either`")];
+        let mut used = 1;
+        while let Some(tree) = trees.get(used) {
+            let mut next = Cursor::new(tree.pieces);
+            if !(next.take(&["or"]) && next.is_at_end()) {
+                break;
+            }
+            ways.push(self.needed(&next, tree, "`or`"));
+            used += 1;
+        }
+        if ways.len() == 1 {
+            let title = "`either` without `or`";
+            self.mistakes.push(Diagnostic::new(
+                line.here(),
+                title,
+                "there is nothing to choose",
+            ));
+        }
+        (Stmt::Either(ways), used)
+    }
+}
+
+fn token(pieces: &[Piece], at: usize) -> Option<&Token> {
+    pieces.get(at).map(|piece| &piece.token)
+}
+
+impl Cursor<'_> {
+    /// A statement without a block.
+    fn simple(&mut self) -> Read<Stmt> {
+        if let Some(statement) = self.by_keyword()? {
+            return Ok(statement);
+        }
+        self.assignment_or_call()
+    }
+
+    fn by_keyword(&mut self) -> Read<Option<Stmt>> {
+        // A word of the language can be a name as well, where it is assigned to.
+        if matches!(
+            self.ahead(1),
+            Some(Token::Sign("=" | "," | "." | "[" | "("))
+        ) {
+            return Ok(None);
+        }
+        let statement = match self.peek_word() {
+            Some("refuse") => {
+                self.advance();
+                Stmt::Refuse(self.guard()?)
+            }
+            Some("no") if self.word_ahead(1) == Some("answer") => {
+                self.expect(&["no", "answer"])?;
+                Stmt::NoAnswer(self.guard()?)
+            }
+            Some("return") => {
+                self.advance();
+                Stmt::Return(self.list_to_end()?)
+            }
+            Some("raise") => {
+                self.advance();
+                Stmt::Raise(self.place()?)
+            }
+            Some("start") => self.start_()?,
+            Some("stop") => {
+                self.advance();
+                Stmt::Stop(self.optional_place()?)
+            }
+            Some("push") => {
+                self.advance();
+                let value = self.sum_without_call()?;
+                self.expect(&["to"])?;
+                Stmt::Push {
+                    value,
+                    to: self.place()?,
+                }
+            }
+            Some("remove") => {
+                self.advance();
+                let value = self.sum_without_call()?;
+                self.expect(&["from"])?;
+                Stmt::Remove {
+                    value,
+                    from: self.place()?,
+                }
+            }
+            Some("read") => {
+                self.advance();
+                Stmt::Read(self.place()?)
+            }
+            Some("write") => {
+                self.advance();
+                let data = self.place()?;
+                Stmt::Write {
+                    data,
+                    basis: self.basis()?,
+                }
+            }
+            Some("revoke") => {
+                self.advance();
+                Stmt::Revoke(self.place()?)
+            }
+            Some("send") => {
+                self.advance();
+                Stmt::Send(self.call()?)
+            }
+            Some("retry") => self.retry()?,
+            Some("notify") => self.notify()?,
+            Some("await") => self.await_(Vec::new())?,
+            Some("break") => {
+                self.advance();
+                Stmt::Break
+            }
+            Some("continue") => {
+                self.advance();
+                Stmt::Continue
+            }
+            Some("go") => {
+                self.expect(&["go", "to"])?;
+                Stmt::GoTo(self.name("a label")?)
+            }
+            Some("wait") => self.wait()?,
+            Some("want") => {
+                self.advance();
+                Stmt::Want(self.optional_place()?)
+            }
+            Some("drop") => {
+                self.advance();
+                Stmt::Drop(self.optional_place()?)
+            }
+            Some("hold") => self.hold()?,
+            Some("serve") => {
+                self.advance();
+                Stmt::Serve(self.place()?)
+            }
+            Some("effect") => {
+                self.advance();
+                let name = self.name("the name of the effect")?;
+                let job = if self.take(&["for"]) {
+                    Some(self.or()?)
+                } else {
+                    None
+                };
+                Stmt::Effect { name, job }
+            }
+            _ => return Ok(None),
+        };
+        Ok(Some(statement))
+    }
+
+    fn guard(&mut self) -> Read<Guard> {
+        if self.is_at_end() {
+            Ok(Guard::Always)
+        } else if self.take(&["if"]) {
+            Ok(Guard::If(self.or()?))
+        } else if self.take(&["unless"]) {
+            Ok(Guard::Unless(self.or()?))
+        } else if self.take(&["while"]) {
+            Ok(Guard::While(self.or()?))
+        } else {
+            Err(self.unexpected("`if`, `unless`, `while`, or the end of the line"))
+        }
+    }
+
+    fn list_to_end(&mut self) -> Read<Vec<ExprAt>> {
+        let mut values = Vec::new();
+        while !self.is_at_end() {
+            values.push(self.expr()?);
+            if !self.take_sign(",") {
+                break;
+            }
+        }
+        Ok(values)
+    }
+
+    fn start_(&mut self) -> Read<Stmt> {
+        self.advance();
+        let place = self.place()?;
+        if self.take(&["for"]) {
+            return Ok(Stmt::StartTimer {
+                timer: place,
+                length: self.sum()?,
+            });
+        }
+        match place.node {
+            Expr::Name(name) => Ok(Stmt::StartThread(At {
+                node: name,
+                span: place.span,
+            })),
+            _ => Err(self.unexpected("`for` and how long the timer runs")),
+        }
+    }
+
+    /// A value in front of `to` or `from`, which would make a call of it.
+    fn sum_without_call(&mut self) -> Read<ExprAt> {
+        self.place()
+    }
+
+    fn optional_place(&mut self) -> Read<Option<ExprAt>> {
+        if self.is_at_end() {
+            Ok(None)
+        } else {
+            Ok(Some(self.place()?))
+        }
+    }
+
+    fn basis(&mut self) -> Read<Basis> {
+        if self.take(&["blind"]) {
+            Ok(Basis::Blind)
+        } else if self.take(&["from"]) {
+            Ok(Basis::Copy(self.place()?))
+        } else {
+            Ok(Basis::LastRead)
+        }
+    }
+
+    fn retry(&mut self) -> Read<Stmt> {
+        self.advance();
+        let mut targets = Vec::new();
+        if self.has_sign("=") {
+            targets = self.targets()?;
+            self.expect_sign("=")?;
+        }
+        let value = self.or()?;
+        Ok(Stmt::Retry {
+            targets,
+            call: into_call(value)?,
+        })
+    }
+
+    fn has_sign(&self, sign: &str) -> bool {
+        self.rest()
+            .iter()
+            .any(|piece| matches!(&piece.token, Token::Sign(it) if *it == sign))
+    }
+
+    fn targets(&mut self) -> Read<Vec<ExprAt>> {
+        let mut targets = vec![self.place()?];
+        while self.take_sign(",") {
+            targets.push(self.place()?);
+        }
+        Ok(targets)
+    }
+
+    fn notify(&mut self) -> Read<Stmt> {
+        self.advance();
+        let client = self.place()?;
+        self.expect(&["of"])?;
+        let notice = self.name("the name of a notice")?;
+        let value = match self.is_at_end() || self.is_at(&["within"]) {
+            true => None,
+            false => Some(self.sum()?),
+        };
+        let within = if self.take(&["within"]) {
+            Some(self.sum()?)
+        } else {
+            None
+        };
+        Ok(Stmt::Notify {
+            client,
+            notice,
+            value,
+            within,
+        })
+    }
+
+    fn await_(&mut self, targets: Vec<ExprAt>) -> Read<Stmt> {
+        self.advance();
+        let notice = self.name("the name of a notice")?;
+        let within = if self.take(&["within"]) {
+            Some(self.sum()?)
+        } else {
+            None
+        };
+        Ok(Stmt::Await {
+            targets,
+            notice,
+            within,
+        })
+    }
+
+    fn wait(&mut self) -> Read<Stmt> {
+        self.advance();
+        if self.take(&["until"]) {
+            return Ok(Stmt::WaitUntil(self.or()?));
+        }
+        if self.is_at(&["any"]) && self.ahead(1).is_none() {
+            self.advance();
+            return Ok(Stmt::WaitAny);
+        }
+        let least = self.sum()?;
+        let most = match self.take_sign("..") {
+            false => None,
+            true if self.take(&["any"]) => Some(Most::Any),
+            true => Some(Most::Ticks(self.sum()?)),
+        };
+        Ok(Stmt::Wait { least, most })
+    }
+
+    fn hold(&mut self) -> Read<Stmt> {
+        self.advance();
+        let is_clause = |line: &Self| line.is_at(&["while"]) || line.is_at(&["with"]);
+        let lock = match self.is_at_end() || is_clause(self) {
+            true => None,
+            false => Some(self.place()?),
+        };
+        let (mut while_, mut with) = (None, None);
+        loop {
+            if while_.is_none() && self.take(&["while"]) {
+                while_ = Some(self.place()?);
+            } else if with.is_none() && self.take(&["with"]) {
+                with = Some(self.sum()?);
+            } else {
+                return Ok(Stmt::Hold { lock, while_, with });
+            }
+        }
+    }
+
+    /// `a, b = value`, or a call whose answer nobody looks at.
+    fn assignment_or_call(&mut self) -> Read<Stmt> {
+        let begin = self.here();
+        let first_word = self.peek_word().map(str::to_string);
+        if !self.has_sign("=") {
+            let value = self.or();
+            return match value {
+                Ok(value) if is_call(&value) && self.is_at_end() => Ok(Stmt::Do(value)),
+                Ok(value) if self.is_at_end() => Err(Diagnostic::new(
+                    value.span,
+                    "this does nothing",
+                    "expected a statement",
+                )),
+                Ok(_) | Err(_) => Err(self.no_statement(begin, first_word.as_deref())),
+            };
+        }
+        let targets = self.targets()?;
+        self.expect_sign("=")?;
+        if self.is_at(&["await"]) {
+            return self.await_(targets);
+        }
+        if self.take(&["copy", "of"]) {
+            return self.grant(targets, true);
+        }
+        let before = self.mark();
+        let value = self.expr()?;
+        if self.is_at(&["for"]) || self.is_at(&["promised"]) {
+            self.back_to(before);
+            return self.grant(targets, false);
+        }
+        Ok(Stmt::Assign { targets, value })
+    }
+
+    /// `owner = caller for ttl promised p`, from behind the `=` or `copy of`.
+    fn grant(&mut self, targets: Vec<ExprAt>, joins: bool) -> Read<Stmt> {
+        let Ok([target]) = <[ExprAt; 1]>::try_from(targets) else {
+            return Err(self.unexpected("one lock to promise"));
+        };
+        let to = self.or()?;
+        let length = if self.take(&["for"]) {
+            Some(self.sum()?)
+        } else {
+            None
+        };
+        let promised = if self.take(&["promised"]) {
+            Some(self.sum()?)
+        } else {
+            None
+        };
+        Ok(Stmt::Grant {
+            target,
+            to,
+            joins,
+            length,
+            promised,
+        })
+    }
+
+    /// A line that begins no statement.
+    fn no_statement(&self, span: std::ops::Range<usize>, word: Option<&str>) -> Diagnostic {
+        let title = match word {
+            Some(word) => format!("`{word}` begins no statement like this one"),
+            None => "this is no statement".to_string(),
+        };
+        let near = word.and_then(|word| nearest(word, &STATEMENTS));
+        let near = near.map(|near| format!("did you mean `{near}`?"));
+        let foreign = word.and_then(foreign::instead_of).map(str::to_string);
+        Diagnostic::new(span, title, "not understood")
+            .note("a line is a statement (refuse, return, write, wait, hold, …), an assignment, or a call")
+            .help(foreign.or(near))
+    }
+}
+
+fn is_call(value: &ExprAt) -> bool {
+    matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
+}
+
+/// The words that statements begin with.
+const STATEMENTS: [&str; 34] = [
+    "refuse",
+    "return",
+    "raise",
+    "start",
+    "stop",
+    "push",
+    "remove",
+    "read",
+    "write",
+    "revoke",
+    "send",
+    "retry",
+    "notify",
+    "await",
+    "if",
+    "else",
+    "loop",
+    "repeat",
+    "otherwise",
+    "either",
+    "or",
+    "for",
+    "break",
+    "continue",
+    "go",
+    "wait",
+    "want",
+    "hold",
+    "drop",
+    "serve",
+    "effect",
+    "no",
+    "any",
+    "all",
+];
+
+/// The word among these that is nearest to one that was written, if one is near.
+fn nearest<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
+    let distance = |word: &&&str| strsim::damerau_levenshtein(written, word);
+    let near = words.iter().min_by_key(distance)?;
+    (distance(&near) <= 2 && written.len() > 2).then_some(*near)
+}

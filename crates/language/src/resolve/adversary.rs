@@ -1,0 +1,326 @@
+//! What the adversary may do: names become numbers.
+
+use super::env::Env;
+use super::number::number_of;
+use super::report::Report;
+use crate::document::words::{listed, quoted};
+use crate::page::Page;
+use crate::partition::MOST_APART;
+use crate::program::{
+    Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseOf, PauseRule, Service,
+    Thread,
+};
+
+/// The rules of pauses and losses.
+pub(super) fn adversary(
+    page: &Page,
+    env: &Env<'_>,
+    services: &[Service],
+    threads: &[Thread],
+    report: &mut Report,
+) -> Adversary {
+    report.source = None;
+    let mut adversary = Adversary {
+        crashes: env.crashes.clone(),
+        partition: env.partition.clone(),
+        ..Adversary::default()
+    };
+    let apart = page.adversary.apart.iter();
+    let apart: Vec<PauseOf> = apart
+        .filter_map(|name| paused(name, env, threads))
+        .flatten()
+        .collect();
+    for rule in &page.adversary.pauses {
+        let mut of = Vec::new();
+        for name in &rule.of {
+            match paused(name, env, threads) {
+                Some(found) => of.extend(found),
+                None => unknown_pause(name, rule.place, env, report),
+            }
+        }
+        if rule.of.is_empty() {
+            of = (0..env.nodes.len())
+                .filter(|node| env.clients.iter().any(|client| client.node == *node))
+                .map(|node| PauseOf::Node(number_of(node)))
+                .collect();
+        }
+        let mut of: Vec<PauseOf> = of
+            .into_iter()
+            .flat_map(|of| without(of, &apart, env, threads))
+            .collect();
+        of.sort_unstable();
+        of.dedup();
+        adversary.pauses.push(PauseRule {
+            of,
+            count: rule.count,
+            length: rule.length,
+        });
+    }
+    for rule in &page.adversary.losses {
+        let Some(service) = service_named(&rule.service, rule.place, services, report) else {
+            continue;
+        };
+        let operation = match &rule.operation {
+            None => None,
+            Some(name) => {
+                let operations = &services[service].operations;
+                let names: Vec<&str> = operations.iter().map(|one| one.name.as_str()).collect();
+                let found = names.iter().position(|one| one == name);
+                if found.is_none() {
+                    let title = format!(
+                        "the service {} has no operation {}",
+                        quoted(&rule.service),
+                        quoted(name)
+                    );
+                    report
+                        .in_page(rule.place, title)
+                        .nearest(name, &names)
+                        .note(format!("it has {}", listed(&names, "and")));
+                    continue;
+                }
+                found.map(number_of)
+            }
+        };
+        adversary.losses.push(LossRule {
+            service: number_of(service),
+            operation,
+            what: rule.what,
+            budget: rule.budget,
+        });
+    }
+    adversary
+}
+
+fn service_named(
+    name: &str,
+    place: u32,
+    services: &[Service],
+    report: &mut Report,
+) -> Option<usize> {
+    let found = services.iter().position(|one| one.name == name);
+    if found.is_none() {
+        let names: Vec<&str> = services.iter().map(|one| one.name.as_str()).collect();
+        report
+            .in_page(place, format!("there is no service {}", quoted(name)))
+            .nearest(name, &names)
+            .note(format!("there is {}", listed(&names, "and")));
+    }
+    found
+}
+
+/// The rules of crashes and restarts. They are known before any code is looked at: code that asks whether a
+/// server is up depends on them.
+pub(super) fn crashes(page: &Page, env: &Env<'_>, report: &mut Report) -> Vec<CrashRule> {
+    report.source = None;
+    let mut rules = Vec::new();
+    for rule in &page.adversary.crashes {
+        let mut of: Vec<Machine> = Vec::new();
+        for name in &rule.of {
+            let found = machines(name, env);
+            if found.is_empty() {
+                unknown_machine(name, rule.place, env, report);
+            }
+            of.extend(found);
+        }
+        of.sort_unstable();
+        of.dedup();
+        rules.push(CrashRule {
+            of,
+            stays_down: rule.stays_down,
+            count: rule.count,
+        });
+    }
+    rules
+}
+
+/// The rule about partitions. It is known before any code is looked at, likewise.
+pub(super) fn partition(page: &Page, env: &Env<'_>, report: &mut Report) -> Option<PartitionRule> {
+    report.source = None;
+    let rule = page.adversary.partition.as_ref()?;
+    let services = env.services.iter().map(|service| service.name.to_string());
+    let clients = env.clients.iter().map(|client| client.name.clone());
+    let names: Vec<String> = match &rule.between[..] {
+        [] => services.chain(clients).collect(),
+        names => names.to_vec(),
+    };
+    let mut of: Vec<Machine> = names.iter().flat_map(|name| machines(name, env)).collect();
+    of.sort_unstable();
+    of.dedup();
+    let has_server = of.iter().any(|it| matches!(it, Machine::Server(..)));
+    if !has_server || of.len() < 2 {
+        let title = "nothing lies between these".to_string();
+        let mistake = report.in_page(rule.place, title);
+        mistake.help("clients talk to services only: name a service and somebody else");
+    } else if of.len() > MOST_APART {
+        let title = format!("{} are too many to be separated", of.len());
+        let mistake = report.in_page(rule.place, title);
+        mistake.help(format!(
+            "at most {MOST_APART} clients and servers: say who with `between`"
+        ));
+    }
+    Some(PartitionRule {
+        of,
+        count: rule.count,
+        length: rule.length,
+    })
+}
+
+/// What a rule of crashes means by a name.
+fn machines(name: &str, env: &Env<'_>) -> Vec<Machine> {
+    let service = env.service(name);
+    let servers = service.into_iter().flat_map(|service| {
+        let servers = 0..env.services[usize::from(service)].servers;
+        servers.map(move |server| Machine::Server(service, server))
+    });
+    let nodes = nodes_named(name, env).into_iter().map(Machine::Node);
+    servers.chain(nodes).collect()
+}
+
+fn unknown_machine(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
+    let services = env.services.iter().map(|service| service.name);
+    let kinds = env.kinds.iter().map(|kind| kind.name);
+    let known: Vec<&str> = services.chain(kinds).collect();
+    let title = format!("there is nothing named {} to crash", quoted(name));
+    report
+        .in_page(place, title)
+        .nearest(name, &known)
+        .note(format!("it can be {}", listed(&known, "or")));
+}
+
+/// The clients of this name, or of this kind.
+fn clients_named(name: &str, env: &Env<'_>) -> Vec<usize> {
+    let clients = env.clients.iter().enumerate();
+    clients
+        .filter(|(_, client)| client.name == name || env.kinds[client.kind].name == name)
+        .map(|(position, _)| position)
+        .collect()
+}
+
+/// The nodes of the clients of this name or kind, or the node itself.
+fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
+    let clients = clients_named(name, env);
+    let nodes: Vec<usize> = match clients.is_empty() {
+        true => env
+            .nodes
+            .iter()
+            .position(|node| node.name == name)
+            .into_iter()
+            .collect(),
+        false => clients
+            .iter()
+            .map(|client| env.clients[*client].node)
+            .collect(),
+    };
+    nodes.into_iter().map(number_of).collect()
+}
+
+/// What a rule of pauses means by a name.
+fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseOf>> {
+    let nodes = nodes_named(name, env);
+    if !nodes.is_empty() {
+        return Some(nodes.into_iter().map(PauseOf::Node).collect());
+    }
+    let (owner, thread) = match name.split_once('.') {
+        Some((owner, thread)) => (Some(clients_named(owner, env)), thread),
+        None => (None, name),
+    };
+    let found: Vec<PauseOf> = threads
+        .iter()
+        .enumerate()
+        .filter(|(_, one)| one.name == thread)
+        .filter(|(_, one)| {
+            owner
+                .as_ref()
+                .is_none_or(|clients| clients.contains(&usize::from(one.client)))
+        })
+        .map(|(position, _)| PauseOf::Thread(number_of(position)))
+        .collect();
+    (!found.is_empty()).then_some(found)
+}
+
+/// Where threads of a node are set apart, the others are paused one by one.
+fn without(of: PauseOf, apart: &[PauseOf], env: &Env<'_>, threads: &[Thread]) -> Vec<PauseOf> {
+    let PauseOf::Node(node) = of else {
+        return vec![of];
+    };
+    let lives_here = |thread: &Thread| {
+        let client = &env.clients[usize::from(thread.client)];
+        client.node == usize::from(node)
+    };
+    let here = (0..).zip(threads).filter(|(_, thread)| lives_here(thread));
+    let here: Vec<PauseOf> = here.map(|(at, _)| PauseOf::Thread(at)).collect();
+    match here.iter().any(|thread| apart.contains(thread)) {
+        true => here.into_iter().filter(|it| !apart.contains(it)).collect(),
+        false => vec![of],
+    }
+}
+
+fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
+    let mut names: Vec<String> = Vec::new();
+    for kind in &env.kinds {
+        names.push(kind.name.to_string());
+        let named = kind
+            .threads
+            .iter()
+            .filter(|thread| thread.name != kind.name);
+        names.extend(named.map(|thread| format!("{}.{}", kind.name, thread.name)));
+    }
+    names.extend(env.clients.iter().map(|client| client.name.clone()));
+    names.extend(env.nodes.iter().map(|node| node.name.clone()));
+    let mut known: Vec<String> = Vec::new();
+    for name in names {
+        if !known.contains(&name) {
+            known.push(name);
+        }
+    }
+    report
+        .in_page(
+            place,
+            format!("there is nothing named {} to pause", quoted(name)),
+        )
+        .nearest(name, &known)
+        .note(format!("it can be {}", listed(&known, "or")));
+}
+
+/// How often a declared fault may happen.
+pub(super) fn budget(page: &Page, service: &str, fault: &str) -> Bound {
+    let rule = page
+        .adversary
+        .faults
+        .iter()
+        .find(|rule| rule.service == service && rule.fault == fault);
+    match rule {
+        Some(rule) => rule.budget,
+        None => Some(0),
+    }
+}
+
+/// Every allowed fault has to be declared.
+pub(super) fn check_faults(page: &Page, services: &[Service], report: &mut Report) {
+    for rule in &page.adversary.faults {
+        let Some(service) = service_named(&rule.service, rule.place, services, report) else {
+            continue;
+        };
+        let faults = &services[service].faults;
+        if faults.iter().any(|fault| fault.name == rule.fault) {
+            continue;
+        }
+        let names: Vec<&str> = faults.iter().map(|fault| fault.name.as_str()).collect();
+        let title = format!(
+            "the service {} declares no fault {}",
+            quoted(&rule.service),
+            quoted(&rule.fault)
+        );
+        let mistake = report
+            .in_page(rule.place, title)
+            .nearest(&rule.fault, &names);
+        if names.is_empty() {
+            mistake.help(format!(
+                "declare it in its code: `fault {} when …`",
+                rule.fault
+            ));
+        } else {
+            mistake.note(format!("it declares {}", listed(&names, "and")));
+        }
+    }
+}

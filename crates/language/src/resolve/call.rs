@@ -1,0 +1,728 @@
+//! Calls: whom, what with, how many answers, and what becomes of them.
+
+use super::emit::Mark;
+use super::lower::{Bound, Context, Found, Lower, Typed};
+use super::number::number_of;
+use super::spelled;
+use super::types::{Ty, can_be_none, fits, in_words, number, optional};
+use crate::ast::{self, Enough, ExprAt, Gather, Span};
+use crate::document::words::{counted, listed, quoted};
+use crate::program::{self, Answer, DataId, Domain, Expr, Line, Place, ServiceId, Type, Whom};
+
+/// A call whose service, arguments and servers are known.
+pub(super) struct Prepared {
+    service: ServiceId,
+    operation: usize,
+    args: Vec<Expr>,
+    to: Whom,
+    /// How many servers are asked, if that is known.
+    asked: Option<u8>,
+    enough: Option<u8>,
+    within: Option<Expr>,
+}
+
+impl Prepared {
+    fn one_server(&self) -> bool {
+        matches!(self.to, Whom::One(_) | Whom::AnyOne)
+    }
+
+    fn line(self, answer: Answer, into: Vec<Place>) -> program::Call {
+        program::Call {
+            service: self.service,
+            operation: number_of(self.operation),
+            args: self.args,
+            to: self.to,
+            enough: self.enough.unwrap_or(1),
+            answer,
+            into,
+            within: self.within,
+        }
+    }
+}
+
+impl Lower<'_, '_> {
+    /// The call that an expression is, if it is one: `store.read` looks like a field.
+    pub(super) fn as_call(&mut self, expr: &ExprAt) -> Option<ast::Call> {
+        match &expr.node {
+            ast::Expr::Call(call) => Some((**call).clone()),
+            ast::Expr::Field(base, operation) => {
+                let ast::Expr::Name(service) = &base.node else {
+                    return None;
+                };
+                if self.meaning(service).is_some() {
+                    return None;
+                }
+                let known = self.env.service(service);
+                if let Some(number) = known {
+                    let service = &self.env.services[usize::from(number)];
+                    let has =
+                        |name: &str| service.operations.iter().any(|one| one.name.node == name);
+                    let is_field = self
+                        .env
+                        .fields(number.into())
+                        .any(|one| one.name == operation.node);
+                    if is_field && !has(&operation.node) {
+                        return None;
+                    }
+                } else if self.scope.iter().any(|(name, _)| name == service) {
+                    return None;
+                }
+                Some(ast::Call {
+                    service: Some(ast::At {
+                        node: service.clone(),
+                        span: base.span.clone(),
+                    }),
+                    operation: operation.clone(),
+                    args: Vec::new(),
+                    to: ast::Whom::Unsaid,
+                    enough: None,
+                    gather: None,
+                    within: None,
+                })
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether an expression has a call in it.
+    pub(super) fn has_call(&mut self, expr: &ExprAt) -> bool {
+        match &expr.node {
+            ast::Expr::Call(_) => true,
+            ast::Expr::Field(..) => self.as_call(expr).is_some(),
+            ast::Expr::Not(inner) | ast::Expr::Minus(inner) | ast::Expr::IsState(inner, ..) => {
+                self.has_call(inner)
+            }
+            ast::Expr::Binary(one, _, other)
+            | ast::Expr::Index(one, other)
+            | ast::Expr::In(one, other, _) => self.has_call(one) || self.has_call(other),
+            ast::Expr::Choose(one, two, three) => {
+                self.has_call(one) || self.has_call(two) || self.has_call(three)
+            }
+            _ => false,
+        }
+    }
+
+    /// A call in an expression: it is made before, and its answer kept in a local without a name.
+    pub(super) fn call_in_expression(
+        &mut self,
+        call: &ast::Call,
+        expr: &ExprAt,
+        expected: Option<&Type>,
+    ) -> Typed {
+        if let Some(why) = self.no_calls {
+            self.report.error(&expr.span, why);
+            return Typed::unknown();
+        }
+        let Some(prepared) = self.prepared(call, &expr.span, true) else {
+            return Typed::unknown();
+        };
+        let snapshot = match expected {
+            Some(Type::Copy(data)) => Some(*data),
+            _ => None,
+        };
+        let Some((answer, types)) = self.answer(&prepared, call, 1, snapshot, &expr.span) else {
+            return Typed::unknown();
+        };
+        let ty = types.into_iter().next().flatten();
+        let name = self.call_name(call);
+        let local = self.hidden(&name, ty.clone());
+        let place = self.local_place(local, ty.clone().unwrap_or(Type::YesNo));
+        let line = Line::Call(prepared.line(answer, vec![place.clone()]));
+        self.emit.line(line, &expr.span);
+        match ty {
+            Some(ty) => Typed::new(Expr::Load(place), ty),
+            None => Typed::unknown(),
+        }
+    }
+
+    fn call_name(&self, call: &ast::Call) -> String {
+        let operation = &call.operation.node;
+        match &call.service {
+            Some(service) => format!("answer of {}.{operation}", service.node),
+            None => format!("answer of {operation}"),
+        }
+    }
+
+    /// Checks a call, apart from what becomes of its answer.
+    fn prepared(&mut self, call: &ast::Call, span: &Span, waiting: bool) -> Option<Prepared> {
+        let service = self.called_service(call)?;
+        let operation = self.called_operation(service, call)?;
+        if waiting && !self.may_wait(span) {
+            return None;
+        }
+        let args = self.call_arguments(service, operation, call, span);
+        let servers = self.env.services[service].servers;
+        let (to, asked) = self.whom(service, call, span, waiting)?;
+        let enough = match &call.enough {
+            None => asked,
+            Some(enough) => self.enough(enough, servers, asked, span)?,
+        };
+        if waiting
+            && enough.is_none()
+            && call
+                .gather
+                .as_ref()
+                .is_none_or(|one| !matches!(one.node, Gather::Count | Gather::Each))
+        {
+            self.report
+                .error(span, "how many positive answers are enough?")
+                .note("it depends on the state how many servers are asked")
+                .help("say it: `from any`, `from 2`");
+            return None;
+        }
+        let within = match &call.within {
+            None => None,
+            Some(within) => Some(self.ticks(within)?.0),
+        };
+        Some(Prepared {
+            service: number_of(service),
+            operation,
+            args: args?,
+            to,
+            asked,
+            enough,
+            within,
+        })
+    }
+
+    fn may_wait(&mut self, span: &Span) -> bool {
+        match self.context {
+            Context::Thread(..) | Context::Handler(_) => true,
+            Context::Operation(..) | Context::Act(_) => {
+                self.report
+                    .error(span, "a server cannot wait for an answer here")
+                    .help("`send` waits for nothing");
+                false
+            }
+        }
+    }
+
+    fn called_service(&mut self, call: &ast::Call) -> Option<usize> {
+        match (&call.service, self.context.service()) {
+            (Some(name), _) => spelled::known_service(self.env, name, self.report).map(usize::from),
+            (None, Some(service)) => Some(service),
+            (None, None) => {
+                let procedures: Vec<&str> = self.text().procedures.keys().copied().collect();
+                let owners: Vec<&str> = self
+                    .env
+                    .services
+                    .iter()
+                    .filter(|one| {
+                        let name = &call.operation.node;
+                        one.operations.iter().any(|other| other.name.node == *name)
+                    })
+                    .map(|one| one.name)
+                    .collect();
+                let name = &call.operation;
+                let title = format!("there is no procedure {}", quoted(&name.node));
+                let mistake = self
+                    .report
+                    .error(&name.span, title)
+                    .nearest(&name.node, &procedures);
+                if let Some(owner) = owners.first() {
+                    mistake.help(format!("did you mean `{owner}.{}`?", name.node));
+                }
+                None
+            }
+        }
+    }
+
+    fn called_operation(&mut self, service: usize, call: &ast::Call) -> Option<usize> {
+        let operations = &self.env.services[service].operations;
+        let name = &call.operation;
+        let found = operations.iter().position(|one| one.name.node == name.node);
+        if found.is_none() {
+            let names: Vec<&str> = operations
+                .iter()
+                .map(|one| one.name.node.as_str())
+                .collect();
+            let title = format!(
+                "the service {} has no operation {}",
+                quoted(self.env.services[service].name),
+                quoted(&name.node)
+            );
+            let mistake = self
+                .report
+                .error(&name.span, title)
+                .nearest(&name.node, &names);
+            if !names.is_empty() {
+                mistake.note(format!("it has {}", listed(&names, "and")));
+            }
+        }
+        found
+    }
+
+    fn call_arguments(
+        &mut self,
+        service: usize,
+        operation: usize,
+        call: &ast::Call,
+        span: &Span,
+    ) -> Option<Vec<Expr>> {
+        let params = self.env.services[service].operations[operation]
+            .params
+            .clone();
+        let lenient = self.env.services[service].lenient;
+        let left_out = params.get(call.args.len()..).unwrap_or_default();
+        let may_be = lenient && left_out.iter().all(|param| can_be_none(&param.ty));
+        if params.len() < call.args.len() || !(left_out.is_empty() || may_be) {
+            let takes = match params.len() {
+                0 => "takes no arguments".to_string(),
+                1 => "takes one argument".to_string(),
+                n => format!("takes {n} arguments"),
+            };
+            let title = format!(
+                "{} {takes}, not {}",
+                quoted(&call.operation.node),
+                call.args.len()
+            );
+            let span = if call.args.is_empty() {
+                &call.operation.span
+            } else {
+                span
+            };
+            let mistake = self.report.error(span, title);
+            if !params.is_empty() {
+                let names: Vec<&str> = params.iter().map(|param| param.name.as_str()).collect();
+                mistake.note(format!("they are {}", listed(&names, "and")));
+            } else {
+                drop(mistake);
+            }
+            for arg in &call.args {
+                self.expr(arg, None);
+            }
+            return None;
+        }
+        let mut args = Some(Vec::new());
+        for (index, (param, arg)) in params.iter().zip(&call.args).enumerate() {
+            match self.expected(arg, &param.ty) {
+                Some(typed) => {
+                    let variable = super::env::Variable::Argument(service, operation, index);
+                    if let Ty::Is(ty) = &typed.ty
+                        && !self.dead
+                    {
+                        self.env.learn(&variable, &[], ty);
+                    }
+                    if let Some(args) = &mut args {
+                        args.push(typed.expr);
+                    }
+                }
+                None => args = None,
+            }
+        }
+        if let Some(args) = &mut args {
+            args.extend(left_out.iter().map(|_| Expr::Value(program::Value::None)));
+        }
+        args
+    }
+
+    /// Which servers are asked, and how many they are, if that is known.
+    fn whom(
+        &mut self,
+        service: usize,
+        call: &ast::Call,
+        span: &Span,
+        waiting: bool,
+    ) -> Option<(Whom, Option<u8>)> {
+        let servers = self.env.services[service].servers;
+        let server = Type::Server(number_of(service));
+        match &call.to {
+            ast::Whom::Unsaid if servers == 1 => Some((Whom::One(Self::only_server()), Some(1))),
+            ast::Whom::Unsaid if call.enough.is_some() || call.gather.is_some() => {
+                Some((Whom::All, Some(servers)))
+            }
+            ast::Whom::Unsaid => {
+                let name = self.env.services[service].name;
+                let mistake = self.report.error(
+                    span,
+                    format!(
+                        "the service {} has {servers} servers: which are asked?",
+                        quoted(name)
+                    ),
+                );
+                if waiting {
+                    mistake.help("say it: `from majority`, `to all`, `at any server`, `at S`");
+                } else {
+                    mistake.help("say it: `to all`, `to others`, `at any server`, `to S`");
+                }
+                None
+            }
+            ast::Whom::At(expr) | ast::Whom::To(expr) => {
+                let typed = self.expected(expr, &server)?;
+                Some((Whom::One(typed.expr), Some(1)))
+            }
+            ast::Whom::AnyOne => Some((Whom::AnyOne, Some(1))),
+            ast::Whom::All => Some((Whom::All, Some(servers))),
+            ast::Whom::Others => {
+                if self.context.service() != Some(service) {
+                    self.report
+                        .error(span, "`others` are the other servers of the own service")
+                        .help("`to all` asks every server");
+                    return None;
+                }
+                Some((Whom::Others, Some(servers - 1)))
+            }
+            ast::Whom::Those(condition) => {
+                let local = self.hidden("server", Some(server));
+                let saved = self.those.replace((service, local));
+                let no_calls = self.no_calls.replace("no call can stand in this condition");
+                self.scope.push(("server".to_string(), Bound::Local(local)));
+                let typed = self.yes_no(condition);
+                self.scope.pop();
+                self.no_calls = no_calls;
+                self.those = saved;
+                Some((Whom::Those(local, typed.expr), None))
+            }
+        }
+    }
+
+    /// How many positive answers are enough; `None` within if that depends on the state.
+    fn enough(
+        &mut self,
+        enough: &Enough,
+        servers: u8,
+        asked: Option<u8>,
+        span: &Span,
+    ) -> Option<Option<u8>> {
+        match enough {
+            Enough::Majority => Some(Some(servers / 2 + 1)),
+            Enough::All => Some(asked),
+            Enough::Any => Some(Some(1)),
+            Enough::Number(expr) => {
+                let number = self.constant(expr)?;
+                let most = asked.unwrap_or(servers);
+                match u8::try_from(number) {
+                    Ok(number) if (1..=most).contains(&number) => Some(Some(number)),
+                    _ => {
+                        let span = if expr.span.is_empty() {
+                            span
+                        } else {
+                            &expr.span
+                        };
+                        self.report.error(
+                            span,
+                            format!(
+                                "{} of {} can never come",
+                                counted(number, "answer"),
+                                counted(most, "server")
+                            ),
+                        );
+                        None
+                    }
+                }
+            }
+        }
+    }
+
+    /// What the answer amounts to, and the types of its values.
+    fn answer(
+        &mut self,
+        prepared: &Prepared,
+        call: &ast::Call,
+        targets: usize,
+        snapshot: Option<DataId>,
+        span: &Span,
+    ) -> Option<(Answer, Vec<Option<Type>>)> {
+        let service = usize::from(prepared.service);
+        let operation = &self.env.services[service].operations[prepared.operation];
+        let values = operation.answers.clone();
+        let name = operation.name.node.clone();
+        if let Some(gather) = &call.gather {
+            if targets > 1 {
+                self.report
+                    .error(&gather.span, "this is one value, and not several");
+                return None;
+            }
+            return self.gathered(prepared, gather, values, &name);
+        }
+        let Some(values) = values else {
+            // Nothing is known yet of what it answers.
+            return Some((Answer::YesNo, vec![None; targets]));
+        };
+        if !prepared.one_server() {
+            if targets > 1 {
+                self.report
+                    .error(span, "several servers are asked: the answer is yes or no")
+                    .help("for a value, say `highest of`, `lowest of`, `same of` or `each of`");
+                return None;
+            }
+            return Some((Answer::YesNo, vec![Some(Type::YesNo); targets]));
+        }
+        if let (Some(data), [] | [Type::Copy(_)]) = (snapshot, values.as_slice()) {
+            let reads = operation.reads.as_ref().map(|place| place.first);
+            if reads == Some(data) {
+                self.keep_snapshot(service, prepared.operation);
+                return Some((Answer::Value, vec![Some(Type::Copy(data))]));
+            }
+        }
+        // An operation that answers with a snapshot because another caller keeps it says yes to this one.
+        let said = &self.env.services[service].operations[prepared.operation];
+        let values = if said.kept { Vec::new() } else { values };
+        if targets > 1 && targets != values.len() {
+            let has = match values.len() {
+                0 => "no values".to_string(),
+                1 => "one value".to_string(),
+                n => format!("{n} values"),
+            };
+            let title = format!("{} answers with {has}, not with {targets}", quoted(&name));
+            self.report.error(span, title);
+            return None;
+        }
+        if values.is_empty() || targets == 0 {
+            return Some((Answer::YesNo, vec![Some(Type::YesNo); targets]));
+        }
+        if targets != values.len() {
+            let values = counted(values.len(), "value");
+            let title = format!("{} answers with {values}", quoted(&name));
+            self.report
+                .error(span, title)
+                .help("take all of them: `a, b = …`");
+            return None;
+        }
+        let types = values.iter().map(|ty| Some(optional(ty))).collect();
+        Some((Answer::Value, types))
+    }
+
+    fn keep_snapshot(&mut self, service: usize, operation: usize) {
+        let operation = &mut self.env.services[service].operations[operation];
+        if !operation.kept && operation.answers.as_ref().is_some_and(Vec::is_empty) {
+            operation.kept = true;
+            self.env.changed = true;
+        }
+    }
+
+    fn gathered(
+        &mut self,
+        prepared: &Prepared,
+        gather: &ast::At<Gather>,
+        values: Option<Vec<Type>>,
+        name: &str,
+    ) -> Option<(Answer, Vec<Option<Type>>)> {
+        let servers = self.env.services[usize::from(prepared.service)].servers;
+        let most = i32::from(prepared.asked.unwrap_or(servers));
+        if gather.node == Gather::Count {
+            return Some((Answer::Count, vec![Some(number(0, most))]));
+        }
+        let Some(values) = values else {
+            return Some((Answer::Same, vec![None]));
+        };
+        let value = match (values.as_slice(), gather.node) {
+            ([], Gather::Each) => Type::YesNo,
+            ([one], Gather::Each) => optional(one),
+            ([one], _) => one.clone(),
+            (others, _) => {
+                let has = if others.is_empty() {
+                    "no value"
+                } else {
+                    "several values"
+                };
+                self.report.error(
+                    &gather.span,
+                    format!("{} answers with {has}, not with one", quoted(name)),
+                );
+                return None;
+            }
+        };
+        let ordered = matches!(
+            value,
+            Type::Number { .. } | Type::Counter(_) | Type::Instant { .. }
+        );
+        if let Gather::Highest | Gather::Lowest = gather.node
+            && !ordered
+        {
+            let title = format!(
+                "{} answers with {}, which has no order",
+                quoted(name),
+                in_words(&value)
+            );
+            self.report
+                .error(&gather.span, title)
+                .help("`same of` is the value if all are the same");
+            return None;
+        }
+        if let (Gather::Highest | Gather::Lowest, Type::Counter(_)) = (gather.node, &value) {
+            self.compared(&value.clone(), &value);
+        }
+        Some(match gather.node {
+            Gather::Highest => (Answer::Highest, vec![Some(optional(&value))]),
+            Gather::Lowest => (Answer::Lowest, vec![Some(optional(&value))]),
+            Gather::Same => (Answer::Same, vec![Some(optional(&value))]),
+            Gather::Count => (Answer::Count, vec![Some(number(0, most))]),
+            Gather::Each => {
+                let domain = Domain::Server(prepared.service);
+                let table = Type::Table(domain, Box::new(value));
+                (Answer::Each, vec![Some(table)])
+            }
+        })
+    }
+
+    /// A call whose answer goes to targets. Gives what says whether it was positive.
+    pub(super) fn call_into(
+        &mut self,
+        targets: &[ExprAt],
+        call: &ast::Call,
+        span: &Span,
+        tested: bool,
+    ) -> Option<Expr> {
+        let prepared = self.prepared(call, span, true);
+        let found: Vec<Option<Found>> = targets.iter().map(|one| self.target(one)).collect();
+        for one in found.iter().flatten() {
+            self.takes_answer(&one.variable);
+            if found.len() > 1 {
+                // Several values are taken together, whether all are looked at or not.
+                self.reads(one);
+            }
+        }
+        let prepared = prepared?;
+        let snapshot = match found.as_slice() {
+            [
+                Some(Found {
+                    ty: Ty::Is(Type::Copy(data)),
+                    ..
+                }),
+            ] => Some(*data),
+            _ => None,
+        };
+        let (answer, types) = self.answer(&prepared, call, targets.len(), snapshot, span)?;
+        let yes_no = answer == Answer::YesNo;
+        if tested && let Answer::Count | Answer::Each = answer {
+            self.report
+                .error(span, "`retry` repeats a call until it is positive")
+                .note("counting answers, or taking each of them, is always done at once");
+            return None;
+        }
+        if targets.is_empty() {
+            return self.untargeted(prepared, answer, call, span, tested);
+        }
+        let mut into = Vec::new();
+        let mut moved: Vec<(Place, Expr, usize)> = Vec::new();
+        let mut test = None;
+        for (index, (found, ty)) in found.into_iter().zip(types).enumerate() {
+            let found = found?;
+            let (Some(ty), target) = (ty, &targets[index]) else {
+                into.push(found.place);
+                continue;
+            };
+            if let Ty::Is(known) = &found.ty
+                && !fits(known, &ty)
+            {
+                let title = format!("the answer is {}, not {}", in_words(&ty), in_words(known));
+                let mistake = self.report.error(&target.span, title);
+                if ty == Type::YesNo && !call.to.eq(&ast::Whom::Unsaid) {
+                    mistake.help(
+                        "for a value of several servers, say `highest of`, `same of` or `each of`",
+                    );
+                }
+                return None;
+            }
+            self.learn(&found, &Ty::Is(ty.clone()));
+            let direct = can_be_none(&found.place.ty) || yes_no || !can_be_none(&ty) || !tested;
+            let place = if direct {
+                found.place.clone()
+            } else {
+                let name = self.call_name(call);
+                let local = self.hidden(&name, Some(ty.clone()));
+                let place = self.local_place(local, ty.clone());
+                moved.push((found.place.clone(), Expr::Load(place.clone()), index));
+                place
+            };
+            if index == 0 {
+                test = Some(positive(&place, yes_no));
+            }
+            into.push(place);
+        }
+        self.emit
+            .line(Line::Call(prepared.line(answer, into)), span);
+        self.moved = moved
+            .into_iter()
+            .map(|(place, value, _)| (place, value))
+            .collect();
+        Some(test.unwrap_or(Expr::Value(program::Value::YesNo(true))))
+    }
+
+    fn untargeted(
+        &mut self,
+        prepared: Prepared,
+        answer: Answer,
+        call: &ast::Call,
+        span: &Span,
+        tested: bool,
+    ) -> Option<Expr> {
+        if !tested {
+            let line = Line::Call(prepared.line(answer, Vec::new()));
+            self.emit.line(line, span);
+            return Some(Expr::Value(program::Value::YesNo(true)));
+        }
+        let name = self.call_name(call);
+        let local = self.hidden(&name, Some(Type::YesNo));
+        let place = self.local_place(local, Type::YesNo);
+        let line = Line::Call(prepared.line(Answer::YesNo, vec![place.clone()]));
+        self.emit.line(line, span);
+        Some(Expr::Load(place))
+    }
+
+    /// `retry x = CALL`: one attempt a tick until it is positive.
+    pub(super) fn retry(&mut self, targets: &[ExprAt], call: &ast::Call, span: &Span) {
+        if !matches!(self.context, Context::Thread(..)) {
+            self.report
+                .error(span, "only a thread can `retry`: it takes several steps");
+            return;
+        }
+        let again: Mark = self.emit.mark();
+        let done = self.emit.mark();
+        self.emit.place(again);
+        let Some(positive) = self.call_into(targets, call, span, true) else {
+            self.emit.place(done);
+            return;
+        };
+        let negative = Expr::Not(Box::new(positive));
+        self.emit.line(Line::Branch(negative, done), span);
+        self.emit.line(Line::NextTick, span);
+        self.emit.line(Line::Jump(again), span);
+        self.emit.place(done);
+        for (place, value) in std::mem::take(&mut self.moved) {
+            self.emit.line(Line::Set(place, value), span);
+        }
+    }
+
+    /// `send`: a call that waits for nothing.
+    pub(super) fn send(&mut self, call: &ast::Call, span: &Span) {
+        if let Context::Act(_) = self.context {
+            self.report
+                .error(
+                    span,
+                    "nobody has called here, on whose behalf something could be sent",
+                )
+                .note("a server sends on behalf of the caller of an operation");
+            return;
+        }
+        if let Some(gather) = &call.gather {
+            self.report
+                .error(&gather.span, "`send` waits for no answer");
+        }
+        if call.enough.is_some() {
+            self.report
+                .error(span, "`send` waits for no answer")
+                .help("leave out `from …`; say `to all` for all servers");
+            return;
+        }
+        if let Some(prepared) = self.prepared(call, span, false) {
+            let prepared = Prepared {
+                enough: Some(0),
+                ..prepared
+            };
+            let line = Line::Send(prepared.line(Answer::YesNo, Vec::new()));
+            self.emit.line(line, span);
+        }
+    }
+}
+
+/// Whether a call was answered positively, by what its answer put into its first place.
+fn positive(place: &Place, yes_no: bool) -> Expr {
+    let value = Expr::Load(place.clone());
+    if yes_no {
+        return value;
+    }
+    let none = Expr::Value(program::Value::None);
+    Expr::Not(Box::new(Expr::Is(Box::new(value), Box::new(none))))
+}

@@ -1,0 +1,349 @@
+//! Which clocks can differ from true time, and how: from what the page says and what code depends on.
+//!
+//! A clock on which nothing depends is none: where it stands makes no difference. Rates matter where
+//! something runs on a clock (a timer, a lease, a wait); how far it is off only where code reads it (`now`).
+
+use super::number::number_of;
+use super::report::Report;
+use super::walk;
+use crate::clocks::{Clock, ClockOf, Clocks, JumpRule, Rate, beats};
+use crate::document::words::{listed, quoted};
+use crate::page::{ClockPage, Offset, Page};
+use crate::program::{Base, Code, CodeId, Expr, Line, Program, Ticks, Type, Value, Variable};
+
+/// How much longer than its text says a timer can run, because its clock is set back.
+pub(super) fn set_back(page: &Page) -> Ticks {
+    let jumps = page.adversary.clocks.iter();
+    let jumps = jumps.filter_map(|clock| clock.jump.as_ref());
+    let back = jumps.map(|(jump, _)| jump.back.saturating_mul(jump.times.unwrap_or(1)));
+    back.max().unwrap_or(0)
+}
+
+/// How far two readings of the same moment can be apart.
+pub(super) fn spread(page: &Page) -> Ticks {
+    let far = |clock: &ClockPage| {
+        let offset = match clock.offset.as_ref().map(|(offset, _)| offset) {
+            Some(Offset::Apart(ticks)) => *ticks,
+            Some(Offset::OneOf(all)) => {
+                let all = all.iter().map(|ahead| ahead.unsigned_abs());
+                all.max().unwrap_or(0)
+            }
+            Some(Offset::Any) | None => 0,
+        };
+        let jumps = clock.jump.as_ref().map_or(0, |(jump, _)| {
+            let far = jump.ahead.max(jump.back);
+            far.saturating_mul(jump.times.unwrap_or(1))
+        });
+        offset.saturating_add(jumps)
+    };
+    let far = page.adversary.clocks.iter().map(far).max().unwrap_or(0);
+    far.saturating_mul(2)
+}
+
+/// Somebody who has a clock, and what depends on it.
+struct Owner {
+    of: ClockOf,
+    name: String,
+    /// By which names a table can mean it, the nearest first.
+    names: Vec<String>,
+    /// Whether something runs on it.
+    runs: bool,
+    /// Whether code reads it.
+    reads: bool,
+}
+
+/// The clocks of a program.
+pub(super) fn clocks(page: &Page, program: &Program, report: &mut Report) -> Clocks {
+    report.source = None;
+    let pages = &page.adversary.clocks;
+    let owners: Vec<Owner> = owners(program)
+        .into_iter()
+        .filter(|owner| owner.runs || owner.reads)
+        .collect();
+    let mut clocks = Clocks::default();
+    let mut jumping: Vec<(u32, JumpRule)> = Vec::new();
+    let readers: Vec<&Owner> = owners.iter().filter(|owner| owner.reads).collect();
+    let apart = readers.iter().map(|owner| match offset_of(pages, owner) {
+        Some((Offset::Apart(ticks), _)) => i16::try_from(*ticks).ok(),
+        _ => None,
+    });
+    // The most that two clocks may be apart, if all that are read say so.
+    let widest = apart.collect::<Option<Vec<i16>>>();
+    let widest = widest.and_then(|all| all.into_iter().max());
+    clocks.relative = widest.is_some();
+    for owner in &owners {
+        let rates = narrowest(pages, owner, |page| page.rate.as_ref()).filter(|_| owner.runs);
+        let rates = rates.filter(|(rates, _)| rates[..] != [Rate::TRUE]);
+        let offset = offset_of(pages, owner).filter(|_| owner.reads && readers.len() > 1);
+        let jump = narrowest(pages, owner, |page| page.jump.as_ref());
+        let jump = jump.filter(|(jump, _)| jump.times != Some(0) && jump.ahead + jump.back > 0);
+        if rates.is_none() && offset.is_none() && jump.is_none() {
+            continue;
+        }
+        if let Some((_, place)) = rates.filter(|_| owner.reads) {
+            drifts_away(report, *place, &owner.name);
+        }
+        let (ahead, apart) = match offset {
+            None => (vec![0], None),
+            Some((Offset::OneOf(all), _)) => (all.clone(), None),
+            Some((Offset::Apart(ticks), _)) => {
+                let own = i16::try_from(*ticks).unwrap_or(i16::MAX);
+                let all = widest.map_or(-own..=own, |widest| 0..=widest);
+                (all.collect(), Some(*ticks))
+            }
+            Some((Offset::Any, place)) => {
+                needs_bound(report, *place, &owner.name);
+                (vec![0], None)
+            }
+        };
+        let number = number_of(clocks.all.len());
+        if let Some((jump, place)) = jump {
+            if jump.times.is_none() && (jump.back > 0 || owner.reads) {
+                jumps_without_end(report, *place);
+            }
+            match jumping.iter_mut().find(|(known, _)| known == place) {
+                Some((_, rule)) => rule.of.push(number),
+                None => jumping.push((
+                    *place,
+                    JumpRule {
+                        of: vec![number],
+                        ahead: jump.ahead,
+                        back: jump.back,
+                        times: jump.times,
+                    },
+                )),
+            }
+        }
+        clocks.all.push(Clock {
+            of: owner.of,
+            name: owner.name.clone(),
+            beats: beats(rates.map_or(&[Rate::TRUE], |(rates, _)| rates)),
+            ahead,
+            apart,
+            is_read: owner.reads,
+        });
+    }
+    clocks.jumps = jumping.into_iter().map(|(_, rule)| rule).collect();
+    clocks
+}
+
+/// What the nearest table that says anything of it says.
+fn narrowest<'p, T>(
+    pages: &'p [ClockPage],
+    owner: &Owner,
+    what: impl Fn(&'p ClockPage) -> Option<&'p T>,
+) -> Option<&'p T> {
+    let named = |name: &String| {
+        let mut pages = pages.iter();
+        pages.find_map(|page| what(page).filter(|_| page.of.as_ref() == Some(name)))
+    };
+    let of_all = || {
+        let mut pages = pages.iter();
+        pages.find_map(|page| what(page).filter(|_| page.of.is_none()))
+    };
+    owner.names.iter().find_map(named).or_else(of_all)
+}
+
+/// How far a clock is off, if it is.
+fn offset_of<'p>(pages: &'p [ClockPage], owner: &Owner) -> Option<&'p (Offset, u32)> {
+    let offset = narrowest(pages, owner, |page| page.offset.as_ref());
+    offset.filter(|(offset, _)| *offset != Offset::Apart(0) && *offset != Offset::OneOf(vec![0]))
+}
+
+fn drifts_away(report: &mut Report, place: u32, name: &str) {
+    let title = format!(
+        "the clock of {} is read, and drifts away without end",
+        quoted(name)
+    );
+    report
+        .in_page(place, title)
+        .label("no bound holds for how far it is off")
+        .note("`now` is compared with other readings; a rate is for timers, waits and leases")
+        .help("say how far clocks are apart with `offset`, or give the rate to others: `[clock.NAME]`");
+}
+
+fn needs_bound(report: &mut Report, place: u32, name: &str) {
+    let title = format!("how far can the clock of {} be off?", quoted(name));
+    report
+        .in_page(place, title)
+        .label("code reads it, so that it matters")
+        .note("`\"any\"` is for clocks that nobody compares with others")
+        .help("write how many ticks clocks are apart at most, such as `offset = 3`");
+}
+
+fn jumps_without_end(report: &mut Report, place: u32) {
+    report
+        .in_page(place, "how often can a clock jump?")
+        .label("each jump takes it further away")
+        .note("any number of jumps is for clocks that are never set back, and that no code reads")
+        .help("write a number, such as `times = 1`");
+}
+
+/// Everybody who has a clock.
+fn owners(program: &Program) -> Vec<Owner> {
+    let mut owners = Vec::new();
+    for (service, known) in (0u8..).zip(&program.services) {
+        let codes: Vec<CodeId> = known.operations.iter().map(|one| one.code).collect();
+        let acts = known.acts.iter().map(|act| act.code);
+        let faults = known.faults.iter().map(|fault| fault.code);
+        let codes: Vec<CodeId> = codes.into_iter().chain(acts).chain(faults).collect();
+        let conditions = known.acts.iter().map(|act| &act.condition);
+        let guards = known
+            .faults
+            .iter()
+            .filter_map(|fault| fault.condition.as_ref());
+        let reads = codes.iter().any(|code| reads_clock(program, *code))
+            || conditions.chain(guards).any(is_read);
+        let runs = |shared: bool| {
+            let variables = if shared { &known.shared } else { &known.state };
+            let grants = |code: &CodeId| has_leases(program, *code, shared);
+            has_timers(variables) || codes.iter().any(grants)
+        };
+        let is_single = known.servers == 1;
+        let mut late = known.acts.iter().filter(|act| act.within > 0);
+        let of_shared = runs(true) || late.clone().any(|act| !act.of_each_server);
+        let runs = runs(false)
+            || codes
+                .iter()
+                .any(|code| has_timers_or_waits(program, *code, 0))
+            || late.any(|act| act.of_each_server)
+            || is_single && of_shared;
+        for server in 0..known.servers {
+            let name = match known.servers {
+                1 => known.name.clone(),
+                _ => format!("{} {}", known.name, server + 1),
+            };
+            owners.push(Owner {
+                of: ClockOf::Server(service, server),
+                name,
+                names: vec![known.name.clone()],
+                runs,
+                reads,
+            });
+        }
+        if !is_single {
+            owners.push(Owner {
+                of: ClockOf::Shared(service),
+                name: format!("all {}", known.name),
+                names: vec![known.name.clone()],
+                runs: of_shared,
+                reads: false,
+            });
+        }
+    }
+    for (node, known) in (0u8..).zip(&program.nodes) {
+        let clients: Vec<_> = program
+            .clients
+            .iter()
+            .filter(|one| one.node == node)
+            .collect();
+        let kinds: Vec<_> = clients
+            .iter()
+            .map(|one| &program.kinds[usize::from(one.kind)])
+            .collect();
+        let threads = kinds
+            .iter()
+            .flat_map(|kind| kind.threads.iter().map(|one| one.code));
+        let handlers = kinds
+            .iter()
+            .flat_map(|kind| kind.handlers.iter().map(|one| one.code));
+        let codes: Vec<CodeId> = threads.chain(handlers).collect();
+        let names = clients.iter().map(|client| client.name.clone());
+        let of_kinds = kinds.iter().map(|kind| kind.name.clone());
+        owners.push(Owner {
+            of: ClockOf::Node(node),
+            name: known.name.clone(),
+            names: names.chain([known.name.clone()]).chain(of_kinds).collect(),
+            runs: has_timers(&known.state)
+                || kinds.iter().any(|kind| has_timers(&kind.state))
+                || codes
+                    .iter()
+                    .any(|code| has_timers_or_waits(program, *code, 1)),
+            reads: codes.iter().any(|code| reads_clock(program, *code)),
+        });
+    }
+    owners
+}
+
+fn has_timers(variables: &[Variable]) -> bool {
+    fn is_timer(ty: &Type) -> bool {
+        match ty {
+            Type::Timer(_) => true,
+            Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => is_timer(of),
+            Type::Record(fields) => fields.iter().any(|(_, ty)| is_timer(ty)),
+            _ => false,
+        }
+    }
+    variables.iter().any(|variable| is_timer(&variable.ty))
+}
+
+fn code(program: &Program, code: CodeId) -> &Code {
+    &program.codes[usize::from(code)]
+}
+
+/// Whether code promises a lock for a time: in a field that its servers share, or that each has.
+fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
+    let mut lines = code(program, id).lines.iter();
+    lines.any(|line| match line {
+        Line::Grant { place, length, .. } => {
+            length.is_some() && shared == matches!(place.base, Base::Shared(_))
+        }
+        _ => false,
+    })
+}
+
+/// Whether code has timers of its own, or waits for more ticks than this.
+fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
+    let is_short =
+        |expr: &Expr| matches!(expr, Expr::Value(Value::Number(ticks)) if *ticks <= pace);
+    let waits = |line: &Line| match line {
+        Line::Wait { least, most } => {
+            !is_short(least) || most.as_ref().is_some_and(|most| !is_short(most))
+        }
+        Line::Await { within, .. } => within.is_some(),
+        // Only for an answer that travels does anybody wait.
+        Line::Call(call) => call.within.is_some() && program.network.delay(call.service).is_some(),
+        _ => false,
+    };
+    let code = code(program, id);
+    has_timers(&code.locals) || code.lines.iter().any(waits)
+}
+
+/// Whether code reads the clock of whoever executes it.
+fn reads_clock(program: &Program, id: CodeId) -> bool {
+    let mut found = false;
+    for line in &code(program, id).lines {
+        walk::each_expr(line, &mut |part| found |= *part == Expr::Now);
+    }
+    found
+}
+
+fn is_read(expr: &Expr) -> bool {
+    let mut found = false;
+    walk::each_part(expr, &mut |part| found |= *part == Expr::Now);
+    found
+}
+
+/// Tables have to mean somebody who has a clock.
+pub(super) fn check_names(page: &Page, program: &Program, report: &mut Report) {
+    let owners = owners(program);
+    let mut names: Vec<&str> = Vec::new();
+    for name in owners.iter().flat_map(|owner| &owner.names) {
+        if !names.contains(&name.as_str()) {
+            names.push(name);
+        }
+    }
+    for clock in &page.adversary.clocks {
+        if let Some(of) = &clock.of
+            && !names.contains(&of.as_str())
+        {
+            report
+                .in_page(
+                    clock.place,
+                    format!("nobody named {} has a clock", quoted(of)),
+                )
+                .nearest(of, &names)
+                .note(format!("there are clocks of {}", listed(&names, "and")));
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! Constant expressions: numbers, yes and no, words, parameters, and what can be computed of them.
+
+use std::collections::BTreeSet;
+
+use super::report::Report;
+use crate::ast::{At, BinaryOp, Expr, ExprAt, Span};
+use crate::document::words::{did_you_mean, quoted};
+use crate::foreign;
+use crate::page::{Constant, Parameter};
+
+/// Why something is not a constant.
+#[derive(Debug)]
+pub(super) struct NotConstant {
+    span: Span,
+    title: String,
+    help: Option<String>,
+}
+
+impl NotConstant {
+    fn new(span: &Span, title: impl Into<String>) -> NotConstant {
+        NotConstant {
+            span: span.clone(),
+            title: title.into(),
+            help: None,
+        }
+    }
+
+    /// Reports it.
+    pub(super) fn report(self, report: &mut Report) {
+        let mistake = report.error(&self.span, self.title);
+        if let Some(help) = self.help {
+            mistake.help(help);
+        }
+    }
+}
+
+/// The parameters that a code text sees: its own before those of the file.
+pub(super) type Parameters<'p> = Vec<&'p Parameter>;
+
+/// Finds a parameter, and notes that it is used.
+pub(super) fn find<'p>(
+    name: &str,
+    parameters: &Parameters<'p>,
+    used: &mut BTreeSet<u32>,
+) -> Option<&'p Parameter> {
+    let found = parameters
+        .iter()
+        .find(|parameter| parameter.name == name)
+        .copied()?;
+    used.insert(found.place);
+    Some(found)
+}
+
+/// The value of a constant expression.
+pub(super) fn evaluate(
+    expr: &ExprAt,
+    parameters: &Parameters<'_>,
+    used: &mut BTreeSet<u32>,
+) -> Result<Constant, NotConstant> {
+    match &expr.node {
+        Expr::Number(number) => Ok(Constant::Number(*number)),
+        Expr::Yes => Ok(Constant::YesNo(true)),
+        Expr::No => Ok(Constant::YesNo(false)),
+        Expr::Name(name) => match find(name, parameters, used) {
+            Some(parameter) => Ok(parameter.value.clone()),
+            None => Err(NotConstant {
+                help: meant(name, parameters),
+                ..NotConstant::new(
+                    &expr.span,
+                    format!(
+                        "{} is no parameter: a constant is needed here",
+                        quoted(name)
+                    ),
+                )
+            }),
+        },
+        Expr::Minus(inner) => {
+            let value = number(inner, parameters, used)?;
+            Ok(Constant::Number(-value))
+        }
+        Expr::Not(inner) => match evaluate(inner, parameters, used)? {
+            Constant::YesNo(value) => Ok(Constant::YesNo(!value)),
+            _ => Err(NotConstant::new(&inner.span, "this has to be yes or no")),
+        },
+        Expr::Choose(yes, condition, no) => match evaluate(condition, parameters, used)? {
+            Constant::YesNo(true) => evaluate(yes, parameters, used),
+            Constant::YesNo(false) => evaluate(no, parameters, used),
+            _ => Err(NotConstant::new(
+                &condition.span,
+                "this has to be yes or no",
+            )),
+        },
+        Expr::Binary(left, operator, right) => {
+            binary(&expr.span, left, operator, right, parameters, used)
+        }
+        _ => Err(NotConstant::new(
+            &expr.span,
+            "a constant is needed here: numbers, parameters, and what can be computed of them",
+        )),
+    }
+}
+
+/// What a name was probably meant for that is no parameter.
+fn meant(name: &str, parameters: &Parameters<'_>) -> Option<String> {
+    let names = || parameters.iter().map(|one| one.name.as_str());
+    foreign::minus(name, |part| names().any(|known| known == part))
+        .or_else(|| foreign::instead_of(name).map(str::to_string))
+        .or_else(|| did_you_mean(name, names()))
+}
+
+/// A constant number.
+pub(super) fn number(
+    expr: &ExprAt,
+    parameters: &Parameters<'_>,
+    used: &mut BTreeSet<u32>,
+) -> Result<i64, NotConstant> {
+    match evaluate(expr, parameters, used)? {
+        Constant::Number(number) => Ok(number),
+        Constant::YesNo(_) | Constant::Word(_) => {
+            Err(NotConstant::new(&expr.span, "this has to be a number"))
+        }
+    }
+}
+
+fn binary(
+    span: &Span,
+    left: &ExprAt,
+    operator: &At<BinaryOp>,
+    right: &ExprAt,
+    parameters: &Parameters<'_>,
+    used: &mut BTreeSet<u32>,
+) -> Result<Constant, NotConstant> {
+    if let BinaryOp::Is | BinaryOp::IsNot | BinaryOp::And | BinaryOp::Or = operator.node {
+        let one = evaluate(left, parameters, used)?;
+        let other = evaluate(right, parameters, used)?;
+        return match (operator.node, &one, &other) {
+            (BinaryOp::Is, _, _) => Ok(Constant::YesNo(one == other)),
+            (BinaryOp::IsNot, _, _) => Ok(Constant::YesNo(one != other)),
+            (BinaryOp::And, Constant::YesNo(a), Constant::YesNo(b)) => {
+                Ok(Constant::YesNo(*a && *b))
+            }
+            (BinaryOp::Or, Constant::YesNo(a), Constant::YesNo(b)) => Ok(Constant::YesNo(*a || *b)),
+            _ => Err(NotConstant::new(span, "both sides have to be yes or no")),
+        };
+    }
+    let one = number(left, parameters, used)?;
+    let other = number(right, parameters, used)?;
+    let too_large = || NotConstant::new(span, "this is too large");
+    match operator.node {
+        BinaryOp::Plus => one
+            .checked_add(other)
+            .map(Constant::Number)
+            .ok_or_else(too_large),
+        BinaryOp::Minus => one
+            .checked_sub(other)
+            .map(Constant::Number)
+            .ok_or_else(too_large),
+        BinaryOp::Times => one
+            .checked_mul(other)
+            .map(Constant::Number)
+            .ok_or_else(too_large),
+        BinaryOp::Over => divided(span, one, other),
+        BinaryOp::Less => Ok(Constant::YesNo(one < other)),
+        BinaryOp::AtMost => Ok(Constant::YesNo(one <= other)),
+        BinaryOp::Greater => Ok(Constant::YesNo(one > other)),
+        BinaryOp::AtLeast | BinaryOp::And | BinaryOp::Or | BinaryOp::Is | BinaryOp::IsNot => {
+            Ok(Constant::YesNo(one >= other))
+        }
+    }
+}
+
+fn divided(span: &Span, one: i64, other: i64) -> Result<Constant, NotConstant> {
+    if other == 0 {
+        return Err(NotConstant::new(span, "this divides by zero"));
+    }
+    if one % other != 0 {
+        return Err(NotConstant {
+            help: Some(
+                "choose parameters for which it does: ticks and bounds are whole numbers"
+                    .to_string(),
+            ),
+            ..NotConstant::new(span, format!("{one} / {other} does not come out even"))
+        });
+    }
+    Ok(Constant::Number(one / other))
+}

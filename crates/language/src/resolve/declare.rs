@@ -1,0 +1,796 @@
+//! Declarations: what there is, before any code is looked at.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::env::{
+    ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape, Text,
+    ThreadEnv, VariableEnv, innermost,
+};
+use super::number::number_of;
+use super::report::Report;
+use super::size;
+use super::spelled::{self, Owner};
+use super::types::initial;
+use crate::ast::{self, Item, Span, StateKind};
+use crate::document::words::{listed, quoted};
+use crate::limits;
+use crate::page::{Page, Parameter};
+use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Type};
+
+/// Words that no name can be.
+const RESERVED: [&str; 16] = [
+    "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
+    "client", "server", "id", "counter", "timer",
+];
+
+/// Everything that the page and its code declare.
+pub(super) fn declare<'p>(page: &'p Page, report: &mut Report) -> Env<'p> {
+    let mut env = Env {
+        page,
+        services: Vec::new(),
+        kinds: Vec::new(),
+        nodes: Vec::new(),
+        clients: Vec::new(),
+        locks: Vec::new(),
+        data: Vec::new(),
+        shapes: BTreeMap::new(),
+        notices: Vec::new(),
+        effects: Vec::new(),
+        counters: Counters::default(),
+        locals: BTreeMap::new(),
+        assigned: BTreeMap::new(),
+        read: BTreeSet::new(),
+        used: BTreeSet::new(),
+        records: BTreeMap::new(),
+        procedure_params: BTreeMap::new(),
+        used_procedures: BTreeSet::new(),
+        tokens: BTreeMap::new(),
+        growing: None,
+        lengths: Vec::new(),
+        promises: Vec::new(),
+        changed: false,
+        shift: 0,
+        code_size: 0,
+        state_size: 0,
+        crashes: Vec::new(),
+        partition: None,
+    };
+    for parameter in all_parameters(page) {
+        if let Some(words) = &parameter.one_of
+            && let Err(error) = limits::WORDS.check(words.len(), &(0..0))
+        {
+            report
+                .in_page(parameter.place, error.title)
+                .note(error.notes.concat())
+                .help(error.help.concat());
+        }
+        if RESERVED.contains(&parameter.name.as_str()) {
+            let title = format!("{} cannot be a name", quoted(&parameter.name));
+            report.in_page(parameter.place, title).note(format!(
+                "these words are taken: {}",
+                listed(RESERVED, "and")
+            ));
+        }
+    }
+    for service in &page.services {
+        let text = text_of(page, service.source, &service.parameters, report);
+        env.services.push(ServiceEnv {
+            name: &service.name,
+            servers: service.servers.max(1),
+            lenient: service.lenient,
+            text,
+            state: Vec::new(),
+            shared: Vec::new(),
+            operations: Vec::new(),
+        });
+    }
+    clients(&mut env, page, report);
+    for service in 0..env.services.len() {
+        protected(&mut env, service, report);
+    }
+    env.lengths = vec![(0, false); env.locks.len()];
+    env.promises = vec![(0, false); env.locks.len()];
+    for service in 0..env.services.len() {
+        service_state(&mut env, service, report);
+    }
+    guards(&mut env, report);
+    for service in 0..env.services.len() {
+        operations(&mut env, service, report);
+    }
+    for kind in 0..env.kinds.len() {
+        client_state(&mut env, kind, report);
+    }
+    for node in &page.nodes {
+        node_state(&mut env, node, report);
+    }
+    env.crashes = super::adversary::crashes(page, &env, report);
+    env.partition = super::adversary::partition(page, &env, report);
+    env
+}
+
+/// The parameters of the file, of library pieces and of copies.
+pub(super) fn all_parameters(page: &Page) -> impl Iterator<Item = &Parameter> {
+    let copies = page.clients.iter().flat_map(|client| &client.copies);
+    page.parameters
+        .iter()
+        .chain(page.services.iter().flat_map(|service| &service.parameters))
+        .chain(copies.flat_map(|copy| &copy.parameters))
+}
+
+fn items(page: &Page, source: u16) -> &[ast::At<Item>] {
+    page.sources
+        .get(usize::from(source))
+        .map_or(&[], |source| source.code.items.as_slice())
+}
+
+/// What a text declares for itself: records and procedures.
+fn text_of<'p>(page: &'p Page, source: u16, own: &'p [Parameter], report: &mut Report) -> Text<'p> {
+    report.source = Some(source);
+    let mut text = Text {
+        source,
+        parameters: own.iter().chain(&page.parameters).collect(),
+        records: BTreeMap::new(),
+        procedures: BTreeMap::new(),
+    };
+    for item in items(page, source) {
+        match &item.node {
+            Item::Record { name, fields } => {
+                let known = text.records.insert(&name.node, fields);
+                known.iter().for_each(|_| twice(name, "record", report));
+            }
+            Item::Procedure { name, params, body } => {
+                free(name, &text.parameters, report);
+                let procedure = Procedure { name, params, body };
+                if text.procedures.insert(&name.node, procedure).is_some() {
+                    twice(name, "procedure", report);
+                }
+            }
+            _ => {}
+        }
+    }
+    text
+}
+
+fn twice(name: &ast::Name, what: &str, report: &mut Report) {
+    let title = format!("there are two {what}s named {}", quoted(&name.node));
+    report.error(&name.span, title);
+}
+
+/// A name that is declared must not be a word of the language or the name of a parameter.
+pub(super) fn free(name: &ast::Name, parameters: &[&Parameter], report: &mut Report) -> bool {
+    if RESERVED.contains(&name.node.as_str()) {
+        let title = format!("{} cannot be a name", quoted(&name.node));
+        report.error(&name.span, title).note(format!(
+            "these words are taken: {}",
+            listed(RESERVED, "and")
+        ));
+        return false;
+    }
+    if parameters.iter().any(|one| one.name == name.node) {
+        let title = format!("{} is already the name of a parameter", quoted(&name.node));
+        report
+            .error(&name.span, title)
+            .help("a name means one thing only; choose another one here");
+        return false;
+    }
+    true
+}
+
+fn clients<'p>(env: &mut Env<'p>, page: &'p Page, report: &mut Report) {
+    let mut nodes: Vec<String> = Vec::new();
+    let mut node = |name: &str| {
+        let known = nodes.iter().position(|one| one == name);
+        known.unwrap_or_else(|| {
+            nodes.push(name.to_string());
+            nodes.len() - 1
+        })
+    };
+    for client in &page.clients {
+        let first = env.kinds.len();
+        // Copies are of one kind if they have the same parameters, and see the variables of the same node.
+        let mut groups = Vec::new();
+        for copy in &client.copies {
+            let of_copy: Vec<_> = copy
+                .parameters
+                .iter()
+                .map(|one| (one.name.as_str(), &one.value))
+                .collect();
+            let on = client.node_of(copy);
+            let of_copy = (of_copy, on);
+            let known = groups.iter().position(|group| *group == of_copy);
+            let group = known.unwrap_or_else(|| {
+                groups.push(of_copy);
+                env.kinds.push(kind(page, client, &copy.parameters, report));
+                groups.len() - 1
+            });
+            // Copies that are alike share their code, so a use of a parameter counts for all.
+            env.clients.push(ClientEnv {
+                name: copy.name.clone(),
+                kind: first + group,
+                node: node(on.unwrap_or(&copy.name)),
+            });
+            env.kinds[first + group].node = on.map(&mut node);
+        }
+    }
+    for named in &page.nodes {
+        node(&named.name);
+    }
+    env.nodes = nodes
+        .into_iter()
+        .map(|name| NodeEnv {
+            name,
+            state: Vec::new(),
+        })
+        .collect();
+}
+
+fn kind<'p>(
+    page: &'p Page,
+    client: &'p crate::page::ClientPage,
+    own: &'p [Parameter],
+    report: &mut Report,
+) -> KindEnv<'p> {
+    let text = text_of(page, client.source, own, report);
+    let mut threads: Vec<ThreadEnv<'p>> = Vec::new();
+    for item in items(page, client.source) {
+        match &item.node {
+            Item::Thread {
+                name,
+                stopped,
+                body,
+            } => {
+                if let Some(name) = name {
+                    free(name, &text.parameters, report);
+                    if threads.iter().any(|thread| thread.name == name.node) {
+                        twice(name, "thread", report);
+                    }
+                }
+                let named = name.as_ref().map_or(&client.name, |name| &name.node);
+                threads.push(ThreadEnv {
+                    name: named.clone(),
+                    stopped: *stopped,
+                    body,
+                });
+            }
+            Item::Operation { .. } | Item::When { .. } | Item::Fault { .. } => {
+                misplaced(item, "belongs to a service, and this is a client", report);
+            }
+            _ => {}
+        }
+    }
+    if threads.is_empty() {
+        let title = format!("the client {} does nothing", quoted(&client.name));
+        report
+            .error(&(0..0), title)
+            .help("write what it does, beginning with `loop` or with `thread NAME`");
+    }
+    KindEnv {
+        name: &client.name,
+        text,
+        state: Vec::new(),
+        threads,
+        node: None,
+        any_pace: client.any_pace,
+    }
+}
+
+/// The first words of a declaration, to be underlined.
+pub(super) fn head(span: &Span) -> Span {
+    span.start..span.end.min(span.start + 4)
+}
+
+fn misplaced(item: &ast::At<Item>, why: &str, report: &mut Report) {
+    report.error(&head(&item.span), format!("this {why}"));
+}
+
+/// The fields of a text's state blocks, and whether they are shared and survive a restart.
+fn state_fields(page: &Page, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
+    let blocks = items(page, source)
+        .iter()
+        .filter_map(|item| match &item.node {
+            Item::State { kind, fields } => Some((*kind, fields)),
+            _ => None,
+        });
+    blocks
+        .flat_map(|(kind, fields)| fields.iter().map(move |field| (kind, field)))
+        .collect()
+}
+
+/// The locks and protected values of a service.
+fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
+    let page = env.page;
+    let source = page.services[service].source;
+    report.source = Some(source);
+    for (kind, field) in state_fields(page, source) {
+        let shared = kind == StateKind::Shared;
+        let owner = Owner::Service(service);
+        match field.ty.node {
+            ast::TypeExpr::Grant => {
+                let domains = domains(env, &owner, field, report);
+                let names = names_of(env, service, &field.name.node, None, &domains);
+                for name in names {
+                    let lock = Lock {
+                        name,
+                        service: number_of(service),
+                        shared,
+                        quorum: quorum(env, service, shared),
+                        longest: Some(0),
+                    };
+                    env.locks.push(lock);
+                }
+            }
+            ast::TypeExpr::Data => {
+                let domains = domains(env, &owner, field, report);
+                let servers = if shared {
+                    1
+                } else {
+                    env.services[service].servers
+                };
+                let first = number_of::<DataId>(env.data.len());
+                let mut count = 1;
+                for server in 0..servers {
+                    let prefix = (servers > 1).then_some(server);
+                    let names = names_of(env, service, &field.name.node, prefix, &domains);
+                    count = number_of(names.len());
+                    for name in names {
+                        env.data.push(DataField {
+                            name,
+                            service: number_of(service),
+                            server: (!shared).then_some(server),
+                            guard: None,
+                        });
+                    }
+                }
+                let shape = Shape {
+                    count,
+                    of_each_server: !shared,
+                };
+                env.shapes.insert(first, shape);
+            }
+            _ => {}
+        }
+    }
+    let limit = usize::from(u8::MAX) - 1;
+    if env.locks.len() > limit || env.data.len() > limit {
+        report.nowhere(format!(
+            "there are more than {limit} locks or protected values"
+        ));
+        env.locks.truncate(limit);
+        env.data.truncate(limit);
+    }
+}
+
+fn quorum(env: &Env<'_>, service: usize, shared: bool) -> u8 {
+    let servers = env.services[service].servers;
+    match env.page.services[service].quorum {
+        _ if shared => 1,
+        Some(quorum) => quorum,
+        None => servers / 2 + 1,
+    }
+}
+
+fn domains(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    field: &ast::Declaration,
+    report: &mut Report,
+) -> Vec<Domain> {
+    field
+        .per
+        .iter()
+        .filter_map(|per| spelled::domain(env, owner, per, report))
+        .collect()
+}
+
+/// `lock.owner`, or `locks.owner[2]` for each index.
+fn names_of(
+    env: &Env<'_>,
+    service: usize,
+    field: &str,
+    server: Option<ServerId>,
+    domains: &[Domain],
+) -> Vec<String> {
+    let name = env.services[service].name;
+    let base = match server {
+        Some(server) => format!("{name}[{server}].{field}"),
+        None => format!("{name}.{field}"),
+    };
+    let mut names = vec![base];
+    for domain in domains {
+        let indices: Vec<String> = match domain {
+            Domain::Client => env.clients.iter().map(|one| one.name.clone()).collect(),
+            Domain::Number(low, high) => (*low..=*high).take(256).map(|n| n.to_string()).collect(),
+            Domain::YesNo => vec!["no".to_string(), "yes".to_string()],
+            Domain::Server(_) | Domain::Choice(_) => (0..super::env::members(env, domain))
+                .map(|n| n.to_string())
+                .collect(),
+        };
+        names = names
+            .iter()
+            .flat_map(|name| indices.iter().map(move |index| format!("{name}[{index}]")))
+            .take(256)
+            .collect();
+    }
+    names
+}
+
+/// The variables of a service.
+fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
+    let page = env.page;
+    let source = page.services[service].source;
+    report.source = Some(source);
+    let mut locks = first_of(
+        env.locks.iter().map(|lock| usize::from(lock.service)),
+        service,
+    );
+    let mut data = first_of(
+        env.data.iter().map(|data| usize::from(data.service)),
+        service,
+    );
+    let owner = Owner::Service(service);
+    for (kind, field) in state_fields(page, source) {
+        let Some(mut variable) = variable(env, &owner, field, report) else {
+            continue;
+        };
+        // Locks and protected values are numbered in the order of the text.
+        let places = size::values(env, &variable.ty);
+        match innermost_mut(&mut variable.ty) {
+            Type::Grant(lock) => {
+                *lock = number_of(locks);
+                locks += places;
+            }
+            Type::Data(first) => {
+                *first = number_of(data);
+                let shape = env.shapes.get(first).copied();
+                let each = shape.is_some_and(|shape| shape.of_each_server);
+                let servers = usize::from(env.services[service].servers);
+                data += places * if each { servers } else { 1 };
+            }
+            _ => {}
+        }
+        variable.survives = kind != StateKind::Volatile;
+        if kind == StateKind::Durable {
+            report
+                .error(&field.name.span, "a service has no `durable state`")
+                .note("its `state` survives a restart; `volatile state` does not");
+        }
+        if let (StateKind::Volatile, Type::Data(_)) = (kind, innermost(&variable.ty)) {
+            report
+                .error(&field.name.span, "protected data survives a restart")
+                .help("declare it under `state`; what guards it may be volatile");
+        }
+        unlike_others(env.fields(service), field, report);
+        let service = &mut env.services[service];
+        let list = match kind {
+            StateKind::Shared => &mut service.shared,
+            StateKind::State | StateKind::Volatile | StateKind::Durable => &mut service.state,
+        };
+        list.push(variable);
+    }
+}
+
+fn first_of(mut services: impl Iterator<Item = usize>, service: usize) -> usize {
+    services.position(|one| one == service).unwrap_or(0)
+}
+
+fn innermost_mut(ty: &mut Type) -> &mut Type {
+    match ty {
+        Type::Table(_, member) => innermost_mut(member),
+        other => other,
+    }
+}
+
+fn unlike_others<'v>(
+    mut others: impl Iterator<Item = &'v VariableEnv>,
+    field: &ast::Declaration,
+    report: &mut Report,
+) {
+    if let Some(other) = others.find(|other| other.name == field.name.node) {
+        let title = format!("{} is declared twice", quoted(&field.name.node));
+        report
+            .error(&field.name.span, title)
+            .beside(&other.span, "here for the first time");
+    }
+}
+
+/// A declared variable, with its type and its value at the beginning.
+fn variable(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    field: &ast::Declaration,
+    report: &mut Report,
+) -> Option<VariableEnv> {
+    let text = spelled::text(env, owner);
+    let parameters = text
+        .map(|text| text.parameters.clone())
+        .unwrap_or_else(|| env.page.parameters.iter().collect());
+    free(&field.name, &parameters, report);
+    unlike_names(env, owner, &field.name, report);
+    let mut ty = spelled::type_of(env, owner, &field.ty, &field.name.node, report)?;
+    if field.guarded_by.is_some() && ty != Type::Data(0) {
+        report
+            .error(&field.name.span, "only `data` is guarded by a lock")
+            .help("leave out `guarded by`");
+    }
+    for per in field.per.iter().rev() {
+        let domain = spelled::domain(env, owner, per, report)?;
+        ty = Type::Table(domain, Box::new(ty));
+    }
+    let values = size::values(env, &ty);
+    env.state_size = env.state_size.saturating_add(values);
+    if !report.within(limits::TYPE_SIZE, values, &field.name.span)
+        || !report.within(limits::STATE_SIZE, env.state_size, &field.name.span)
+    {
+        return None;
+    }
+    let value = match &field.initial {
+        None => initial(&ty),
+        Some(expr) => spelled::initial_value(env, owner, &ty, expr, report)?,
+    };
+    Some(VariableEnv {
+        name: field.name.node.clone(),
+        ty,
+        initial: value,
+        survives: true,
+        span: field.name.span.clone(),
+        index_words: field.per.iter().find_map(words_of).unwrap_or_default(),
+    })
+}
+
+/// A variable must not hide what else a name can mean in its text.
+fn unlike_names(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut Report) {
+    let procedures = spelled::text(env, owner).map(|text| &text.procedures);
+    let what = if env.services.iter().any(|service| service.name == name.node) {
+        "a service"
+    } else if procedures.is_some_and(|known| known.contains_key(name.node.as_str())) {
+        "a procedure"
+    } else {
+        return;
+    };
+    let title = format!("{} is the name of {what}", quoted(&name.node));
+    report
+        .error(&name.span, title)
+        .help("a name means one thing only; choose another one");
+}
+
+fn words_of(ty: &ast::At<ast::TypeExpr>) -> Option<Vec<String>> {
+    match &ty.node {
+        ast::TypeExpr::Choice(words) => Some(words.iter().map(|word| word.node.clone()).collect()),
+        _ => None,
+    }
+}
+
+/// Which lock guards which data.
+fn guards(env: &mut Env<'_>, report: &mut Report) {
+    let page = env.page;
+    for service in 0..env.services.len() {
+        let source = page.services[service].source;
+        report.source = Some(source);
+        for (_, field) in state_fields(page, source) {
+            if field.ty.node != ast::TypeExpr::Data {
+                continue;
+            }
+            let variable = env.fields(service).find(|one| one.name == field.name.node);
+            let Some(Type::Data(first)) = variable.map(|one| innermost(&one.ty)) else {
+                continue;
+            };
+            let first = usize::from(*first);
+            let Some((lock, locks)) = guard(env, service, field, report) else {
+                continue;
+            };
+            let Some(shape) = env.shapes.get(&number_of(first)).copied() else {
+                continue;
+            };
+            let servers = if shape.of_each_server {
+                usize::from(env.services[service].servers)
+            } else {
+                1
+            };
+            let count = usize::from(shape.count);
+            if locks > 1 && locks != count {
+                report
+                    .error(
+                        &field.name.span,
+                        "the data and its lock are not `per` the same",
+                    )
+                    .help("declare both `per` the same, or name one lock that guards all");
+                continue;
+            }
+            for (position, data) in env.data[first..]
+                .iter_mut()
+                .take(servers * count)
+                .enumerate()
+            {
+                let offset = if locks > 1 { position % count } else { 0 };
+                data.guard = Some(number_of(usize::from(lock) + offset));
+            }
+        }
+    }
+}
+
+/// The first lock that guards a field, and how many there are.
+fn guard(
+    env: &Env<'_>,
+    service: usize,
+    field: &ast::Declaration,
+    report: &mut Report,
+) -> Option<(LockId, usize)> {
+    let Some(guarded_by) = &field.guarded_by else {
+        return match env.locks.len() {
+            0 => None,
+            1 => Some((0, 1)),
+            _ => {
+                let title = format!("which lock guards {}?", quoted(&field.name.node));
+                let names = env.locks.iter().map(|lock| lock.name.as_str());
+                report
+                    .error(&field.name.span, title)
+                    .note(format!("there are several: {}", listed(names, "and")))
+                    .help(format!(
+                        "say it behind the type, as in `data guarded by {}`",
+                        env.locks[0].name
+                    ));
+                None
+            }
+        };
+    };
+    spelled::named_lock(env, Some(service), guarded_by, report)
+}
+
+/// The operations of a service and their arguments.
+fn operations(env: &mut Env<'_>, service: usize, report: &mut Report) {
+    let page = env.page;
+    let source = page.services[service].source;
+    report.source = Some(source);
+    for item in items(page, source) {
+        match &item.node {
+            Item::Operation { name, params, body } => {
+                let known = &env.services[service].operations;
+                if !report.within(limits::DECLARATIONS, known.len() + 1, &name.span)
+                    || !report.within(limits::ARGUMENTS, params.len(), &name.span)
+                {
+                    return;
+                }
+                if known.iter().any(|other| other.name.node == name.node) {
+                    twice(name, "operation", report);
+                    continue;
+                }
+                let owner = Owner::Service(service);
+                let params = arguments(env, &owner, params, report);
+                env.services[service].operations.push(OperationEnv {
+                    name,
+                    params,
+                    body,
+                    answers: None,
+                    reads: None,
+                    kept: false,
+                });
+            }
+            Item::Thread { .. } | Item::OnNotice { .. } => {
+                misplaced(item, "belongs to a client, and this is a service", report);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The arguments of an operation or a procedure.
+pub(super) fn arguments(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    params: &[ast::Param],
+    report: &mut Report,
+) -> Vec<VariableEnv> {
+    let mut arguments: Vec<VariableEnv> = Vec::new();
+    for param in params {
+        let parameters = spelled::text(env, owner)
+            .map(|text| text.parameters.clone())
+            .unwrap_or_default();
+        free(&param.name, &parameters, report);
+        let shadowed = match owner {
+            Owner::Service(service) => env
+                .fields(*service)
+                .find(|one| one.name == param.name.node)
+                .map(|one| one.span.clone()),
+            Owner::Kind(kind) => env.kinds[*kind]
+                .state
+                .iter()
+                .find(|one| one.name == param.name.node)
+                .map(|one| one.span.clone()),
+            Owner::Node(_) => None,
+        };
+        if let Some(span) = shadowed {
+            let title = format!(
+                "{} hides the variable of that name",
+                quoted(&param.name.node)
+            );
+            report
+                .error(&param.name.span, title)
+                .beside(&span, "declared here")
+                .help("a name means one thing only; choose another one");
+        }
+        if arguments.iter().any(|one| one.name == param.name.node) {
+            twice(&param.name, "argument", report);
+        }
+        // An argument whose type is wrong still has its place among the others.
+        let ty = spelled::type_of(env, owner, &param.ty, &param.name.node, report)
+            .unwrap_or(Type::YesNo);
+        arguments.push(VariableEnv {
+            name: param.name.node.clone(),
+            initial: initial(&ty),
+            ty,
+            survives: true,
+            span: param.name.span.clone(),
+            index_words: Vec::new(),
+        });
+    }
+    arguments
+}
+
+fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Report) {
+    let page = env.page;
+    let source = env.kinds[kind].text.source;
+    report.source = Some(source);
+    let owner = Owner::Kind(kind);
+    for (block, field) in state_fields(page, source) {
+        if let StateKind::Shared | StateKind::Volatile = block {
+            report
+                .error(
+                    &field.name.span,
+                    "a client has `state` and `durable state` only",
+                )
+                .note("its `state` is the memory of a process");
+        }
+        let Some(mut variable) = variable(env, &owner, field, report) else {
+            continue;
+        };
+        variable.survives = block == StateKind::Durable;
+        refuse_protected(&variable, report);
+        unlike_others(env.kinds[kind].state.iter(), field, report);
+        if let Some(thread) = env.kinds[kind]
+            .threads
+            .iter()
+            .find(|thread| thread.name == variable.name)
+            && thread.name != env.kinds[kind].name
+        {
+            let title = format!("{} is the name of a thread", quoted(&variable.name));
+            report.error(&field.name.span, title);
+        }
+        env.kinds[kind].state.push(variable);
+    }
+}
+
+fn refuse_protected(variable: &VariableEnv, report: &mut Report) {
+    if let Type::Grant(_) | Type::Data(_) = innermost(&variable.ty) {
+        report
+            .error(&variable.span, "only a service has grants and data")
+            .help(
+                "a client keeps a snapshot: `copy of` and the name of the data, with its service",
+            );
+    }
+}
+
+fn node_state(env: &mut Env<'_>, node: &crate::page::NodePage, report: &mut Report) {
+    report.source = Some(node.source);
+    let Some(position) = env.nodes.iter().position(|one| one.name == node.name) else {
+        return;
+    };
+    let page = env.page;
+    for item in items(page, node.source) {
+        if !matches!(item.node, Item::State { .. }) {
+            misplaced(
+                item,
+                "does not belong to a node, which has `state` only",
+                report,
+            );
+        }
+    }
+    for (kind, field) in state_fields(page, node.source) {
+        let Some(mut variable) = variable(env, &Owner::Node(position), field, report) else {
+            continue;
+        };
+        variable.survives = kind == StateKind::Durable;
+        refuse_protected(&variable, report);
+        unlike_others(env.nodes[position].state.iter(), field, report);
+        env.nodes[position].state.push(variable);
+    }
+}

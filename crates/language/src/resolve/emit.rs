@@ -1,0 +1,238 @@
+//! Lines as they come, with marks for places that are not known yet; then in their final order.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use crate::ast::Span;
+use crate::limits;
+use crate::program::{Line, Pc};
+
+/// A place in code that lines can go to, known or not.
+pub(super) type Mark = Pc;
+
+/// Lines that are being made. What they go to are marks.
+#[derive(Debug, Default)]
+pub(super) struct Emit {
+    lines: Vec<Emitted>,
+    marks: Vec<Option<usize>>,
+    /// The label that lines stand under.
+    pub label: Option<Rc<str>>,
+    /// Whether there are more marks or lines than can be numbered.
+    pub too_long: bool,
+}
+
+#[derive(Debug)]
+struct Emitted {
+    line: Line,
+    span: Span,
+    label: Option<Rc<str>>,
+    bounded: bool,
+}
+
+/// Finished lines.
+#[derive(Debug, Default)]
+pub(super) struct Finished {
+    pub lines: Vec<Line>,
+    pub spans: Vec<Span>,
+    /// The label that each line stands under.
+    pub labels: Vec<Option<Rc<str>>>,
+    /// Jumps back that are taken only so many times.
+    pub bounded: BTreeSet<usize>,
+}
+
+impl Emit {
+    /// A place that is not known yet.
+    pub(super) fn mark(&mut self) -> Mark {
+        let Ok(mark) = Mark::try_from(self.marks.len()) else {
+            self.too_long = true;
+            return 0;
+        };
+        self.marks.push(None);
+        mark
+    }
+
+    /// The marked place is here.
+    pub(super) fn place(&mut self, mark: Mark) {
+        self.marks[usize::from(mark)] = Some(self.lines.len());
+    }
+
+    /// The marked place is the same as another.
+    pub(super) fn place_at(&mut self, mark: Mark, other: Mark) {
+        self.marks[usize::from(mark)] = self.marks[usize::from(other)];
+    }
+
+    /// Adds a line.
+    pub(super) fn line(&mut self, line: Line, span: &Span) {
+        self.add(line, span, false);
+    }
+
+    /// Adds a jump back that is taken only so many times.
+    pub(super) fn bounded_jump(&mut self, mark: Mark, span: &Span) {
+        self.add(Line::Jump(mark), span, true);
+    }
+
+    fn add(&mut self, line: Line, span: &Span, bounded: bool) {
+        if self.lines.len() >= limits::INSTRUCTIONS.max {
+            self.too_long = true;
+            return;
+        }
+        self.lines.push(Emitted {
+            line,
+            span: span.clone(),
+            label: self.label.clone(),
+            bounded,
+        });
+    }
+
+    /// A thread that rests at a call waits for its answer, and one that rests at a notice for the end of its
+    /// time. One that begins with either has not asked yet, and so it rests before.
+    pub(super) fn rest_before_asking(&mut self) {
+        let Some(first) = self.lines.first() else {
+            return;
+        };
+        let has_to_ask = match &first.line {
+            Line::Call(_) => true,
+            Line::Await { within, .. } => within.is_some(),
+            _ => false,
+        };
+        if !has_to_ask {
+            return;
+        }
+        let label = first.label.clone();
+        let step = Emitted {
+            line: Line::Step,
+            span: 0..0,
+            label,
+            bounded: false,
+        };
+        self.lines.insert(0, step);
+        self.marks.iter_mut().flatten().for_each(|at| *at += 1);
+    }
+
+    /// How many lines there are.
+    pub(super) fn len(&self) -> usize {
+        self.lines.len()
+    }
+
+    /// The lines in their final order: what nothing reaches is gone, jumps go where they end up.
+    pub(super) fn finish(mut self, ending: Line) -> Finished {
+        self.label = None;
+        if self.too_long {
+            // That was reported; what there is would lead nowhere.
+            return Finished {
+                lines: vec![ending],
+                spans: std::iter::once(0..0).collect(),
+                labels: vec![None],
+                ..Finished::default()
+            };
+        }
+        self.lines.push(Emitted {
+            line: ending,
+            span: 0..0,
+            label: None,
+            bounded: false,
+        });
+        let targets = self.resolved();
+        let reached = self.reached(&targets);
+        // A jump to what follows anyway is left out.
+        let mut kept: Vec<usize> = Vec::new();
+        let positions: Vec<usize> = (0..self.lines.len()).filter(|at| reached[*at]).collect();
+        for (order, position) in positions.iter().enumerate() {
+            let next = positions.get(order + 1).copied();
+            let needless = matches!(self.lines[*position].line, Line::Jump(_))
+                && next.is_some_and(|next| {
+                    self.end_of_jumps(*position, &targets) == self.end_of_jumps(next, &targets)
+                });
+            if !needless {
+                kept.push(*position);
+            }
+        }
+        let mut numbers = vec![0; self.lines.len() + 1];
+        for position in (0..self.lines.len()).rev() {
+            // What was left out goes on with the next line that was not.
+            numbers[position] = match kept.binary_search(&position) {
+                Ok(number) => number,
+                Err(_) => numbers[position + 1],
+            };
+        }
+        let mut finished = Finished::default();
+        for (number, position) in kept.iter().enumerate() {
+            let mut line = self.lines[*position].line.clone();
+            each_target(&mut line, |mark| {
+                let target = targets[usize::from(*mark)];
+                let end = self.end_of_jumps(target, &targets);
+                *mark = Pc::try_from(numbers[end]).unwrap_or(Pc::MAX);
+            });
+            let emitted = &self.lines[*position];
+            if emitted.bounded {
+                finished.bounded.insert(number);
+            }
+            finished.lines.push(line);
+            finished.spans.push(emitted.span.clone());
+            finished.labels.push(emitted.label.clone());
+        }
+        finished
+    }
+
+    /// Where each mark is; marks that were never placed belong to mistakes that were reported.
+    fn resolved(&self) -> Vec<usize> {
+        let last = self.lines.len() - 1;
+        self.marks
+            .iter()
+            .map(|mark| mark.unwrap_or(last).min(last))
+            .collect()
+    }
+
+    fn reached(&self, targets: &[usize]) -> Vec<bool> {
+        let mut reached = vec![false; self.lines.len()];
+        let mut open = vec![0];
+        while let Some(at) = open.pop() {
+            if std::mem::replace(&mut reached[at], true) {
+                continue;
+            }
+            let mut line = self.lines[at].line.clone();
+            each_target(&mut line, |mark| open.push(targets[usize::from(*mark)]));
+            if goes_on(&line) {
+                open.push(at + 1);
+            }
+        }
+        reached
+    }
+
+    /// The line that a jump ends up at, however many follow one another.
+    fn end_of_jumps(&self, from: usize, targets: &[usize]) -> usize {
+        let mut at = from;
+        for _ in 0..self.lines.len() {
+            match self.lines[at].line {
+                // A jump that is counted stays, so that its loop is known to end.
+                Line::Jump(mark) if !self.lines[at].bounded => at = targets[usize::from(mark)],
+                _ => return at,
+            }
+        }
+        // A circle of jumps: the loop without a step is found by those who look for it.
+        at
+    }
+}
+
+/// Shows every place that a line can go to, apart from the next one.
+pub(super) fn each_target(line: &mut Line, mut visit: impl FnMut(&mut Pc)) {
+    match line {
+        Line::Jump(target) | Line::Branch(_, target) => visit(target),
+        Line::Either(targets) => targets.iter_mut().for_each(visit),
+        _ => {}
+    }
+}
+
+/// Whether the next line can follow.
+pub(crate) fn goes_on(line: &Line) -> bool {
+    !matches!(
+        line,
+        Line::Jump(_)
+            | Line::Either(_)
+            | Line::Refuse
+            | Line::NoAnswer
+            | Line::Return(_)
+            | Line::Stop
+            | Line::End
+    )
+}

@@ -1,0 +1,532 @@
+//! What is declared, and what is known of its types so far.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::constant::Parameters;
+use super::types::optional;
+use crate::ast::{self, Span};
+use crate::page::Page;
+use crate::program::{
+    ClassId, CrashRule, DataField, DataId, Domain, Lock, LockId, Machine, PartitionRule, ServiceId,
+    Ticks, Type, Value,
+};
+
+/// All that is declared in all texts.
+pub(super) struct Env<'p> {
+    pub page: &'p Page,
+    pub services: Vec<ServiceEnv<'p>>,
+    pub kinds: Vec<KindEnv<'p>>,
+    pub nodes: Vec<NodeEnv>,
+    pub clients: Vec<ClientEnv>,
+    pub locks: Vec<Lock>,
+    pub data: Vec<DataField>,
+    /// The shape of each protected field, by its first value.
+    pub shapes: BTreeMap<DataId, Shape>,
+    pub notices: Vec<NoticeEnv>,
+    pub effects: Vec<String>,
+    pub counters: Counters,
+    /// The types of locals, by the code that they are in and their names.
+    pub locals: BTreeMap<(usize, String), Type>,
+    /// Where each name that nobody declares is assigned first, and what it could have been meant for.
+    pub assigned: BTreeMap<Variable, Assigned>,
+    /// The variables that something reads.
+    pub read: BTreeSet<Variable>,
+    /// The parameters that something uses, by their places.
+    pub used: BTreeSet<u32>,
+    /// Whether something has been learned since this was last set to `false`.
+    pub changed: bool,
+    /// The types of records that stand where no type is expected.
+    pub records: BTreeMap<(String, String), Vec<(String, Type)>>,
+    /// The types of the arguments of procedures: text, name, owner.
+    pub procedure_params: BTreeMap<(u16, String, String), Vec<VariableEnv>>,
+    /// The procedures that something uses: text, name.
+    pub used_procedures: BTreeSet<(u16, String)>,
+    /// The tokens that are shown for each lock.
+    pub tokens: BTreeMap<LockId, Type>,
+    /// The local whose bounds were last found to be wider, and where.
+    pub growing: Option<(String, Option<u16>, Span)>,
+    /// For each lock, how long its field is set for at most, and whether it is set without end.
+    pub lengths: Vec<(Ticks, bool)>,
+    /// For each lock, how long it is promised for at most, and whether without end.
+    pub promises: Vec<(Ticks, bool)>,
+    /// The most ticks by which an instant is moved.
+    pub shift: Ticks,
+    /// The statements and expression nodes lowered in this pass.
+    pub code_size: usize,
+    /// The values of the variables declared so far, each counted once.
+    pub state_size: usize,
+    /// What may crash and restart.
+    pub crashes: Vec<CrashRule>,
+    /// How the network may part.
+    pub partition: Option<PartitionRule>,
+}
+
+/// What a text declares for itself.
+pub(super) struct Text<'p> {
+    pub source: u16,
+    pub parameters: Parameters<'p>,
+    pub records: BTreeMap<&'p str, &'p [ast::Declaration]>,
+    pub procedures: BTreeMap<&'p str, Procedure<'p>>,
+}
+
+/// Code that stands for its text.
+#[derive(Clone, Copy)]
+pub(super) struct Procedure<'p> {
+    pub name: &'p ast::Name,
+    pub params: &'p [ast::Param],
+    pub body: &'p ast::Block,
+}
+
+/// A service.
+pub(super) struct ServiceEnv<'p> {
+    pub name: &'p str,
+    pub servers: u8,
+    /// Whether calls may leave out arguments that can be `none`.
+    pub lenient: bool,
+    pub text: Text<'p>,
+    pub state: Vec<VariableEnv>,
+    pub shared: Vec<VariableEnv>,
+    pub operations: Vec<OperationEnv<'p>>,
+}
+
+/// An operation.
+pub(super) struct OperationEnv<'p> {
+    pub name: &'p ast::Name,
+    pub params: Vec<VariableEnv>,
+    pub body: &'p ast::Block,
+    /// The types of the values of a positive answer; `None` while nothing is known.
+    pub answers: Option<Vec<Type>>,
+    /// The protected field that it reads, if it reads exactly one.
+    pub reads: Option<crate::program::DataPlace>,
+    /// Whether a caller keeps the snapshot that it reads.
+    pub kept: bool,
+}
+
+/// A kind of client.
+pub(super) struct KindEnv<'p> {
+    pub name: &'p str,
+    pub text: Text<'p>,
+    pub state: Vec<VariableEnv>,
+    pub threads: Vec<ThreadEnv<'p>>,
+    /// The node with variables that its copies live on.
+    pub node: Option<usize>,
+    pub any_pace: bool,
+}
+
+/// A thread of a kind of client.
+pub(super) struct ThreadEnv<'p> {
+    pub name: String,
+    pub stopped: bool,
+    pub body: &'p ast::Block,
+}
+
+/// A node.
+pub(super) struct NodeEnv {
+    pub name: String,
+    pub state: Vec<VariableEnv>,
+}
+
+/// A client.
+pub(super) struct ClientEnv {
+    pub name: String,
+    pub kind: usize,
+    pub node: usize,
+}
+
+/// A variable that is declared.
+#[derive(Clone)]
+pub(super) struct VariableEnv {
+    pub name: String,
+    pub ty: Type,
+    pub initial: Value,
+    pub survives: bool,
+    pub span: Span,
+    /// The words that it is indexed by, if it is declared `per` a choice.
+    pub index_words: Vec<String>,
+}
+
+/// A notice.
+pub(super) struct NoticeEnv {
+    pub name: String,
+    pub value: Option<Type>,
+}
+
+/// The shape of a protected field.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Shape {
+    pub count: u8,
+    pub of_each_server: bool,
+}
+
+/// A variable, wherever it is declared.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Variable {
+    State(usize, usize),
+    Shared(usize, usize),
+    Client(usize, usize),
+    Node(usize, usize),
+    Argument(usize, usize, usize),
+    Local(usize, String),
+}
+
+/// How many members a domain has.
+pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
+    match domain {
+        Domain::Client => env.clients.len(),
+        Domain::Server(service) => usize::from(env.services[usize::from(*service)].servers),
+        Domain::Number(low, high) => {
+            usize::try_from(i64::from(*high) - i64::from(*low) + 1).unwrap_or(0)
+        }
+        Domain::Choice(words) => usize::from(*words),
+        Domain::YesNo => 2,
+    }
+}
+
+/// All variables that are declared, with the text in which they are.
+pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e VariableEnv)> {
+    let mut all = Vec::new();
+    for (position, service) in env.services.iter().enumerate() {
+        let own = |(index, one)| (service.text.source, Variable::State(position, index), one);
+        all.extend(service.state.iter().enumerate().map(own));
+        let common = |(index, one)| (service.text.source, Variable::Shared(position, index), one);
+        all.extend(service.shared.iter().enumerate().map(common));
+    }
+    for (position, kind) in env.kinds.iter().enumerate() {
+        let own = |(index, one)| (kind.text.source, Variable::Client(position, index), one);
+        all.extend(kind.state.iter().enumerate().map(own));
+    }
+    for (position, node) in env.nodes.iter().enumerate() {
+        let source = env.page.nodes.iter().find(|page| page.name == node.name);
+        let source = source.map_or(0, |page| page.source);
+        let own = |(index, one)| (source, Variable::Node(position, index), one);
+        all.extend(node.state.iter().enumerate().map(own));
+    }
+    all
+}
+
+/// How many values a variable can begin with that can begin with any; `None` if they have no bounds.
+pub(super) fn beginnings(env: &Env<'_>, ty: &Type) -> Option<usize> {
+    match ty {
+        Type::YesNo => Some(2),
+        Type::Number { low, high, .. } => {
+            usize::try_from(i64::from(*high) - i64::from(*low) + 1).ok()
+        }
+        Type::Choice { words, .. } => Some(words.len()),
+        Type::Client => Some(env.clients.len()),
+        Type::Server(service) => Some(env.services[usize::from(*service)].servers.into()),
+        _ => None,
+    }
+}
+
+impl Env<'_> {
+    /// Whether a machine for which this is so may begin anew.
+    pub(super) fn can_restart(&self, is_it: impl Fn(&Machine) -> bool) -> bool {
+        let rules = self.crashes.iter().filter(|rule| rule.count != Some(0));
+        rules.flat_map(|rule| &rule.of).any(is_it)
+    }
+
+    /// Whether a server of this service may be down for a while, or seem to be as most others do not reach it.
+    pub(super) fn can_seem_down(&self, service: usize) -> bool {
+        let is_it = |machine: &Machine| matches!(machine, Machine::Server(of, _) if usize::from(*of) == service);
+        let partition = self.partition.iter().filter(|rule| rule.count != Some(0));
+        let mut parted = partition.filter(|_| self.services[service].servers > 1);
+        if parted.any(|rule| rule.of.iter().any(is_it)) {
+            return true;
+        }
+        let mut rules = self.crashes.iter();
+        rules.any(|rule| rule.stays_down && rule.count != Some(0) && rule.of.iter().any(is_it))
+    }
+
+    /// The number of a service.
+    pub(super) fn service(&self, name: &str) -> Option<ServiceId> {
+        let position = self.services.iter().position(|one| one.name == name)?;
+        ServiceId::try_from(position).ok()
+    }
+
+    /// The lock of a field, with its number of indices.
+    pub(super) fn lock(&self, service: usize, field: &str) -> Option<LockId> {
+        self.fields(service)
+            .find(|variable| variable.name == field)
+            .and_then(|variable| match innermost(&variable.ty) {
+                Type::Grant(lock) => Some(*lock),
+                _ => None,
+            })
+    }
+
+    /// The variables of a service, shared or not.
+    pub(super) fn fields(&self, service: usize) -> impl Iterator<Item = &VariableEnv> {
+        let service = &self.services[service];
+        service.state.iter().chain(&service.shared)
+    }
+
+    /// What is known of the type of a variable.
+    pub(super) fn type_of(&self, variable: &Variable) -> Option<&Type> {
+        match variable {
+            Variable::State(service, index) => Some(&self.services[*service].state[*index].ty),
+            Variable::Shared(service, index) => Some(&self.services[*service].shared[*index].ty),
+            Variable::Client(kind, index) => Some(&self.kinds[*kind].state[*index].ty),
+            Variable::Node(node, index) => Some(&self.nodes[*node].state[*index].ty),
+            Variable::Argument(service, operation, index) => {
+                Some(&self.services[*service].operations[*operation].params[*index].ty)
+            }
+            Variable::Local(code, name) => self.locals.get(&(*code, name.clone())),
+        }
+    }
+
+    /// The words that a variable is indexed by.
+    pub(super) fn index_words(&self, variable: &Variable) -> &[String] {
+        match variable {
+            Variable::State(service, index) => &self.services[*service].state[*index].index_words,
+            Variable::Shared(service, index) => &self.services[*service].shared[*index].index_words,
+            Variable::Client(kind, index) => &self.kinds[*kind].state[*index].index_words,
+            Variable::Node(node, index) => &self.nodes[*node].state[*index].index_words,
+            Variable::Argument(..) | Variable::Local(..) => &[],
+        }
+    }
+
+    /// Learns that values of this type come to a part of a variable: `path` leads there by types.
+    pub(super) fn learn(&mut self, variable: &Variable, path: &[Part], source: &Type) {
+        let declared = !matches!(variable, Variable::Local(..));
+        let Some(old) = self.type_of(variable).cloned() else {
+            if let Variable::Local(code, name) = variable {
+                let ty = value_of(source);
+                self.locals.insert((*code, name.clone()), ty);
+                self.changed = true;
+            }
+            return;
+        };
+        let mut new = old.clone();
+        if let Some(part) = part_of(&mut new, path) {
+            let merged = self.counters.merged(part, source, declared);
+            *part = merged;
+        }
+        if new != old {
+            self.changed = true;
+            self.set_type(variable, new);
+        }
+        self.changed |= std::mem::take(&mut self.counters.changed);
+    }
+
+    fn set_type(&mut self, variable: &Variable, ty: Type) {
+        match variable {
+            Variable::State(service, index) => self.services[*service].state[*index].ty = ty,
+            Variable::Shared(service, index) => self.services[*service].shared[*index].ty = ty,
+            Variable::Client(kind, index) => self.kinds[*kind].state[*index].ty = ty,
+            Variable::Node(node, index) => self.nodes[*node].state[*index].ty = ty,
+            Variable::Argument(service, operation, index) => {
+                self.services[*service].operations[*operation].params[*index].ty = ty;
+            }
+            Variable::Local(code, name) => {
+                self.locals.insert((*code, name.clone()), ty);
+            }
+        }
+    }
+
+    /// Changes every type that is known.
+    pub(super) fn for_each_type(&mut self, mut change: impl FnMut(&mut Type)) {
+        for service in &mut self.services {
+            let variables = service.state.iter_mut().chain(&mut service.shared);
+            variables.for_each(|variable| change(&mut variable.ty));
+            for operation in &mut service.operations {
+                operation
+                    .params
+                    .iter_mut()
+                    .for_each(|param| change(&mut param.ty));
+                operation.answers.iter_mut().flatten().for_each(&mut change);
+            }
+        }
+        let kinds = self.kinds.iter_mut().flat_map(|kind| &mut kind.state);
+        let nodes = self.nodes.iter_mut().flat_map(|node| &mut node.state);
+        kinds
+            .chain(nodes)
+            .for_each(|variable| change(&mut variable.ty));
+        self.locals.values_mut().for_each(&mut change);
+        let params = self.procedure_params.values_mut().flatten();
+        params.for_each(|param| change(&mut param.ty));
+        self.tokens.values_mut().for_each(&mut change);
+        let fields = self.records.values_mut().flatten();
+        fields.for_each(|(_, field)| change(field));
+        self.notices
+            .iter_mut()
+            .filter_map(|notice| notice.value.as_mut())
+            .for_each(change);
+    }
+}
+
+/// A step from a type to a part of it.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Part {
+    /// The member of a table, a queue or a set.
+    Member,
+    /// A field of a record.
+    Field(usize),
+}
+
+fn part_of<'t>(ty: &'t mut Type, path: &[Part]) -> Option<&'t mut Type> {
+    let Some((first, rest)) = path.split_first() else {
+        return Some(ty);
+    };
+    match (first, ty) {
+        (Part::Member, Type::Table(_, member) | Type::Queue(member, _) | Type::Set(member, _)) => {
+            part_of(member, rest)
+        }
+        (Part::Field(index), Type::Record(fields)) => part_of(&mut fields.get_mut(*index)?.1, rest),
+        _ => None,
+    }
+}
+
+/// The type at the bottom of tables.
+pub(super) fn innermost(ty: &Type) -> &Type {
+    match ty {
+        Type::Table(_, member) => innermost(member),
+        other => other,
+    }
+}
+
+/// The type of a value that is read from something of this type.
+pub(super) fn value_of(ty: &Type) -> Type {
+    match ty {
+        Type::Grant(_) => Type::Client,
+        Type::Data(data) => Type::Copy(*data),
+        other => other.clone(),
+    }
+}
+
+/// Which counters are compared with one another.
+#[derive(Debug, Default)]
+pub(super) struct Counters {
+    parents: Vec<ClassId>,
+    names: Vec<String>,
+    /// Whether there are more than can be told apart.
+    pub too_many: bool,
+    pub changed: bool,
+}
+
+impl Counters {
+    /// A counter of its own.
+    pub(super) fn add(&mut self, name: impl Into<String>) -> ClassId {
+        let Ok(class) = ClassId::try_from(self.parents.len()) else {
+            self.too_many = true;
+            return 0;
+        };
+        self.parents.push(class);
+        self.names.push(name.into());
+        class
+    }
+
+    /// The class that a counter belongs to.
+    pub(super) fn find(&self, class: ClassId) -> ClassId {
+        let mut class = class;
+        while self.parents[usize::from(class)] != class {
+            class = self.parents[usize::from(class)];
+        }
+        class
+    }
+
+    /// Two counters that are compared, or copied.
+    pub(super) fn join(&mut self, one: ClassId, other: ClassId) {
+        let (one, other) = (self.find(one), self.find(other));
+        if one != other {
+            self.parents[usize::from(one.max(other))] = one.min(other);
+            self.changed = true;
+        }
+    }
+
+    /// All counters of values of two types are compared.
+    pub(super) fn join_types(&mut self, one: &Type, other: &Type) {
+        self.merged(one, other, true);
+    }
+
+    /// Numbers the classes anew, without gaps, and gives the names of each one's members.
+    pub(super) fn close(&mut self) -> (Vec<ClassId>, Vec<Vec<String>>) {
+        let mut members: Vec<Vec<String>> = Vec::new();
+        let mut numbers: BTreeMap<ClassId, ClassId> = BTreeMap::new();
+        let mut map = Vec::new();
+        for (position, name) in self.names.iter().enumerate() {
+            let root = self.find(ClassId::try_from(position).unwrap_or(ClassId::MAX));
+            let number = *numbers.entry(root).or_insert_with(|| {
+                members.push(Vec::new());
+                ClassId::try_from(members.len() - 1).unwrap_or(ClassId::MAX)
+            });
+            let class = &mut members[usize::from(number)];
+            if !class.contains(name) {
+                class.push(name.clone());
+            }
+            map.push(number);
+        }
+        // From here on the numbers are final, and stand for themselves.
+        self.parents = (0..=ClassId::MAX).take(members.len()).collect();
+        (map, members)
+    }
+
+    /// A type that takes values of another.
+    pub(super) fn merged(&mut self, target: &Type, source: &Type, declared: bool) -> Type {
+        match (target, source) {
+            (
+                Type::Number {
+                    low,
+                    high,
+                    optional,
+                },
+                Type::Number {
+                    low: low_too,
+                    high: high_too,
+                    optional: optional_too,
+                },
+            ) if !declared => Type::Number {
+                low: *low.min(low_too),
+                high: *high.max(high_too),
+                optional: *optional || *optional_too,
+            },
+            (Type::Choice { .. }, Type::Choice { optional: true, .. }) if !declared => {
+                optional(target)
+            }
+            (Type::Counter(one), Type::Counter(other)) => {
+                self.join(*one, *other);
+                Type::Counter(self.find(*one))
+            }
+            (Type::Timer(one), Type::Timer(other)) => Type::Timer(*one.max(other)),
+            (Type::Queue(one, most), Type::Queue(other, _)) => {
+                Type::Queue(Box::new(self.merged(one, other, declared)), *most)
+            }
+            (Type::Set(one, most), Type::Set(other, _)) => {
+                Type::Set(Box::new(self.merged(one, other, declared)), *most)
+            }
+            (Type::Table(domain, one), Type::Table(_, other)) => {
+                Type::Table(domain.clone(), Box::new(self.merged(one, other, declared)))
+            }
+            (Type::Record(fields), Type::Record(others)) if fields.len() == others.len() => {
+                let merged = fields.iter().zip(others).map(|((name, one), (_, other))| {
+                    (name.clone(), self.merged(one, other, declared))
+                });
+                Type::Record(merged.collect())
+            }
+            (target, _) => target.clone(),
+        }
+    }
+}
+
+/// Changes every counter in a type.
+pub(super) fn for_each_class(ty: &mut Type, change: &mut impl FnMut(&mut ClassId)) {
+    match ty {
+        Type::Counter(class) => change(class),
+        Type::Queue(member, _) | Type::Set(member, _) | Type::Table(_, member) => {
+            for_each_class(member, change);
+        }
+        Type::Record(fields) => fields
+            .iter_mut()
+            .for_each(|(_, field)| for_each_class(field, change)),
+        _ => {}
+    }
+}
+
+/// A name that nobody declares, where it is assigned for the first time.
+#[derive(Clone, Debug)]
+pub(super) struct Assigned {
+    pub source: u16,
+    pub span: Span,
+    /// Whether it takes the answer of a call, which can do without.
+    pub is_answer: bool,
+    /// The names that it could have been meant for.
+    pub others: Vec<String>,
+}

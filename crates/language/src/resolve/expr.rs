@@ -1,0 +1,932 @@
+//! Expressions: types are checked, constants folded, calls taken out.
+
+use super::lower::{Bound, Context, Found, Lower, Meant, Typed, with_stack};
+use super::number::number_of;
+use super::types::{Ty, can_be_none, fits, in_words, number, optional};
+use super::{clocks, constant, spelled};
+use crate::ast::{self, At, BinaryOp, ExprAt, StateWord};
+use crate::document::words::{listed, quoted};
+use crate::page::{Constant, Parameter};
+use crate::program::{Base, Domain, Expr, Place, ServerId, Type, Value};
+
+impl Lower<'_, '_> {
+    /// An expression; `expected` is the type that is expected where it stands, if there is one.
+    pub(super) fn expr(&mut self, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+        self.env.code_size += 1;
+        with_stack(|| self.expr_node(expr, expected))
+    }
+
+    fn expr_node(&mut self, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+        let span = &expr.span;
+        match &expr.node {
+            ast::Expr::Number(value) => self.constant_number(*value, span),
+            ast::Expr::Yes => Typed::yes_no(Expr::Value(Value::YesNo(true))),
+            ast::Expr::No => Typed::yes_no(Expr::Value(Value::YesNo(false))),
+            ast::Expr::None => Typed {
+                expr: Expr::Value(Value::None),
+                ty: Ty::None,
+            },
+            ast::Expr::Me => match self.context.service() {
+                Some(service) => Typed::new(Expr::MeServer, Type::Server(number_of(service))),
+                None => Typed::new(Expr::MeClient, Type::Client),
+            },
+            ast::Expr::Caller => self.caller(expr),
+            ast::Expr::Now => Typed::new(Expr::Now, Type::Instant { past: 0, ahead: 0 }),
+            ast::Expr::Name(name) => self.name(name, expr, expected),
+            ast::Expr::Index(..) => self.loaded(expr),
+            ast::Expr::Field(..) => match self.as_call(expr) {
+                Some(call) => self.call_in_expression(&call, expr, expected),
+                None => self.loaded(expr),
+            },
+            ast::Expr::Not(inner) => negated(self.yes_no(inner)),
+            ast::Expr::Minus(inner) => self.minus(inner, span),
+            ast::Expr::Binary(left, operator, right) => self.binary(expr, left, operator, right),
+            ast::Expr::IsState(of, word, not) => {
+                let typed = self.is_state(of, word);
+                if *not { negated(typed) } else { typed }
+            }
+            ast::Expr::In(member, of, not) => {
+                let typed = self.is_in(member, of);
+                if *not { negated(typed) } else { typed }
+            }
+            ast::Expr::LeftOf(of) => self.left_of(of),
+            ast::Expr::VersionOf(of) => self.version_of(of),
+            ast::Expr::LengthOf(of) => match self.collection(of) {
+                Some((place, _, most)) => {
+                    Typed::new(Expr::LengthOf(place), number(0, i32::from(most)))
+                }
+                None => Typed::unknown(),
+            },
+            ast::Expr::FreshId => Typed::new(Expr::FreshId, Type::Id),
+            ast::Expr::Pick(pick) => self.pick(pick, expr),
+            ast::Expr::Call(call) => self.call_in_expression(call, expr, expected),
+            ast::Expr::Record(name, fields) => self.record(name, fields, expected),
+            ast::Expr::Choose(yes, condition, no) => self.choose(yes, condition, no, expected),
+            ast::Expr::Error => Typed::unknown(),
+        }
+    }
+
+    /// A condition.
+    pub(super) fn yes_no(&mut self, expr: &ExprAt) -> Typed {
+        let typed = self.expr(expr, Some(&Type::YesNo));
+        match &typed.ty {
+            Ty::Is(Type::YesNo) | Ty::Unknown => typed,
+            Ty::None => self.wrong_type(expr, "none", "yes or no"),
+            Ty::Is(ty) => {
+                let maybe = can_be_none(ty);
+                let words = in_words(ty);
+                let mistake = self
+                    .report
+                    .error(&expr.span, format!("this is {words}, not yes or no"));
+                if maybe {
+                    mistake.help("ask whether it is there: `… is not none`");
+                }
+                Typed::unknown()
+            }
+        }
+    }
+
+    fn wrong_type(&mut self, expr: &ExprAt, is: &str, expected: &str) -> Typed {
+        self.report
+            .error(&expr.span, format!("this is {is}, not {expected}"))
+            .label(format!("{expected} is expected here"));
+        Typed::unknown()
+    }
+
+    /// An expression of a certain type. `None` if a mistake was reported, or its type is not known.
+    pub(super) fn expected(&mut self, expr: &ExprAt, expected: &Type) -> Option<Typed> {
+        let typed = self.expr(expr, Some(expected));
+        self.check(expr, &typed, expected).then_some(typed)
+    }
+
+    /// Whether an expression can stand where a value of this type is expected.
+    pub(super) fn check(&mut self, expr: &ExprAt, typed: &Typed, expected: &Type) -> bool {
+        match &typed.ty {
+            Ty::Unknown => false,
+            Ty::None if can_be_none(expected) => true,
+            Ty::None => {
+                self.wrong_type(expr, "none", &in_words(expected));
+                false
+            }
+            Ty::Is(ty) if !fits(expected, ty) => {
+                let (is, wanted) = (in_words(ty), in_words(expected));
+                if is == wanted {
+                    self.report.error(
+                        &expr.span,
+                        format!("this is {is}, but of something else than is expected here"),
+                    );
+                } else {
+                    self.wrong_type(expr, &is, &wanted);
+                }
+                false
+            }
+            Ty::Is(Type::Number { low, high, .. }) => {
+                let Type::Number {
+                    low: least,
+                    high: most,
+                    ..
+                } = expected
+                else {
+                    return true;
+                };
+                if high < least || low > most {
+                    let value = if low == high {
+                        low.to_string()
+                    } else {
+                        format!("from {low} to {high}")
+                    };
+                    self.report.error(
+                        &expr.span,
+                        format!("this is {value}, which is never within {least}..{most}"),
+                    );
+                    return false;
+                }
+                true
+            }
+            Ty::Is(_) => true,
+        }
+    }
+
+    /// A number.
+    pub(super) fn number(&mut self, expr: &ExprAt) -> Option<(Expr, i32, i32)> {
+        let typed = self.expr(expr, None);
+        match typed.ty {
+            Ty::Is(Type::Number { low, high, .. }) => Some((typed.expr, low, high)),
+            Ty::Unknown => None,
+            Ty::None => {
+                self.wrong_type(expr, "none", "a number");
+                None
+            }
+            Ty::Is(ty) => {
+                self.wrong_type(expr, &in_words(&ty), "a number");
+                None
+            }
+        }
+    }
+
+    /// A number of ticks: not negative.
+    pub(super) fn ticks(&mut self, expr: &ExprAt) -> Option<(Expr, u16)> {
+        let (value, low, high) = self.number(expr)?;
+        if high < 0 || (low < 0 && low == high) {
+            self.report
+                .error(&expr.span, format!("{low} ticks is before now"));
+            return None;
+        }
+        Some((value, u16::try_from(high).unwrap_or(u16::MAX)))
+    }
+
+    fn caller(&mut self, expr: &ExprAt) -> Typed {
+        if let Context::Operation(..) = self.context {
+            return Typed::new(Expr::Caller, Type::Client);
+        }
+        let mistake = self
+            .report
+            .error(&expr.span, "nobody has called here")
+            .note("only an operation has a caller");
+        match self.context {
+            Context::Act(_) => mistake.help("name the client: `for any client c, when …`"),
+            _ => mistake.help("the own client is `me`"),
+        };
+        Typed::unknown()
+    }
+
+    fn name(&mut self, name: &str, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+        match self.meaning(name) {
+            Some(Meant::Parameter(parameter)) => self.parameter(parameter, &expr.span),
+            Some(Meant::Constant(value, ty)) => Typed::new(Expr::Value(value), ty),
+            Some(Meant::Variable(_)) => self.loaded(expr),
+            None => {
+                if let Some(Type::Choice { words, .. }) = expected
+                    && let Some(position) = words.iter().position(|word| word == name)
+                {
+                    let ty = Type::Choice {
+                        words: words.clone(),
+                        optional: false,
+                    };
+                    return Typed::new(Expr::Value(Value::Choice(number_of(position))), ty);
+                }
+                self.unknown_name(name, expr, expected);
+                Typed::unknown()
+            }
+        }
+    }
+
+    fn loaded(&mut self, expr: &ExprAt) -> Typed {
+        match self.place(expr) {
+            Some(found) => self.load(expr, found),
+            None => Typed::unknown(),
+        }
+    }
+
+    fn minus(&mut self, inner: &ExprAt, span: &ast::Span) -> Typed {
+        let Some((value, low, high)) = self.number(inner) else {
+            return Typed::unknown();
+        };
+        if low == high {
+            return self.constant_number(-i64::from(low), span);
+        }
+        let zero = Expr::Value(Value::Number(0));
+        Typed::new(
+            Expr::Minus(Box::new(zero), Box::new(value)),
+            number(-high, -low),
+        )
+    }
+
+    fn binary(
+        &mut self,
+        expr: &ExprAt,
+        left: &ExprAt,
+        operator: &At<BinaryOp>,
+        right: &ExprAt,
+    ) -> Typed {
+        match operator.node {
+            BinaryOp::And => self.both(left, right, false),
+            BinaryOp::Or => self.both(left, right, true),
+            BinaryOp::Is => self.is(left, right),
+            BinaryOp::IsNot => negated(self.is(left, right)),
+            BinaryOp::Less => self.less(left, right, false),
+            BinaryOp::Greater => self.less(left, right, true),
+            BinaryOp::AtMost => negated(self.less(left, right, true)),
+            BinaryOp::AtLeast => negated(self.less(left, right, false)),
+            BinaryOp::Plus => self.sum(left, right, true),
+            BinaryOp::Minus => self.sum(left, right, false),
+            BinaryOp::Times | BinaryOp::Over => {
+                let parameters = self.text().parameters.clone();
+                match constant::number(expr, &parameters, &mut self.env.used) {
+                    Ok(value) => self.constant_number(value, &expr.span),
+                    Err(mistake) => {
+                        mistake.report(self.report);
+                        Typed::unknown()
+                    }
+                }
+            }
+        }
+    }
+
+    /// `and`, `or`: the second is looked at only if the first does not decide.
+    fn both(&mut self, left: &ExprAt, right: &ExprAt, decided_by: bool) -> Typed {
+        let one = self.yes_no(left);
+        let decided = one.constant() == Some(decided_by);
+        let dead = self.dead;
+        self.dead = dead || decided;
+        let saved = self
+            .no_calls
+            .replace("a call cannot stand behind `and` or `or` here: use `if`");
+        let other = self.yes_no(right);
+        self.no_calls = saved;
+        self.dead = dead;
+        match (one.constant(), other.constant()) {
+            (Some(value), _) if value == decided_by => one,
+            (Some(_), _) => other,
+            (None, Some(value)) if value != decided_by => one,
+            _ => {
+                let (one, other) = (Box::new(one.expr), Box::new(other.expr));
+                Typed::yes_no(if decided_by {
+                    Expr::Or(one, other)
+                } else {
+                    Expr::And(one, other)
+                })
+            }
+        }
+    }
+
+    /// Both sides of a comparison: a word of a choice is understood by the other side.
+    fn sides(&mut self, left: &ExprAt, right: &ExprAt) -> (Typed, Typed) {
+        if self.lacks_words(left) || self.lacks_words(right) {
+            return (Typed::unknown(), Typed::unknown());
+        }
+        if self.is_bare_word(left) && !self.is_bare_word(right) {
+            let other = self.expr(right, None);
+            let one = self.expr(left, other.ty.known());
+            return (one, other);
+        }
+        let one = self.expr(left, None);
+        let other = self.expr(right, one.ty.known());
+        (one, other)
+    }
+
+    /// Whether it is a parameter whose words are a mistake of the page. Any word could be one of them.
+    fn lacks_words(&self, expr: &ExprAt) -> bool {
+        let lacks =
+            |one: &&Parameter| matches!(one.value, Constant::Word(_)) && one.one_of.is_none();
+        match &expr.node {
+            ast::Expr::Name(name) => {
+                let mut parameters = self.text().parameters.iter().copied();
+                parameters.any(|one| one.name == *name && lacks(&one))
+            }
+            _ => false,
+        }
+    }
+
+    fn is_bare_word(&mut self, expr: &ExprAt) -> bool {
+        match &expr.node {
+            ast::Expr::Name(name) => self.meaning(name).is_none(),
+            _ => false,
+        }
+    }
+
+    fn is(&mut self, left: &ExprAt, right: &ExprAt) -> Typed {
+        let (one, other) = self.sides(left, right);
+        match (&one.ty, &other.ty) {
+            (Ty::Unknown, _) | (_, Ty::Unknown) => return Typed::unknown(),
+            (Ty::None, Ty::None) => return Typed::yes_no(Expr::Value(Value::YesNo(true))),
+            (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => {
+                if !can_be_none(ty) {
+                    let span = left.span.start..right.span.end;
+                    self.report
+                        .error(&span, format!("{} is never none", in_words(ty)));
+                    return Typed::unknown();
+                }
+            }
+            (Ty::Is(ty), Ty::Is(given)) => {
+                if !fits(ty, given) && !fits(given, ty) {
+                    let span = left.span.start..right.span.end;
+                    let (ty, given) = (in_words(ty), in_words(given));
+                    self.report
+                        .error(&span, "things of different types are compared")
+                        .label(format!("{ty} and {given}"));
+                    return Typed::unknown();
+                }
+                if let Type::Copy(_) | Type::Timer(_) | Type::Table(..) = ty {
+                    let words = in_words(ty);
+                    let span = left.span.start..right.span.end;
+                    self.report
+                        .error(&span, format!("{words} is not compared"))
+                        .note("snapshots have versions, timers run or are over");
+                    return Typed::unknown();
+                }
+                let (ty, given) = (ty.clone(), given.clone());
+
+                self.compared(&ty, &given);
+            }
+        }
+        if let (Expr::Value(one), Expr::Value(other)) = (&one.expr, &other.expr) {
+            return Typed::yes_no(Expr::Value(Value::YesNo(one == other)));
+        }
+        Typed::yes_no(Expr::Is(Box::new(one.expr), Box::new(other.expr)))
+    }
+
+    fn less(&mut self, left: &ExprAt, right: &ExprAt, swapped: bool) -> Typed {
+        let one = self.expr(left, None);
+        let other = self.expr(right, None);
+        for (side, typed) in [(left, &one), (right, &other)] {
+            match &typed.ty {
+                Ty::None => {
+                    self.report
+                        .error(&side.span, "`none` has no order")
+                        .help("ask first whether the other side is none");
+                    return Typed::unknown();
+                }
+                Ty::Is(Type::Number { .. } | Type::Counter(_) | Type::Instant { .. })
+                | Ty::Unknown => {}
+                Ty::Is(ty) => {
+                    let words = in_words(ty);
+                    self.report
+                        .error(&side.span, format!("{words} has no order"))
+                        .note("numbers, counters and instants have");
+                    return Typed::unknown();
+                }
+            }
+        }
+        let (Ty::Is(ty), Ty::Is(given)) = (one.ty, other.ty) else {
+            return Typed::unknown();
+        };
+        if !fits(&ty, &given) {
+            let span = left.span.start..right.span.end;
+            self.report
+                .error(&span, "things of different types are compared")
+                .label(format!("{} and {}", in_words(&ty), in_words(&given)));
+            return Typed::unknown();
+        }
+
+        self.compared(&ty, &given);
+        let (one, other) = if swapped {
+            (other.expr, one.expr)
+        } else {
+            (one.expr, other.expr)
+        };
+        if let (Expr::Value(Value::Number(one)), Expr::Value(Value::Number(other))) = (&one, &other)
+        {
+            return Typed::yes_no(Expr::Value(Value::YesNo(one < other)));
+        }
+        Typed::yes_no(Expr::Less(Box::new(one), Box::new(other)))
+    }
+
+    fn sum(&mut self, left: &ExprAt, right: &ExprAt, plus: bool) -> Typed {
+        let one = self.expr(left, None);
+        let (Ty::Is(ty), span) = (&one.ty, &left.span) else {
+            self.expr(right, None);
+            if one.ty == Ty::None {
+                self.wrong_type(left, "none", "a number");
+            }
+            return Typed::unknown();
+        };
+        let Some((other, low, high)) = self.number(right) else {
+            return Typed::unknown();
+        };
+        match ty {
+            Type::Instant { .. } => {
+                let by = u16::try_from(low.abs().max(high.abs())).unwrap_or(u16::MAX);
+                if by > self.env.shift {
+                    self.env.shift = by;
+                    self.env.changed = true;
+                }
+                let ty = ty.clone();
+                Typed::new(added(one.expr, other, plus), ty)
+            }
+            Type::Number {
+                low: least,
+                high: most,
+                ..
+            } => {
+                let (low, high) = if plus { (low, high) } else { (-high, -low) };
+                let (least, most) = (
+                    i64::from(*least) + i64::from(low),
+                    i64::from(*most) + i64::from(high),
+                );
+                if let (Expr::Value(_), Expr::Value(_)) = (&one.expr, &other) {
+                    let span = left.span.start..right.span.end;
+                    return self.constant_number(least, &span);
+                }
+                let within = |value: i64| i32::try_from(value.clamp(-30_000, 30_000)).unwrap_or(0);
+                Typed::new(
+                    added(one.expr, other, plus),
+                    number(within(least), within(most)),
+                )
+            }
+            Type::Counter(_) => {
+                self.report
+                    .error(span, "a counter is compared, never computed with")
+                    .help("`raise` makes it higher than all before");
+                Typed::unknown()
+            }
+            ty => {
+                let words = in_words(ty);
+                self.wrong_type(left, &words, "a number")
+            }
+        }
+    }
+
+    /// `phase is running`, where that is a word of a choice.
+    fn is_word(&mut self, of: &ExprAt, word: &At<StateWord>) -> Option<Typed> {
+        let is_variable = match &of.node {
+            ast::Expr::Name(name) => self.meaning(name).is_some(),
+            ast::Expr::Index(..) | ast::Expr::Field(..) => self.as_call(of).is_none(),
+            _ => false,
+        };
+        if !is_variable {
+            return None;
+        }
+        let was_quiet = std::mem::replace(&mut self.report.quiet, true);
+        let typed = self.expr(of, None);
+        self.report.quiet = was_quiet;
+        let Ty::Is(Type::Choice { words, .. }) = &typed.ty else {
+            return None;
+        };
+        let position = words
+            .iter()
+            .position(|one| one == spelled_word(word.node))?;
+        let value = Expr::Value(Value::Choice(number_of(position)));
+        Some(match typed.expr {
+            Expr::Value(known) => {
+                let is = Expr::Value(known) == value;
+                Typed::yes_no(Expr::Value(Value::YesNo(is)))
+            }
+            expr => Typed::yes_no(Expr::Is(Box::new(expr), Box::new(value))),
+        })
+    }
+
+    fn is_state(&mut self, of: &ExprAt, word: &At<StateWord>) -> Typed {
+        if let Some(typed) = self.is_word(of, word) {
+            return typed;
+        }
+        if let StateWord::Up | StateWord::Down = word.node {
+            let up = self.is_up(of, word);
+            return match word.node {
+                StateWord::Up => up,
+                _ => negated(up),
+            };
+        }
+        if let ast::Expr::Name(name) = &of.node
+            && self.meaning(name).is_none()
+            && let Some(thread) = self.thread(name)
+        {
+            return self.thread_is(thread, word);
+        }
+        match word.node {
+            StateWord::Empty => match self.collection(of) {
+                Some((place, ..)) => {
+                    let none = Expr::Value(Value::Number(0));
+                    Typed::yes_no(Expr::Is(Box::new(Expr::LengthOf(place)), Box::new(none)))
+                }
+                None => Typed::unknown(),
+            },
+            StateWord::Running | StateWord::Over => {
+                let Some(place) = self.timer(of) else {
+                    return Typed::unknown();
+                };
+                let running = Typed::yes_no(Expr::IsRunning(place));
+                match word.node {
+                    StateWord::Running => running,
+                    _ => negated(running),
+                }
+            }
+            StateWord::Stopped | StateWord::Up | StateWord::Down => {
+                let mut names: Vec<String> = Vec::new();
+                if let Some(kind) = self.context.kind() {
+                    let threads = &self.env.kinds[kind].threads;
+                    names.extend(threads.iter().map(|thread| thread.name.clone()));
+                }
+                let mistake = self
+                    .report
+                    .error(&of.span, "only a thread of the own client is stopped");
+                if let ast::Expr::Name(name) = &of.node {
+                    mistake.nearest(name, &names);
+                }
+                Typed::unknown()
+            }
+        }
+    }
+
+    /// `primary is up`: servers of one service know it of each other at once.
+    fn is_up(&mut self, of: &ExprAt, word: &At<StateWord>) -> Typed {
+        let Some(service) = self.context.service() else {
+            self.report
+                .error(&word.span, "a client does not see whether a server is up")
+                .help("call it: a server that is down does not answer");
+            return Typed::unknown();
+        };
+        let Some(server) = self.expected(of, &Type::Server(number_of(service))) else {
+            return Typed::unknown();
+        };
+        Typed::yes_no(match self.env.can_seem_down(service) {
+            true => Expr::IsUp(Box::new(server.expr)),
+            false if server.expr == Expr::MeServer => Expr::Value(Value::YesNo(true)),
+            false => {
+                let is_nobody = Expr::Is(Box::new(server.expr), Box::new(Expr::Value(Value::None)));
+                Expr::Not(Box::new(is_nobody))
+            }
+        })
+    }
+
+    fn thread_is(&mut self, thread: usize, word: &At<StateWord>) -> Typed {
+        let stopped = Typed::yes_no(Expr::IsStopped(number_of(thread)));
+        match word.node {
+            StateWord::Stopped => stopped,
+            StateWord::Running => negated(stopped),
+            _ => {
+                self.report
+                    .error(&word.span, "a thread is `running` or `stopped`");
+                Typed::unknown()
+            }
+        }
+    }
+
+    /// The timer that an expression names.
+    pub(super) fn timer(&mut self, of: &ExprAt) -> Option<Place> {
+        let found = self.timer_to_set(of)?;
+        self.reads(&found);
+        Some(found.place)
+    }
+
+    /// The timer that an expression names, where nobody looks at it.
+    pub(super) fn timer_to_set(&mut self, of: &ExprAt) -> Option<Found> {
+        let found = self.place(of)?;
+        match found.ty {
+            Ty::Is(Type::Timer(_)) => Some(found),
+            Ty::Is(ty) => {
+                self.wrong_type(of, &in_words(&ty), "a timer");
+                None
+            }
+            Ty::Unknown | Ty::None => None,
+        }
+    }
+
+    /// The queue or set that an expression names, the type of its members, and how many it holds.
+    pub(super) fn collection(&mut self, of: &ExprAt) -> Option<(Place, Type, u8)> {
+        let found = self.place(of)?;
+        self.reads(&found);
+        match found.ty {
+            Ty::Is(Type::Queue(member, most) | Type::Set(member, most)) => {
+                Some((found.place, *member, most))
+            }
+            Ty::Is(ty) => {
+                self.wrong_type(of, &in_words(&ty), "a queue or a set");
+                None
+            }
+            Ty::Unknown | Ty::None => None,
+        }
+    }
+
+    fn is_in(&mut self, member: &ExprAt, of: &ExprAt) -> Typed {
+        let Some((place, ty, _)) = self.collection(of) else {
+            self.expr(member, None);
+            return Typed::unknown();
+        };
+        match self.expected(member, &ty) {
+            Some(typed) => {
+                if let Ty::Is(given) = &typed.ty {
+                    self.compared(&ty, &given.clone());
+                }
+                Typed::yes_no(Expr::In(Box::new(typed.expr), place))
+            }
+            None => Typed::unknown(),
+        }
+    }
+
+    fn left_of(&mut self, of: &ExprAt) -> Typed {
+        let Some(found) = self.place(of) else {
+            return Typed::unknown();
+        };
+        self.reads(&found);
+        let (most, endless) = match &found.ty {
+            Ty::Is(Type::Timer(most)) => (Some(*most), false),
+            Ty::Is(Type::Grant(lock)) => {
+                let known = self.env.lengths.get(usize::from(*lock));
+                let (most, endless) = known.copied().unwrap_or_default();
+                (Some(most), endless)
+            }
+            Ty::Unknown | Ty::None => (None, false),
+            Ty::Is(ty) => {
+                let words = in_words(ty);
+                self.wrong_type(of, &words, "a timer or a grant");
+                (None, false)
+            }
+        };
+        match most {
+            Some(most) => {
+                let most = most.saturating_add(clocks::set_back(self.env.page));
+                let ty = number(0, i32::from(most));
+                let ty = if endless { optional(&ty) } else { ty };
+                Typed::new(Expr::LeftOf(found.place), ty)
+            }
+            None => Typed::unknown(),
+        }
+    }
+
+    fn version_of(&mut self, of: &ExprAt) -> Typed {
+        if self.context.service().is_none() {
+            self.report
+                .error(&of.span, "nobody sees what a service keeps")
+                .help("let an operation return `version of …`");
+            return Typed::unknown();
+        }
+        match self.data_place(of) {
+            Some(data) => {
+                let ty = Type::Version(data.first);
+                Typed::new(Expr::VersionOf(data), ty)
+            }
+            None => Typed::unknown(),
+        }
+    }
+
+    fn pick(&mut self, pick: &ast::Pick, expr: &ExprAt) -> Typed {
+        match &pick.over {
+            ast::Domain::Members(of) => {
+                let Some((place, member, _)) = self.collection(of) else {
+                    return Typed::unknown();
+                };
+                if pick.first && matches!(self.type_of(place.base), Some(Type::Set(..))) {
+                    self.report
+                        .error(&expr.span, "a set has no first member")
+                        .help("`any p in s` is a free choice");
+                    return Typed::unknown();
+                }
+                let condition = self.picked(pick, &member);
+                let ty = optional(&member);
+                Typed::new(
+                    if pick.first {
+                        Expr::First(place, condition)
+                    } else {
+                        Expr::Pick(place, condition)
+                    },
+                    ty,
+                )
+            }
+            ast::Domain::Type(ty) => {
+                let owner = self.context.owner();
+                let Some(domain) = spelled::domain(self.env, &owner, ty, self.report) else {
+                    return Typed::unknown();
+                };
+                let Some(member) = spelled::type_of(self.env, &owner, ty, "", self.report) else {
+                    return Typed::unknown();
+                };
+                if pick.first {
+                    self.report
+                        .error(&expr.span, "only a queue has a first member")
+                        .help("`any` is a free choice");
+                    return Typed::unknown();
+                }
+                let condition = self.picked(pick, &member);
+                Typed::new(Expr::AnyOf(domain, condition), optional(&member))
+            }
+        }
+    }
+
+    /// The condition of a choice, and the local that stands for each member in it.
+    fn picked(&mut self, pick: &ast::Pick, member: &Type) -> Option<(u16, Box<Expr>)> {
+        let condition = pick.condition.as_ref()?;
+        let name = pick.binder.as_ref();
+        if let Some(name) = name {
+            self.may_declare(name);
+        }
+        let text = name.map_or("it", |name| &name.node);
+        let local = self.hidden(text, Some(member.clone()));
+        self.scope.push((text.to_string(), Bound::Local(local)));
+        let saved = self.no_calls.replace("no call can stand in this condition");
+        let typed = self.yes_no(condition);
+        self.no_calls = saved;
+        self.scope.pop();
+        Some((local, Box::new(typed.expr)))
+    }
+
+    fn record(
+        &mut self,
+        name: &ast::Name,
+        given: &[(ast::Name, ExprAt)],
+        expected: Option<&Type>,
+    ) -> Typed {
+        let Some(fields) = self.text().records.get(name.node.as_str()).copied() else {
+            let known: Vec<&str> = self.text().records.keys().copied().collect();
+            self.report
+                .error(
+                    &name.span,
+                    format!("there is no record {}", quoted(&name.node)),
+                )
+                .nearest(&name.node, &known);
+            return Typed::unknown();
+        };
+        let declared: Vec<&str> = fields
+            .iter()
+            .map(|field| field.name.node.as_str())
+            .collect();
+        let types = match expected {
+            Some(Type::Record(types))
+                if types
+                    .iter()
+                    .map(|(name, _)| name.as_str())
+                    .eq(declared.iter().copied()) =>
+            {
+                types.clone()
+            }
+            _ => match self.record_type(name, fields) {
+                Some(types) => types,
+                None => return Typed::unknown(),
+            },
+        };
+        for (field, _) in given {
+            if !declared.contains(&field.node.as_str()) {
+                self.report
+                    .error(
+                        &field.span,
+                        format!("the record has no field {}", quoted(&field.node)),
+                    )
+                    .nearest(&field.node, &declared)
+                    .note(format!("it has {}", listed(&declared, "and")));
+            }
+        }
+        let mut values = Vec::new();
+        for (field, ty) in &types {
+            let Some((_, value)) = given.iter().find(|(name, _)| name.node == *field) else {
+                self.report.error(
+                    &name.span,
+                    format!("the field {} has no value", quoted(field)),
+                );
+                continue;
+            };
+            if let Some(typed) = self.expected(value, ty) {
+                if let Ty::Is(given) = &typed.ty {
+                    self.compared(ty, &given.clone());
+                }
+                values.push(typed.expr);
+            }
+        }
+        if values.len() == types.len() {
+            Typed::new(Expr::Record(values), Type::Record(types))
+        } else {
+            Typed::unknown()
+        }
+    }
+
+    /// The type of a record that stands where no type is expected.
+    fn record_type(
+        &mut self,
+        name: &ast::Name,
+        fields: &[ast::Declaration],
+    ) -> Option<Vec<(String, Type)>> {
+        let owner = self.context.owner();
+        let key = (format!("{owner:?}"), name.node.clone());
+        if let Some(known) = self.env.records.get(&key) {
+            return Some(known.clone());
+        }
+        let mut types = Vec::new();
+        for field in fields {
+            let nested = format!("{}.{}", name.node, field.name.node);
+            let ty = spelled::type_of(self.env, &owner, &field.ty, &nested, self.report)?;
+            types.push((field.name.node.clone(), ty));
+        }
+        self.env.records.insert(key, types.clone());
+        Some(types)
+    }
+
+    fn choose(
+        &mut self,
+        yes: &ExprAt,
+        condition: &ExprAt,
+        no: &ExprAt,
+        expected: Option<&Type>,
+    ) -> Typed {
+        let condition = self.yes_no(condition);
+        let saved = self
+            .no_calls
+            .replace("a call cannot stand in `… if … else …`: use `if`");
+        let was_dead = self.dead;
+        self.dead = was_dead || condition.constant() == Some(false);
+        let one = self.expr(yes, expected);
+        self.dead = was_dead || condition.constant() == Some(true);
+        let other = self.expr(no, expected.or(one.ty.known()));
+        self.dead = was_dead;
+        self.no_calls = saved;
+        match condition.constant() {
+            Some(true) => return one,
+            Some(false) => return other,
+            None => {}
+        }
+        let ty = match (&one.ty, &other.ty) {
+            (Ty::Unknown, _) | (_, Ty::Unknown) => return Typed::unknown(),
+            (Ty::None, Ty::None) => Ty::None,
+            (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => Ty::Is(optional(ty)),
+            (Ty::Is(ty), Ty::Is(given)) if fits(ty, given) => {
+                Ty::Is(self.env.counters.merged(ty, given, false))
+            }
+            (Ty::Is(ty), Ty::Is(given)) => {
+                let span = yes.span.start..no.span.end;
+                let label = format!("{} or {}", in_words(ty), in_words(given));
+                self.report
+                    .error(
+                        &span,
+                        "this is sometimes of one type and sometimes of another",
+                    )
+                    .label(label);
+                return Typed::unknown();
+            }
+        };
+        let parts = (condition.expr, one.expr, other.expr);
+        Typed {
+            expr: Expr::Choose(Box::new(parts.0), Box::new(parts.1), Box::new(parts.2)),
+            ty,
+        }
+    }
+
+    /// The place of a local.
+    pub(super) fn local_place(&self, local: u16, ty: Type) -> Place {
+        Place {
+            base: Base::Local(local),
+            path: Vec::new(),
+            ty,
+        }
+    }
+
+    /// A server of a service that has only one.
+    pub(super) fn only_server() -> Expr {
+        Expr::Value(Value::Server(ServerId::default()))
+    }
+
+    /// How many members a domain has.
+    pub(super) fn members(&self, domain: &Domain) -> usize {
+        super::env::members(self.env, domain)
+    }
+}
+
+fn spelled_word(word: StateWord) -> &'static str {
+    match word {
+        StateWord::Running => "running",
+        StateWord::Over => "over",
+        StateWord::Stopped => "stopped",
+        StateWord::Up => "up",
+        StateWord::Down => "down",
+        StateWord::Empty => "empty",
+    }
+}
+
+/// The opposite.
+pub(super) fn negated(typed: Typed) -> Typed {
+    if typed.ty == Ty::Unknown {
+        return typed;
+    }
+    let expr = match typed.expr {
+        Expr::Value(Value::YesNo(value)) => Expr::Value(Value::YesNo(!value)),
+        Expr::Not(inner) => *inner,
+        other => Expr::Not(Box::new(other)),
+    };
+    Typed::yes_no(expr)
+}
+
+fn added(one: Expr, other: Expr, plus: bool) -> Expr {
+    let (one, other) = (Box::new(one), Box::new(other));
+    if plus {
+        Expr::Plus(one, other)
+    } else {
+        Expr::Minus(one, other)
+    }
+}

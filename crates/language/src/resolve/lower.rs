@@ -1,0 +1,513 @@
+//! One piece of code on its way from the tree to lines: what can be seen there, and what is known.
+
+use std::collections::BTreeMap;
+
+use super::constant;
+use super::declare::free;
+use super::emit::{Emit, Finished, Mark};
+use super::env::{Env, Part, Text, Variable, VariableEnv};
+use super::number::number_of;
+use super::report::Report;
+use super::spelled::{self, Owner};
+use super::types::{Ty, can_be_none, initial, optional};
+use crate::ast::{self, ExprAt, Span};
+use crate::document::words::quoted;
+use crate::limits;
+use crate::page::{Constant, Parameter};
+use crate::program::{self, Base, Expr, Place, Type, Value};
+
+/// Runs one level of a recursion, on a new stack segment if little stack is left.
+pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {
+    stacker::maybe_grow(512 << 10, 4 << 20, recurse)
+}
+
+/// What kind of code it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Context {
+    /// An operation of a service.
+    Operation(usize, usize),
+    /// An act or a fault of a service.
+    Act(usize),
+    /// A thread of a kind of client.
+    Thread(usize, usize),
+    /// What a kind of client does about a notice.
+    Handler(usize),
+}
+
+impl Context {
+    /// The service that it belongs to.
+    pub(super) fn service(self) -> Option<usize> {
+        match self {
+            Context::Operation(service, _) | Context::Act(service) => Some(service),
+            Context::Thread(..) | Context::Handler(_) => None,
+        }
+    }
+
+    /// The kind of client that it belongs to.
+    pub(super) fn kind(self) -> Option<usize> {
+        match self {
+            Context::Thread(kind, _) | Context::Handler(kind) => Some(kind),
+            Context::Operation(..) | Context::Act(_) => None,
+        }
+    }
+
+    /// Whose code it is.
+    pub(super) fn owner(self) -> Owner {
+        match self {
+            Context::Operation(service, _) | Context::Act(service) => Owner::Service(service),
+            Context::Thread(kind, _) | Context::Handler(kind) => Owner::Kind(kind),
+        }
+    }
+}
+
+/// A loop that code is in.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Loop {
+    pub end: Mark,
+    pub next: Mark,
+}
+
+/// A local of the code.
+#[derive(Clone, Debug)]
+pub(super) struct Local {
+    pub name: String,
+    pub ty: Option<Type>,
+    pub variable: Option<Variable>,
+}
+
+/// Labels of one text; a procedure has its own each time it is used.
+#[derive(Debug, Default)]
+pub(super) struct Labels {
+    pub outer: Option<usize>,
+    pub known: BTreeMap<String, (Mark, Span)>,
+}
+
+/// A `go to`.
+#[derive(Debug)]
+pub(super) struct GoTo {
+    pub name: ast::Name,
+    pub from: usize,
+    pub mark: Mark,
+}
+
+/// What a name stands for.
+pub(super) enum Meant<'p> {
+    Variable(Base),
+    Parameter(&'p Parameter),
+    /// An argument of a procedure that is a constant.
+    Constant(Value, Type),
+}
+
+/// Code on its way to lines.
+pub(super) struct Lower<'a, 'p> {
+    pub env: &'a mut Env<'p>,
+    pub report: &'a mut Report,
+    pub context: Context,
+    /// The number of the code, under which its locals are known.
+    pub code: usize,
+    pub emit: Emit,
+    pub locals: Vec<Local>,
+    /// Names of binders and arguments, the innermost last.
+    pub scope: Vec<(String, Bound)>,
+    /// Names that the code assigns and nobody declares.
+    pub named: BTreeMap<String, u16>,
+    pub loops: Vec<Loop>,
+    pub labels: Vec<Labels>,
+    pub label_scope: usize,
+    pub gotos: Vec<GoTo>,
+    /// Whether nothing can come here, because of constants: nothing is learned then.
+    pub dead: bool,
+    /// Why no call can stand here, if none can.
+    pub no_calls: Option<&'static str>,
+    /// The procedures that the code stands in.
+    pub inside: Vec<String>,
+    /// In `to those where …`: the service, and the local that stands for each server.
+    pub those: Option<(usize, u16)>,
+    /// What is assigned when a call that is repeated was positive at last.
+    pub moved: Vec<(Place, Expr)>,
+    /// Whether it has a `return`.
+    pub returns: bool,
+    /// How often text stood for its lines once more.
+    pub copies: usize,
+    /// The number of enclosing blocks, including those of inlined procedures.
+    pub depth: usize,
+    /// The number of labels so far, including inlined ones.
+    pub label_count: usize,
+}
+
+/// What a name of a scope stands for.
+#[derive(Clone, Debug)]
+pub(super) enum Bound {
+    Local(u16),
+    Constant(Value, Type),
+}
+
+/// A place that was looked up.
+pub(super) struct Found {
+    pub place: Place,
+    pub ty: Ty,
+    pub variable: Option<Variable>,
+    pub parts: Vec<Part>,
+}
+
+/// An expression with its type.
+#[derive(Clone, Debug)]
+pub(super) struct Typed {
+    pub expr: Expr,
+    pub ty: Ty,
+}
+
+impl Typed {
+    pub(super) fn unknown() -> Typed {
+        Typed {
+            expr: Expr::Value(Value::None),
+            ty: Ty::Unknown,
+        }
+    }
+
+    pub(super) fn new(expr: Expr, ty: Type) -> Typed {
+        Typed {
+            expr,
+            ty: Ty::Is(ty),
+        }
+    }
+
+    pub(super) fn yes_no(expr: Expr) -> Typed {
+        Typed::new(expr, Type::YesNo)
+    }
+
+    /// Whether it is certainly so, or certainly not.
+    pub(super) fn constant(&self) -> Option<bool> {
+        match self.expr {
+            Expr::Value(Value::YesNo(value)) => Some(value),
+            _ => None,
+        }
+    }
+}
+
+impl<'a, 'p> Lower<'a, 'p> {
+    pub(super) fn new(
+        env: &'a mut Env<'p>,
+        report: &'a mut Report,
+        context: Context,
+        code: usize,
+    ) -> Lower<'a, 'p> {
+        let lower = Lower {
+            env,
+            report,
+            context,
+            code,
+            emit: Emit::default(),
+            locals: Vec::new(),
+            scope: Vec::new(),
+            named: BTreeMap::new(),
+            loops: Vec::new(),
+            labels: vec![Labels::default()],
+            label_scope: 0,
+            gotos: Vec::new(),
+            dead: false,
+            no_calls: None,
+            inside: Vec::new(),
+            those: None,
+            moved: Vec::new(),
+            returns: false,
+            copies: 0,
+            depth: 0,
+            label_count: 0,
+        };
+        lower.report.source = Some(lower.text().source);
+        lower
+    }
+
+    /// The text that the code stands in.
+    pub(super) fn text(&self) -> &Text<'p> {
+        match self.context.owner() {
+            Owner::Service(service) => &self.env.services[service].text,
+            Owner::Kind(kind) => &self.env.kinds[kind].text,
+            Owner::Node(_) => unreachable!("a node has no code"),
+        }
+    }
+
+    /// Makes a local with a declared type: an argument or a binder.
+    pub(super) fn declared(&mut self, variable: &VariableEnv, known: Option<Variable>) -> u16 {
+        let number = self.local(&variable.name, Some(variable.ty.clone()), known);
+        self.scope
+            .push((variable.name.clone(), Bound::Local(number)));
+        number
+    }
+
+    /// Makes a local that code does not name.
+    pub(super) fn hidden(&mut self, name: &str, ty: Option<Type>) -> u16 {
+        self.local(name, ty, None)
+    }
+
+    fn local(&mut self, name: &str, ty: Option<Type>, variable: Option<Variable>) -> u16 {
+        let number = number_of(self.locals.len());
+        self.locals.push(Local {
+            name: name.to_string(),
+            ty,
+            variable,
+        });
+        number
+    }
+
+    /// What a name stands for, if anything.
+    pub(super) fn meaning(&mut self, name: &str) -> Option<Meant<'p>> {
+        if let Some((_, bound)) = self.scope.iter().rev().find(|(known, _)| known == name) {
+            return Some(match bound {
+                Bound::Local(local) => Meant::Variable(Base::Local(*local)),
+                Bound::Constant(value, ty) => Meant::Constant(value.clone(), ty.clone()),
+            });
+        }
+        if let Some(base) = self.declared_variable(name) {
+            return Some(Meant::Variable(base));
+        }
+        let parameters = self.text().parameters.clone();
+        if let Some(parameter) = constant::find(name, &parameters, &mut self.env.used) {
+            return Some(Meant::Parameter(parameter));
+        }
+        if let Some(local) = self.named.get(name) {
+            return Some(Meant::Variable(Base::Local(*local)));
+        }
+        let assigned_later = self.env.locals.contains_key(&(self.code, name.to_string()));
+        assigned_later.then(|| Meant::Variable(Base::Local(self.assigned(name))))
+    }
+
+    fn declared_variable(&self, name: &str) -> Option<Base> {
+        let at = |variables: &[VariableEnv]| variables.iter().position(|one| one.name == name);
+        match self.context.owner() {
+            Owner::Service(service) => {
+                let service = &self.env.services[service];
+                let own = at(&service.state).map(|index| Base::Server(number_of(index)));
+                own.or_else(|| at(&service.shared).map(|index| Base::Shared(number_of(index))))
+            }
+            Owner::Kind(kind) => {
+                let kind = &self.env.kinds[kind];
+                let own = at(&kind.state).map(|index| Base::Client(number_of(index)));
+                own.or_else(|| {
+                    let node = &self.env.nodes[kind.node?];
+                    at(&node.state).map(|index| Base::Node(number_of(index)))
+                })
+            }
+            Owner::Node(_) => None,
+        }
+    }
+
+    /// The local of a name that the code assigns and nobody declares.
+    pub(super) fn assigned(&mut self, name: &str) -> u16 {
+        if let Some(local) = self.named.get(name) {
+            return *local;
+        }
+        let variable = Variable::Local(self.code, name.to_string());
+        let ty = self.env.type_of(&variable).cloned();
+        let number = self.local(name, ty, Some(variable));
+        self.named.insert(name.to_string(), number);
+        number
+    }
+
+    /// The variable behind a base, for what is learned of its type.
+    pub(super) fn variable(&self, base: Base) -> Option<Variable> {
+        let kind = self.context.kind();
+        match base {
+            Base::Server(index) => Some(Variable::State(self.context.service()?, index.into())),
+            Base::Shared(index) => Some(Variable::Shared(self.context.service()?, index.into())),
+            Base::Client(index) => Some(Variable::Client(kind?, index.into())),
+            Base::Node(index) => Some(Variable::Node(self.env.kinds[kind?].node?, index.into())),
+            Base::Local(local) => self.locals[usize::from(local)].variable.clone(),
+        }
+    }
+
+    /// What is known of the type of a base.
+    pub(super) fn type_of(&self, base: Base) -> Option<Type> {
+        if let Base::Local(local) = base
+            && self.locals[usize::from(local)].variable.is_none()
+        {
+            return self.locals[usize::from(local)].ty.clone();
+        }
+        self.env.type_of(&self.variable(base)?).cloned()
+    }
+
+    /// Values of this type come to a place.
+    pub(super) fn learn(&mut self, found: &Found, source: &Ty) {
+        let Some(variable) = &found.variable else {
+            return;
+        };
+        let known = self.env.type_of(variable).cloned();
+        // What is certainly not executed says nothing, but a name that it assigns is a name.
+        if self.dead && known.is_some() {
+            return;
+        }
+        match (source, known) {
+            (Ty::Is(ty), _) => self.env.learn(variable, &found.parts, ty),
+            (Ty::None, Some(known))
+                if matches!(variable, Variable::Local(..)) && !can_be_none(&known) =>
+            {
+                let with_none = optional(&known);
+                if with_none != known
+                    && let Variable::Local(code, name) = variable
+                {
+                    self.env.locals.insert((*code, name.clone()), with_none);
+                    self.env.changed = true;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Counters in values of two types are compared.
+    pub(super) fn compared(&mut self, one: &Type, other: &Type) {
+        if !self.dead {
+            self.env.counters.join_types(one, other);
+            self.env.changed |= std::mem::take(&mut self.env.counters.changed);
+        }
+    }
+
+    /// A constant as a value.
+    pub(super) fn parameter(&mut self, parameter: &Parameter, span: &Span) -> Typed {
+        match (&parameter.value, &parameter.one_of) {
+            (Constant::YesNo(value), _) => Typed::yes_no(Expr::Value(Value::YesNo(*value))),
+            (Constant::Number(value), _) => self.constant_number(*value, span),
+            (Constant::Word(word), Some(words)) => {
+                let position = words.iter().position(|one| one == word).unwrap_or(0);
+                let ty = Type::Choice {
+                    words: words.clone(),
+                    optional: false,
+                };
+                Typed::new(Expr::Value(Value::Choice(number_of(position))), ty)
+            }
+            (Constant::Word(_), None) => Typed::unknown(),
+        }
+    }
+
+    /// A number, if it is not too large.
+    pub(super) fn constant_number(&mut self, value: i64, span: &Span) -> Typed {
+        match i32::try_from(value) {
+            Ok(value) if (-30_000..=30_000).contains(&value) => Typed::new(
+                Expr::Value(Value::Number(value)),
+                super::types::number(value, value),
+            ),
+            _ => {
+                self.report
+                    .error(span, format!("{value} is too large"))
+                    .note("numbers go from -30000 to 30000");
+                Typed::unknown()
+            }
+        }
+    }
+
+    /// The value of an expression that has to be constant.
+    pub(super) fn constant(&mut self, expr: &ExprAt) -> Option<i32> {
+        let owner = self.context.owner();
+        if let ast::Expr::Name(name) = &expr.node
+            && let Some(Meant::Constant(Value::Number(number), _)) = self.meaning(name)
+        {
+            return Some(number);
+        }
+        spelled::constant_number(self.env, &owner, expr, self.report)
+    }
+
+    /// Whether a name may be declared here.
+    pub(super) fn may_declare(&mut self, name: &ast::Name) -> bool {
+        let parameters = self.text().parameters.clone();
+        if !free(name, &parameters, self.report) {
+            return false;
+        }
+        let taken = self.scope.iter().any(|(known, _)| *known == name.node)
+            || self.declared_variable(&name.node).is_some()
+            || self.named.contains_key(&name.node);
+        if taken {
+            let title = format!("{} hides the variable of that name", quoted(&name.node));
+            self.report
+                .error(&name.span, title)
+                .help("a name means one thing only; choose another one");
+        }
+        !taken
+    }
+
+    /// Names that can stand in an expression here.
+    pub(super) fn visible(&self) -> Vec<String> {
+        let mut names: Vec<String> = self.scope.iter().map(|(name, _)| name.clone()).collect();
+        names.extend(self.named.keys().cloned());
+        let of_code = self
+            .env
+            .locals
+            .keys()
+            .filter(|(code, _)| *code == self.code);
+        names.extend(of_code.map(|(_, name)| name.clone()));
+        let declared: Vec<&VariableEnv> = match self.context.owner() {
+            Owner::Service(service) => self.env.fields(service).collect(),
+            Owner::Kind(kind) => self.env.kinds[kind].state.iter().collect(),
+            Owner::Node(_) => Vec::new(),
+        };
+        names.extend(declared.iter().map(|one| one.name.clone()));
+        if let Some(node) = self
+            .context
+            .kind()
+            .and_then(|kind| self.env.kinds[kind].node)
+        {
+            names.extend(
+                self.env.nodes[node]
+                    .state
+                    .iter()
+                    .map(|one| one.name.clone()),
+            );
+        }
+        names.extend(self.text().parameters.iter().map(|one| one.name.clone()));
+        names
+    }
+
+    /// The finished lines, and the locals with their final types.
+    pub(super) fn finish(mut self, ending: program::Line) -> (Finished, Vec<program::Variable>) {
+        self.resolve_gotos();
+        if self.emit.too_long {
+            self.report.exceed(limits::INSTRUCTIONS, &(0..0));
+        }
+        self.emit.too_long |= self.report.has_exceeded_limit();
+        let locals = self.locals.iter().map(|local| {
+            let known = local
+                .variable
+                .as_ref()
+                .and_then(|variable| self.env.type_of(variable).cloned());
+            let ty = known.or_else(|| local.ty.clone()).unwrap_or(Type::Client);
+            program::Variable {
+                name: local.name.clone(),
+                initial: match &ty {
+                    Type::Counter(_) => Value::None,
+                    other => initial(other),
+                },
+                ty,
+                survives: false,
+            }
+        });
+        let locals = locals.collect();
+        (self.emit.finish(ending), locals)
+    }
+
+    fn resolve_gotos(&mut self) {
+        for goto in std::mem::take(&mut self.gotos) {
+            let mut scope = Some(goto.from);
+            let mut found = None;
+            let mut names: Vec<String> = Vec::new();
+            while let Some(at) = scope {
+                let labels = &self.labels[at];
+                names.extend(labels.known.keys().cloned());
+                found = labels.known.get(&goto.name.node).map(|(mark, _)| *mark);
+                scope = if found.is_none() { labels.outer } else { None };
+            }
+            match found {
+                Some(mark) => self.emit.place_at(goto.mark, mark),
+                None => {
+                    let title = format!("there is no label {}", quoted(&goto.name.node));
+                    let mistake = self
+                        .report
+                        .error(&goto.name.span, title)
+                        .nearest(&goto.name.node, &names);
+                    if !names.is_empty() {
+                        let listed = crate::document::words::listed(&names, "and");
+                        mistake.note(format!("labels that it can go to: {listed}"));
+                    }
+                }
+            }
+        }
+    }
+}

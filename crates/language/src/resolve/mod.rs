@@ -1,0 +1,224 @@
+//! From syntax trees to a [`Program`]: names, types and bounds are checked, parameters folded, control
+//! flow flattened to lines.
+//!
+//! What is declared is known first (`declare`). What is not declared, such as the bounds of locals,
+//! the answers of operations, and which counters are compared with one another, is learned from the
+//! code: all of it is lowered again and again, quietly, until nothing new is learned; then once more, and
+//! what is wrong is said.
+
+mod adversary;
+mod beginning;
+mod call;
+mod clocks;
+mod constant;
+mod declare;
+mod emit;
+mod env;
+mod expr;
+mod lower;
+mod number;
+pub(super) mod paths;
+mod place;
+mod program;
+mod reads;
+mod report;
+mod size;
+mod spelled;
+mod statement;
+pub(super) mod summary;
+mod types;
+mod unread;
+pub mod walk;
+
+#[cfg(test)]
+mod tests;
+
+use crate::document::words::quoted;
+
+use super::liveness;
+use super::page::{Located, Page, Parameter};
+use super::program::{Class, ClassId, Lock, Program, Type};
+use env::Env;
+use report::Report;
+
+/// How often types are looked at before a number counts as growing for ever.
+const ROUNDS: usize = 40;
+
+/// The highest number of a counter that is explored when numbers cannot be renamed to ranks.
+const COUNTER_BOUND: u16 = 15;
+
+/// The program that a page and its code describe.
+///
+/// # Errors
+/// All mistakes that do not follow from one another, in the order of the texts.
+pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
+    let mut report = Report::default();
+    let mut env = declare::declare(page, &mut report);
+    // Without sound declarations, code would be full of mistakes that are none.
+    if too_many(&env, &mut report) || !report.is_empty() {
+        return Err(report.into_found());
+    }
+    learn(&mut env, &mut report);
+    if report.has_exceeded_limit() {
+        return Err(report.into_found());
+    }
+    let classes = close(&mut env);
+    env.used_procedures.clear();
+    env.assigned.clear();
+    let mut program = program::program(&mut env, &mut report);
+    clocks::check_names(page, &program, &mut report);
+    program.adversary.clocks = clocks::clocks(page, &program, &mut report);
+    if report.is_empty() {
+        // Where something else is wrong, that may be what uses it.
+        unused(&env, &mut report);
+        unread::unread(&env, &mut report);
+        beginning::too_many(&env, &mut report);
+    }
+    if !report.is_empty() {
+        return Err(report.into_found());
+    }
+    program.classes = classes;
+    program.locks = locks(&env);
+    if program.needs_version_counters() {
+        program.count_versions();
+    }
+    program.queue_notices();
+    liveness::fill(&mut program);
+    program.delay_notices();
+    if let Err(why) = program.make_links() {
+        report.nowhere(why);
+    }
+    size::check_state(&env, &program, &mut report);
+    if !report.is_empty() {
+        return Err(report.into_found());
+    }
+    program.bound_instants(env.shift, clocks::spread(page));
+    Ok(program)
+}
+
+fn too_many(env: &Env<'_>, report: &mut Report) -> bool {
+    let threads: usize = env
+        .clients
+        .iter()
+        .map(|client| env.kinds[client.kind].threads.len())
+        .sum();
+    let counts = [
+        ("services", env.services.len()),
+        ("clients", env.clients.len()),
+        ("threads", threads),
+        ("kinds of clients", env.kinds.len()),
+        ("nodes", env.nodes.len()),
+    ];
+    let mut found = false;
+    for (what, count) in counts {
+        if count > 64 {
+            report.nowhere(format!("there are {count} {what}, and 64 are the most"));
+            found = true;
+        }
+    }
+    if env.counters.too_many {
+        report.nowhere("there are more than 256 counters");
+    }
+    found
+}
+
+/// Learns what is not declared.
+fn learn(env: &mut Env<'_>, report: &mut Report) {
+    report.quiet = true;
+    for round in 0..=ROUNDS {
+        env.changed = false;
+        env.growing = None;
+        program::program(env, report);
+        if !env.changed || report.has_exceeded_limit() {
+            break;
+        }
+        if round == ROUNDS {
+            report.quiet = false;
+            let (name, source, span) = env.growing.take().unwrap_or_default();
+            report.source = source;
+            report
+                .error(&span, format!("how large does {} get?", quoted(&name)))
+                .help(format!(
+                    "declare it with a bound under `state`: `{name}: 0..9`"
+                ));
+        }
+    }
+    report.quiet = false;
+}
+
+/// Gives the classes of counters their final numbers.
+fn close(env: &mut Env<'_>) -> Vec<Class> {
+    let (map, members) = env.counters.close();
+
+    env.for_each_type(|ty| {
+        env::for_each_class(ty, &mut |class: &mut ClassId| {
+            *class = map.get(usize::from(*class)).copied().unwrap_or(0);
+        });
+    });
+    members
+        .into_iter()
+        .map(|members| Class {
+            members,
+            ranks: true,
+            bound: COUNTER_BOUND,
+        })
+        .collect()
+}
+
+/// The locks, with how long they are promised at most.
+fn locks(env: &Env<'_>) -> Vec<Lock> {
+    let mut locks = env.locks.clone();
+    for service in 0..env.services.len() {
+        for variable in env.fields(service) {
+            let Type::Grant(first) = env::innermost(&variable.ty) else {
+                continue;
+            };
+            let first = usize::from(*first);
+            let mut count = 1;
+            let mut ty = &variable.ty;
+            while let Type::Table(domain, member) = ty {
+                count *= env::members(env, domain);
+                ty = member;
+            }
+            let (longest, endless) = env.promises.get(first).copied().unwrap_or_default();
+            for lock in locks.iter_mut().skip(first).take(count) {
+                lock.longest = (!endless).then_some(longest);
+            }
+        }
+    }
+    locks
+}
+
+/// Parameters and procedures that nothing uses are mistakes.
+fn unused(env: &Env<'_>, report: &mut Report) {
+    let is_used = |parameter: &Parameter| parameter.used || env.used.contains(&parameter.place);
+    for parameter in declare::all_parameters(env.page) {
+        // Copies that are alike share their code: it uses the parameter of the first of them.
+        let of_copies = env.page.clients.iter().find_map(|client| {
+            let parameters = || client.copies.iter().flat_map(|copy| &copy.parameters);
+            let is_own = parameters().any(|own| own.place == parameter.place);
+            is_own.then(|| parameters().any(|own| own.name == parameter.name && is_used(own)))
+        });
+        if !is_used(parameter) && of_copies != Some(true) {
+            let title = format!("nothing uses the parameter {}", quoted(&parameter.name));
+            report
+                .in_page(parameter.place, title)
+                .help("use it in code, or leave it out");
+        }
+    }
+    let texts = env
+        .services
+        .iter()
+        .map(|service| &service.text)
+        .chain(env.kinds.iter().map(|kind| &kind.text));
+    for text in texts {
+        report.source = Some(text.source);
+        for (name, procedure) in &text.procedures {
+            let key = (text.source, (*name).to_string());
+            if !env.used_procedures.contains(&key) {
+                let title = format!("nothing uses the procedure {}", quoted(name));
+                report.error(&procedure.name.span, title);
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! What has to be so on every path: a loop has a step, and a step has one waiting call.
+
+use std::collections::BTreeSet;
+
+use super::emit::{each_target, goes_on};
+use super::report::Report;
+use crate::program::{Code, Line, Pc, Service};
+
+/// The lines that can follow one.
+pub(crate) fn successors(lines: &[Line], at: usize) -> Vec<usize> {
+    let mut line = lines[at].clone();
+    let mut found = Vec::new();
+    if goes_on(&line) && at + 1 < lines.len() {
+        found.push(at + 1);
+    }
+    each_target(&mut line, |target: &mut Pc| {
+        found.push(usize::from(*target));
+    });
+    found
+}
+
+/// Whether a step ends at a line, whatever came before it.
+fn ends_step(line: &Line) -> bool {
+    matches!(
+        line,
+        Line::Step | Line::Wait { .. } | Line::WaitUntil(_) | Line::WaitAny | Line::NextTick
+    )
+}
+
+/// Checks the paths of one code.
+pub(super) fn check(
+    code: &Code,
+    is_thread: bool,
+    bounded: &BTreeSet<usize>,
+    services: &[Service],
+    report: &mut Report,
+) {
+    report.source = Some(code.source);
+    if has_endless_step(code, is_thread, bounded, report) {
+        return;
+    }
+    calls(code, services, report);
+}
+
+/// Looks for a circle of lines in which no step ends.
+fn has_endless_step(
+    code: &Code,
+    is_thread: bool,
+    bounded: &BTreeSet<usize>,
+    report: &mut Report,
+) -> bool {
+    #[derive(Clone, Copy, PartialEq)]
+    enum Seen {
+        Never,
+        Open,
+        Done,
+    }
+    let count = code.lines.len();
+    let mut seen = vec![Seen::Never; count];
+    let mut found = false;
+    for start in 0..count {
+        if seen[start] != Seen::Never {
+            continue;
+        }
+        // Depth first, with the lines on the way kept open.
+        let mut way: Vec<(usize, Vec<usize>)> = vec![(start, within_step(code, bounded, start))];
+        seen[start] = Seen::Open;
+        while let Some((at, next)) = way.last_mut() {
+            let Some(following) = next.pop() else {
+                seen[*at] = Seen::Done;
+                way.pop();
+                continue;
+            };
+            match seen[following] {
+                Seen::Done => {}
+                Seen::Never => {
+                    seen[following] = Seen::Open;
+                    way.push((following, within_step(code, bounded, following)));
+                }
+                Seen::Open => {
+                    let circle = way.iter().rev().take_while(|(at, _)| *at != following);
+                    let places = circle.map(|(at, _)| *at).chain([following]);
+                    let first = places.filter(|at| !code.spans[*at].is_empty()).max();
+                    if !found && let Some(first) = first {
+                        let mistake = report
+                            .error(&code.spans[first], "a loop without a step")
+                            .note("it would go round for ever within one step");
+                        if is_thread {
+                            mistake.help("put a label, `wait 1` or `continue` into it");
+                        } else {
+                            mistake.help("`repeat` and `for each` come to an end");
+                        }
+                    }
+                    found = true;
+                }
+            }
+        }
+    }
+    found
+}
+
+/// The lines that follow one in the same step, apart from jumps back that come to an end.
+fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> {
+    let line = &code.lines[at];
+    if ends_step(line) || matches!(line, Line::Await { .. }) || bounded.contains(&at) {
+        return Vec::new();
+    }
+    successors(&code.lines, at)
+}
+
+/// Looks for a waiting call behind another one in the same step.
+fn calls(code: &Code, services: &[Service], report: &mut Report) {
+    let mut reported: BTreeSet<usize> = BTreeSet::new();
+    for (first, line) in code.lines.iter().enumerate() {
+        let Line::Call(call) = line else {
+            continue;
+        };
+        let mut seen = BTreeSet::new();
+        let mut open = successors(&code.lines, first);
+        while let Some(at) = open.pop() {
+            if !seen.insert(at) || ends_step(&code.lines[at]) {
+                continue;
+            }
+            let Line::Call(other) = &code.lines[at] else {
+                open.extend(successors(&code.lines, at));
+                continue;
+            };
+            if reported.insert(at) {
+                let name = |call: &crate::program::Call| {
+                    let service = &services[usize::from(call.service)];
+                    let operation = &service.operations[usize::from(call.operation)];
+                    format!("`{}.{}`", service.name, operation.name)
+                };
+                let (one, two) = (name(call), name(other));
+                let mistake = report
+                    .error(&code.spans[at], "two waiting calls in one step")
+                    .label(format!("{two}, which may follow {one} in the same step"));
+                // A text that stands twice, in `repeat` or `for each`, is the same call again.
+                let mistake = if code.spans[at] == code.spans[first] {
+                    mistake
+                } else {
+                    mistake.beside(&code.spans[first], format!("{one} is the first"))
+                };
+                mistake
+                    .note("a thread waits for one answer in each step")
+                    .help("put a label before the second, or `wait 1` between them");
+            }
+        }
+    }
+}

@@ -1,0 +1,335 @@
+//! Places: variables, and parts of them.
+
+use super::env::Part;
+use super::lower::{Found, Lower, Meant, Typed};
+use super::types::{Ty, in_words, number};
+use crate::ast::{self, Expr, ExprAt};
+use crate::document::words::{listed, quoted};
+use crate::foreign;
+use crate::program::{self, Base, DataPlace, Domain, PathStep, Place, Type, Value};
+
+impl Lower<'_, '_> {
+    /// The place that an expression names. `None` if a mistake was reported.
+    pub(super) fn place(&mut self, expr: &ExprAt) -> Option<Found> {
+        match &expr.node {
+            Expr::Name(name) => self.named_place(name, expr),
+            Expr::Index(base, index) => self.indexed(base, index),
+            Expr::Field(base, field) => self.field(base, field),
+            Expr::Error => None,
+            _ => {
+                self.report.error(&expr.span, "a variable is expected here");
+                None
+            }
+        }
+    }
+
+    /// A place to which something is assigned: a name that nobody declares becomes a local.
+    pub(super) fn target(&mut self, expr: &ExprAt) -> Option<Found> {
+        let Expr::Name(name) = &expr.node else {
+            return self.place(expr);
+        };
+        match self.meaning(name) {
+            Some(Meant::Variable(base)) => {
+                let found = self.found(base);
+                self.assigns(name, &found, &expr.span);
+                Some(found)
+            }
+            Some(Meant::Parameter(_) | Meant::Constant(..)) => {
+                self.report
+                    .error(&expr.span, format!("{} is a constant", quoted(name)))
+                    .note("parameters are the same in a whole check: nothing is assigned to them");
+                None
+            }
+            None => {
+                let name = ast::At {
+                    node: name.clone(),
+                    span: expr.span.clone(),
+                };
+                if !self.may_be_local(&name) {
+                    return None;
+                }
+                let local = self.assigned(&name.node);
+                let found = self.found(Base::Local(local));
+                self.assigns(&name.node, &found, &name.span);
+                Some(found)
+            }
+        }
+    }
+
+    /// Notes that something reads a variable.
+    pub(super) fn reads(&mut self, found: &Found) {
+        if let Some(variable) = &found.variable {
+            self.env.read.insert(variable.clone());
+        }
+    }
+
+    /// Whether a name that is assigned can be that of a new local.
+    fn may_be_local(&mut self, name: &ast::Name) -> bool {
+        let what = if self.env.service(&name.node).is_some() {
+            "a service"
+        } else if self.text().procedures.contains_key(name.node.as_str()) {
+            "a procedure"
+        } else if self.thread(&name.node).is_some() {
+            "a thread"
+        } else {
+            return self.may_declare(name);
+        };
+        let title = format!("{} is the name of {what}", quoted(&name.node));
+        self.report
+            .error(&name.span, title)
+            .help("a name means one thing only; choose another one");
+        false
+    }
+
+    /// The number of a thread of the own client.
+    pub(super) fn thread(&self, name: &str) -> Option<usize> {
+        let kind = self.context.kind()?;
+        let threads = &self.env.kinds[kind].threads;
+        threads.iter().position(|thread| thread.name == name)
+    }
+
+    pub(super) fn found(&self, base: Base) -> Found {
+        let ty = self.type_of(base);
+        Found {
+            place: Place {
+                base,
+                path: Vec::new(),
+                ty: ty.clone().unwrap_or(Type::Client),
+            },
+            ty: ty.map_or(Ty::Unknown, Ty::Is),
+            variable: self.variable(base),
+            parts: Vec::new(),
+        }
+    }
+
+    fn named_place(&mut self, name: &str, expr: &ExprAt) -> Option<Found> {
+        match self.meaning(name) {
+            Some(Meant::Variable(base)) => Some(self.of_each(self.found(base))),
+            Some(Meant::Parameter(_) | Meant::Constant(..)) => {
+                self.report
+                    .error(&expr.span, format!("{} is a constant", quoted(name)))
+                    .label("a variable is expected here");
+                None
+            }
+            None => {
+                self.unknown_name(name, expr, None);
+                None
+            }
+        }
+    }
+
+    /// In `to those where …`, a table with a value for each server stands for that of the server that is
+    /// looked at.
+    fn of_each(&self, mut found: Found) -> Found {
+        if let Some((service, local)) = self.those
+            && let Type::Table(Domain::Server(of), member) = found.place.ty.clone()
+            && usize::from(of) == service
+        {
+            let server = Place {
+                base: Base::Local(local),
+                path: Vec::new(),
+                ty: Type::Server(of),
+            };
+            let step = PathStep::Index(program::Expr::Load(server), Domain::Server(of));
+            found.place.path.push(step);
+            found.parts.push(Part::Member);
+            found.place.ty = (*member).clone();
+            found.ty = Ty::Is(*member);
+        }
+        found
+    }
+
+    /// Reports a name that stands for nothing.
+    pub(super) fn unknown_name(&mut self, name: &str, expr: &ExprAt, expected: Option<&Type>) {
+        let mut names = self.visible();
+        let words = match expected {
+            Some(Type::Choice { words, .. }) => words.clone(),
+            _ => Vec::new(),
+        };
+        let title = if self.env.service(name).is_some() {
+            format!("{} is a service, and no value", quoted(name))
+        } else if self.thread(name).is_some() {
+            format!("{} is a thread, and no value", quoted(name))
+        } else {
+            format!("{} is not known here", quoted(name))
+        };
+        names.extend(words.iter().cloned());
+        let meant = foreign::minus(name, |part| names.iter().any(|known| known == part))
+            .or_else(|| foreign::instead_of(name).map(str::to_string));
+        let mistake = self.report.error(&expr.span, title);
+        let mistake = match meant {
+            Some(meant) => mistake.help(meant),
+            None => mistake.nearest(name, &names),
+        };
+        if !words.is_empty() {
+            mistake.note(format!("it can be {}", listed(&words, "or")));
+        }
+    }
+
+    fn indexed(&mut self, base: &ExprAt, index: &ExprAt) -> Option<Found> {
+        let saved = self.those.take();
+        let found = self.place(base);
+        self.those = saved;
+        let mut found = found?;
+        if found.ty == Ty::Unknown {
+            self.expr(index, None);
+            return None;
+        }
+        let Type::Table(domain, member) = found.place.ty.clone() else {
+            let title = format!("this is {}, and has no index", in_words(&found.place.ty));
+            self.report
+                .error(&base.span, title)
+                .note("only what is declared `per` something has one");
+            return None;
+        };
+        let expected = self.member_type(&domain, &found);
+        let typed = self.expected(index, &expected)?;
+        found.place.path.push(PathStep::Index(typed.expr, domain));
+        found.parts.push(Part::Member);
+        found.place.ty = (*member).clone();
+        found.ty = Ty::Is(*member);
+        Some(found)
+    }
+
+    fn member_type(&self, domain: &Domain, found: &Found) -> Type {
+        match domain {
+            Domain::Client => Type::Client,
+            Domain::Server(service) => Type::Server(*service),
+            Domain::Number(low, high) => number(*low, *high),
+            Domain::YesNo => Type::YesNo,
+            Domain::Choice(count) => {
+                // The words stand in the declaration, and indices are compared with them.
+                let words = found
+                    .variable
+                    .as_ref()
+                    .map(|variable| self.env.index_words(variable).to_vec())
+                    .filter(|words| words.len() == usize::from(*count));
+                Type::Choice {
+                    words: words.unwrap_or_else(|| vec![String::new(); usize::from(*count)]),
+                    optional: false,
+                }
+            }
+        }
+    }
+
+    fn field(&mut self, base: &ExprAt, field: &ast::Name) -> Option<Found> {
+        if let Expr::Name(service) = &base.node
+            && self.meaning(service).is_none()
+            && let Some(number) = self.env.service(service)
+        {
+            self.remote(base, field, usize::from(number));
+            return None;
+        }
+        let mut found = self.place(base)?;
+        if found.ty == Ty::Unknown {
+            return None;
+        }
+        let Type::Record(fields) = &found.place.ty else {
+            let title = format!("this is {}, and has no fields", in_words(&found.place.ty));
+            self.report.error(&base.span, title);
+            return None;
+        };
+        let Some(index) = fields.iter().position(|(name, _)| *name == field.node) else {
+            let names: Vec<&str> = fields.iter().map(|(name, _)| name.as_str()).collect();
+            self.report
+                .error(
+                    &field.span,
+                    format!("the record has no field {}", quoted(&field.node)),
+                )
+                .nearest(&field.node, &names)
+                .note(format!("it has {}", listed(&names, "and")));
+            return None;
+        };
+        let ty = fields[index].1.clone();
+        let step = PathStep::Field(u8::try_from(index).unwrap_or(u8::MAX));
+        found.place.path.push(step);
+        found.parts.push(Part::Field(index));
+        found.place.ty = ty.clone();
+        found.ty = Ty::Is(ty);
+        Some(found)
+    }
+
+    /// Nobody reads variables of a service but through calls.
+    fn remote(&mut self, base: &ExprAt, field: &ast::Name, service: usize) {
+        let operations: Vec<&str> = self.env.services[service]
+            .operations
+            .iter()
+            .map(|one| one.name.node.as_str())
+            .collect();
+        if self.env.fields(service).any(|one| one.name == field.node) {
+            self.report
+                .error(
+                    &(base.span.start..field.span.end),
+                    "nobody sees what a service keeps",
+                )
+                .note("it is learned from the answer of a call")
+                .help("let an operation return it");
+        } else if operations.contains(&field.node.as_str()) {
+            let span = base.span.start..field.span.end;
+            self.report
+                .error(&span, "this is an operation, and no variable");
+        } else {
+            self.report
+                .error(
+                    &field.span,
+                    format!(
+                        "the service {} has no operation {}",
+                        quoted(self.env.services[service].name),
+                        quoted(&field.node)
+                    ),
+                )
+                .nearest(&field.node, &operations)
+                .note(format!("it has {}", listed(&operations, "and")));
+        }
+    }
+
+    /// The protected value that an expression names.
+    pub(super) fn data_place(&mut self, expr: &ExprAt) -> Option<DataPlace> {
+        let found = self.place(expr)?;
+        let Type::Data(first) = found.place.ty else {
+            let title = match found.ty {
+                Ty::Is(ty) => format!("this is {}, and no `data`", in_words(&ty)),
+                Ty::Unknown | Ty::None => return None,
+            };
+            self.report.error(&expr.span, title);
+            return None;
+        };
+        let shape = self.env.shapes.get(&first).copied()?;
+        let index = match found.place.path.into_iter().next() {
+            Some(PathStep::Index(index, Domain::Number(low, _))) if low != 0 => {
+                let low = program::Expr::Value(Value::Number(low));
+                Some(Box::new(program::Expr::Minus(
+                    Box::new(index),
+                    Box::new(low),
+                )))
+            }
+            Some(PathStep::Index(index, _)) => Some(Box::new(index)),
+            _ => None,
+        };
+        Some(DataPlace {
+            first,
+            count: shape.count,
+            index,
+            of_each_server: shape.of_each_server,
+        })
+    }
+
+    /// Reads a place.
+    pub(super) fn load(&mut self, expr: &ExprAt, found: Found) -> Typed {
+        self.reads(&found);
+        if let Type::Data(first) = found.place.ty {
+            return match self.data_place(expr) {
+                Some(data) => Typed::new(program::Expr::SnapshotOf(data), Type::Copy(first)),
+                None => Typed::unknown(),
+            };
+        }
+        let ty = match &found.ty {
+            Ty::Is(ty) => Ty::Is(super::env::value_of(ty)),
+            other => other.clone(),
+        };
+        Typed {
+            expr: program::Expr::Load(found.place),
+            ty,
+        }
+    }
+}

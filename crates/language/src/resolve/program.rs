@@ -1,0 +1,822 @@
+//! All code of a page, lowered once.
+
+use std::collections::BTreeSet;
+
+use super::env::{self, Env, VariableEnv};
+use super::lower::{Bound, Context, Lower};
+use super::number::number_of;
+use super::report::Report;
+use super::spelled::{self, Owner};
+use super::types::in_words;
+use super::{adversary, paths, summary, walk};
+use crate::ast::{self, At, Item};
+use crate::document::words::quoted;
+use crate::limits;
+use crate::page::OWN_FAULTS;
+use crate::program::{
+    Act, Client, ClientKind, Code, CodeId, Delay, Domain, Expr, Fault, Forget, Handler, Line,
+    Machine, Network, Node, Notice, Operation, Pc, Program, Rest, Service, Thread, ThreadKind,
+    Type, Variable,
+};
+
+/// Code that was made, and what is checked when all is known.
+struct Made<'e, 'p, 'r> {
+    env: &'e mut Env<'p>,
+    report: &'r mut Report,
+    codes: Vec<Code>,
+    contexts: Vec<Context>,
+    bounded: Vec<BTreeSet<usize>>,
+}
+
+/// Lowers all code. Mistakes are reported unless the report is quiet.
+pub(super) fn program(env: &mut Env<'_>, report: &mut Report) -> Program {
+    let page = env.page;
+    env.code_size = 0;
+    let mut made = Made {
+        env,
+        report,
+        codes: Vec::new(),
+        contexts: Vec::new(),
+        bounded: Vec::new(),
+    };
+    let services: Vec<Service> = (0..made.env.services.len())
+        .map(|service| made.service(service))
+        .collect();
+    let kinds: Vec<ClientKind> = (0..made.env.kinds.len())
+        .map(|kind| made.kind(kind))
+        .collect();
+    let begins_anew: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).collect();
+    made.check(&services, &begins_anew);
+    let Made {
+        env, report, codes, ..
+    } = made;
+    let (clients, threads) = clients(env, &kinds);
+    adversary::check_faults(page, &services, report);
+    let adversary = adversary::adversary(page, env, &services, &threads, report);
+    let nodes = env.nodes.iter().map(|node| Node {
+        name: node.name.clone(),
+        state: node.state.iter().map(variable).collect(),
+    });
+    let network = Network {
+        delays: page.services.iter().map(|service| service.delay).collect(),
+        links: Vec::new(),
+    };
+    let notices = env.notices.iter().map(|notice| Notice {
+        name: notice.name.clone(),
+        value: notice.value.clone(),
+    });
+    Program {
+        services,
+        clients,
+        kinds,
+        nodes: nodes.collect(),
+        threads,
+        codes,
+        locks: env.locks.clone(),
+        data: env.data.clone(),
+        notices: notices.collect(),
+        effects: env.effects.clone(),
+        classes: Vec::new(),
+        adversary,
+        network,
+    }
+}
+
+fn variable(variable: &VariableEnv) -> Variable {
+    Variable {
+        name: variable.name.clone(),
+        ty: variable.ty.clone(),
+        initial: variable.initial.clone(),
+        survives: variable.survives,
+    }
+}
+
+fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (Vec<Client>, Vec<Thread>) {
+    let mut clients = Vec::new();
+    let mut threads: Vec<Thread> = Vec::new();
+    for (position, client) in env.clients.iter().enumerate() {
+        let first = number_of(threads.len());
+        for (number, thread) in kinds[client.kind].threads.iter().enumerate() {
+            threads.push(Thread {
+                name: thread.name.clone(),
+                client: number_of(position),
+                number: number_of(number),
+                code: thread.code,
+            });
+        }
+        clients.push(Client {
+            name: client.name.clone(),
+            kind: number_of(client.kind),
+            node: number_of(client.node),
+            threads: first..number_of(threads.len()),
+        });
+    }
+    (clients, threads)
+}
+
+/// The head of an act, as it was written.
+fn words(env: &Env<'_>, source: u16, from: usize, to: usize) -> String {
+    let text = env
+        .page
+        .sources
+        .get(usize::from(source))
+        .map_or("", |source| source.text.as_str());
+    let words = text.get(from..to).unwrap_or("");
+    words.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+impl Made<'_, '_, '_> {
+    /// Makes one code: `make` lowers it.
+    fn code(
+        &mut self,
+        context: Context,
+        name: String,
+        ending: Line,
+        make: impl FnOnce(&mut Lower<'_, '_>),
+    ) -> CodeId {
+        let number = self.codes.len();
+        let mut lower = Lower::new(self.env, self.report, context, number);
+        make(&mut lower);
+        let returns = lower.returns;
+        let source = lower.text().source;
+        let (finished, locals) = lower.finish(ending);
+        if let Context::Operation(service, operation) = context {
+            let known = &mut self.env.services[service].operations[operation];
+            if known.answers.is_none() && !returns {
+                known.answers = Some(Vec::new());
+                self.env.changed = true;
+            }
+        }
+        let mut code = Code {
+            name,
+            lines: finished.lines,
+            spans: finished.spans,
+            source,
+            locals,
+            rests: Vec::new(),
+        };
+        code.rests = rests(
+            &code,
+            &finished.labels,
+            matches!(context, Context::Thread(..)),
+        );
+        self.codes.push(code);
+        self.contexts.push(context);
+        self.bounded.push(finished.bounded);
+        number_of(number)
+    }
+
+    fn service(&mut self, service: usize) -> Service {
+        let operations = (0..self.env.services[service].operations.len())
+            .map(|operation| self.operation(service, operation))
+            .collect();
+        let page = self.env.page;
+        let source = self.env.services[service].text.source;
+        let items = page
+            .sources
+            .get(usize::from(source))
+            .map_or(&[][..], |source| source.code.items.as_slice());
+        let mut made = Service {
+            name: self.env.services[service].name.to_string(),
+            servers: self.env.services[service].servers,
+            state: Vec::new(),
+            shared: Vec::new(),
+            operations,
+            acts: Vec::new(),
+            faults: Vec::new(),
+            on_restart: None,
+        };
+        for item in items {
+            match &item.node {
+                Item::When { .. } => self.act(service, &mut made, item),
+                Item::Fault {
+                    name,
+                    binders,
+                    condition,
+                    body,
+                } => self.fault(service, &mut made, name, binders, condition.as_ref(), body),
+                Item::OnRestart(body) => {
+                    made.on_restart = self.on_restart(Context::Act(service), &made.name, body);
+                }
+                _ => {}
+            }
+            let rules = made.acts.len().max(made.faults.len());
+            if !self.report.within(limits::DECLARATIONS, rules, &item.span) {
+                break;
+            }
+        }
+        self.one_restart(items, source);
+        let known = &self.env.services[service];
+        made.state = known.state.iter().map(variable).collect();
+        made.shared = known.shared.iter().map(variable).collect();
+        made
+    }
+
+    fn operation(&mut self, service: usize, operation: usize) -> Operation {
+        let known = &self.env.services[service].operations[operation];
+        let (params, body, name) = (known.params.clone(), known.body, known.name);
+        let full = format!("{}.{}", self.env.services[service].name, name.node);
+        let context = Context::Operation(service, operation);
+        let code = self.code(context, full, Line::End, |lower| {
+            for (index, param) in params.iter().enumerate() {
+                let variable = env::Variable::Argument(service, operation, index);
+                lower.declared(param, Some(variable));
+            }
+            lower.block(body);
+        });
+        super::reads::read_what_is_returned(&mut self.codes[usize::from(code)]);
+        let summary = summary::summary(&self.codes[usize::from(code)].lines, self.env);
+        if self.env.services[service].operations[operation].reads != summary.reads {
+            self.env.services[service].operations[operation].reads = summary.reads.clone();
+            self.env.changed = true;
+        }
+        let known = &self.env.services[service].operations[operation];
+        let mut answers = known.answers.clone().unwrap_or_default();
+        if known.kept
+            && let Some(place) = summary.reads
+        {
+            answers = vec![Type::Copy(place.first)];
+            super::reads::answer_with_snapshot(&mut self.codes[usize::from(code)], &place);
+        } else if !answers.is_empty() {
+            self.all_answer(code, name);
+        }
+        Operation {
+            name: name.node.clone(),
+            arguments: number_of(params.len()),
+            answers,
+            code,
+            can_write: summary.can_write,
+            can_read: summary.can_read,
+            waits: summary.waits || self.env.page.services[service].delay.is_some(),
+            can_clear: summary.can_clear,
+        }
+    }
+
+    /// An operation that answers with values does so on every path.
+    fn all_answer(&mut self, code: CodeId, name: &ast::Name) {
+        let code = &self.codes[usize::from(code)];
+        self.report.source = Some(code.source);
+        if code.lines.last() == Some(&Line::End) {
+            let title = format!("{} does not always answer with a value", quoted(&name.node));
+            self.report
+                .error(&name.span, title)
+                .label("some path ends without `return`, which is a plain yes")
+                .help("end that path with `return …`, `refuse` or `no answer`");
+        }
+        let plain = code
+            .lines
+            .iter()
+            .zip(&code.spans)
+            .find(|(line, _)| matches!(line, Line::Return(given) if given.is_empty()));
+        if let Some((_, span)) = plain {
+            self.report.error(
+                span,
+                "the operation answers with a plain yes here, and with values elsewhere",
+            );
+        }
+    }
+
+    fn act(&mut self, service: usize, made: &mut Service, item: &At<Item>) {
+        let Item::When {
+            binders,
+            condition,
+            within,
+            body,
+        } = &item.node
+        else {
+            return;
+        };
+        let within = within.as_ref();
+        let source = self.env.services[service].text.source;
+        let end = within.map_or(condition.span.end, |within| within.span.end);
+        let mut name = words(self.env, source, item.span.start, end);
+        if name.is_empty() {
+            name = "when".to_string();
+        }
+        let mut head = (Vec::new(), Expr::Value(crate::program::Value::None), 0);
+        let full = format!("{}: {name}", made.name);
+        let code = self.code(Context::Act(service), full, Line::End, |lower| {
+            head = lower.act_head(binders, Some(condition), within);
+            lower.block(body);
+        });
+        let (domains, condition, within) = head;
+        self.check_bindings(&domains, &item.span);
+        let code_made = &self.codes[usize::from(code)];
+        let known = Service {
+            state: self.env.services[service]
+                .state
+                .iter()
+                .map(variable)
+                .collect(),
+            ..empty_service(made.servers)
+        };
+        made.acts.push(Act {
+            name,
+            binders: domains,
+            of_each_server: summary::is_of_each_server(Some(&condition), code_made, &known),
+            condition,
+            within,
+            code,
+            span: item.span.start..end,
+        });
+    }
+
+    fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
+        let sizes = domains.iter().map(|domain| env::members(self.env, domain));
+        self.report
+            .within(limits::BINDINGS, sizes.fold(1, usize::saturating_mul), span);
+    }
+
+    fn fault(
+        &mut self,
+        service: usize,
+        made: &mut Service,
+        name: &ast::Name,
+        binders: &[ast::Binder],
+        condition: Option<&ast::ExprAt>,
+        body: &ast::Block,
+    ) {
+        self.report.source = Some(self.env.services[service].text.source);
+        if made.faults.iter().any(|fault| fault.name == name.node) {
+            let title = format!("there are two faults named {}", quoted(&name.node));
+            self.report.error(&name.span, title);
+        }
+        if OWN_FAULTS.contains(&name.node.as_str()) {
+            let title = format!("{} is a fault that no code declares", quoted(&name.node));
+            self.report
+                .error(&name.span, title)
+                .note("`crash` and `restart` belong to `[adversary]`, which knows them of every server")
+                .help("give this one another name, such as `fault forget`");
+        }
+        let mut head = (Vec::new(), Expr::Value(crate::program::Value::None), 0);
+        let full = format!("{}: fault {}", made.name, name.node);
+        let code = self.code(Context::Act(service), full, Line::End, |lower| {
+            head = lower.act_head(binders, condition, None);
+            lower.block(body);
+        });
+        self.check_bindings(&head.0, &name.span);
+        let always = Expr::Value(crate::program::Value::YesNo(true));
+        let condition = Some(head.1).filter(|condition| *condition != always);
+        let known = Service {
+            state: self.env.services[service]
+                .state
+                .iter()
+                .map(variable)
+                .collect(),
+            ..empty_service(made.servers)
+        };
+        let code_made = &self.codes[usize::from(code)];
+        made.faults.push(Fault {
+            name: name.node.clone(),
+            binders: head.0,
+            of_each_server: summary::is_of_each_server(condition.as_ref(), code_made, &known),
+            condition,
+            budget: adversary::budget(self.env.page, &made.name, &name.node),
+            code,
+            span: name.span.clone(),
+        });
+    }
+
+    /// What a restart does. Where nothing restarts it is read and checked, and not kept.
+    fn on_restart(&mut self, context: Context, of: &str, body: &ast::Block) -> Option<CodeId> {
+        let is_it = |env: &Env<'_>, machine: &Machine| match (context.owner(), machine) {
+            (Owner::Service(service), Machine::Server(of, _)) => usize::from(*of) == service,
+            (Owner::Kind(kind), Machine::Node(node)) => {
+                let mut clients = env.clients.iter();
+                clients.any(|client| client.kind == kind && client.node == usize::from(*node))
+            }
+            _ => false,
+        };
+        if self.env.can_restart(|machine| is_it(self.env, machine)) {
+            let name = format!("{of}: on restart");
+            return Some(self.code(context, name, Line::End, |lower| lower.block(body)));
+        }
+        let number = self.codes.len() + 10_000;
+        let mut lower = Lower::new(self.env, self.report, context, number);
+        lower.dead = true;
+        lower.block(body);
+        lower.finish(Line::End);
+        None
+    }
+
+    /// There is one `on restart` in a text.
+    fn one_restart(&mut self, items: &[At<Item>], source: u16) {
+        let mut all = items
+            .iter()
+            .filter(|item| matches!(item.node, Item::OnRestart(_)));
+        if let Some(second) = all.nth(1) {
+            self.report.source = Some(source);
+            self.report
+                .error(&second.span, "there are two `on restart`")
+                .help("put their lines together");
+        }
+    }
+
+    fn kind(&mut self, kind: usize) -> ClientKind {
+        let mut threads = Vec::new();
+        for thread in 0..self.env.kinds[kind].threads.len() {
+            let known = &self.env.kinds[kind].threads[thread];
+            let (name, stopped, body) = (known.name.clone(), known.stopped, known.body);
+            let owner = self.env.kinds[kind].name;
+            let full = if name == owner {
+                name.clone()
+            } else {
+                format!("{owner}.{name}")
+            };
+            let context = Context::Thread(kind, thread);
+            let code = self.code(context, full, Line::Stop, |lower| {
+                lower.block(body);
+                lower.emit.rest_before_asking();
+            });
+            threads.push(ThreadKind {
+                name,
+                code,
+                stopped,
+            });
+        }
+        let page = self.env.page;
+        let source = self.env.kinds[kind].text.source;
+        let items = page
+            .sources
+            .get(usize::from(source))
+            .map_or(&[][..], |source| source.code.items.as_slice());
+        let mut handlers: Vec<Handler> = Vec::new();
+        let mut on_restart = None;
+        for item in items {
+            match &item.node {
+                Item::OnNotice { name, value, body } => {
+                    self.handler(kind, name, value.as_ref(), body, &mut handlers);
+                }
+                Item::OnRestart(body) => {
+                    let name = self.env.kinds[kind].name;
+                    on_restart = self.on_restart(Context::Handler(kind), name, body);
+                }
+                _ => {}
+            }
+        }
+        self.one_restart(items, source);
+        let known = &self.env.kinds[kind];
+        ClientKind {
+            name: known.name.to_string(),
+            state: known.state.iter().map(variable).collect(),
+            handlers,
+            any_pace: known.any_pace,
+            threads,
+            on_restart,
+        }
+    }
+
+    fn handler(
+        &mut self,
+        kind: usize,
+        name: &ast::Name,
+        value: Option<&ast::Name>,
+        body: &ast::Block,
+        handlers: &mut Vec<Handler>,
+    ) {
+        let mut notice = None;
+        let full = format!("{}: on notice {}", self.env.kinds[kind].name, name.node);
+        let code = self.code(Context::Handler(kind), full, Line::End, |lower| {
+            notice = lower.heard(name);
+            if let Some(value) = value {
+                lower.notice_value(value, notice);
+            }
+            lower.block(body);
+        });
+        let Some(notice) = notice else {
+            return;
+        };
+        if handlers.iter().any(|other| other.notice == notice) {
+            let title = format!("there are two handlers of {}", quoted(&name.node));
+            self.report.error(&name.span, title);
+        }
+        handlers.push(Handler {
+            notice,
+            takes_value: value.is_some(),
+            code,
+        });
+    }
+
+    /// What can be said only when all code is there.
+    fn check(&mut self, services: &[Service], begins_anew: &BTreeSet<CodeId>) {
+        if self.report.quiet {
+            return;
+        }
+        let delays = self.env.page.services.iter();
+        let delays: Vec<_> = delays.map(|service| service.delay).collect();
+        let contexts = self.contexts.iter().zip(&self.bounded);
+        for (number, (code, (context, bounded))) in (0..).zip(self.codes.iter().zip(contexts)) {
+            let is_thread = matches!(context, Context::Thread(..));
+            paths::check(code, is_thread, bounded, services, self.report);
+            messages(code, *context, services, &delays, self.report);
+            if begins_anew.contains(&number) {
+                sends_at_restart(code, services, &delays, self.report);
+            }
+        }
+        // Only for an operation that takes its time does a thread rest at a call.
+        for code in &mut self.codes {
+            let first = code.rests_first();
+            let lines = &code.lines;
+            code.rests
+                .retain(|rest| match &lines[usize::from(rest.pc)] {
+                    Line::Call(call) if rest.pc != first => {
+                        let service = &services[usize::from(call.service)];
+                        service.operations[usize::from(call.operation)].waits
+                    }
+                    _ => true,
+                });
+        }
+    }
+}
+
+fn empty_service(servers: u8) -> Service {
+    Service {
+        name: String::new(),
+        servers,
+        state: Vec::new(),
+        shared: Vec::new(),
+        operations: Vec::new(),
+        acts: Vec::new(),
+        faults: Vec::new(),
+        on_restart: None,
+    }
+}
+
+/// What needs messages is said to need them, and what cannot be done with them yet.
+fn messages(
+    code: &Code,
+    context: Context,
+    services: &[Service],
+    delays: &[Option<Delay>],
+    report: &mut Report,
+) {
+    report.source = Some(code.source);
+    for (line, span) in code.lines.iter().zip(&code.spans) {
+        if let (Line::Notify { .. }, Owner::Service(service)) = (line, context.owner())
+            && delays[service].is_some_and(|delay| delay.endless)
+        {
+            let name = &services[service].name;
+            report
+                .error(
+                    span,
+                    format!("a notice of `{name}` would come at any time, or never"),
+                )
+                .note("notices travel as messages do, and theirs take any time")
+                .help(format!(
+                    "write `[network.{name}]` and for example `delay = [1, 3]`"
+                ));
+        }
+        let (call, sent) = match line {
+            Line::Call(call) => (call, false),
+            Line::Send(call) => (call, true),
+            _ => continue,
+        };
+        let service = &services[usize::from(call.service)];
+        let operation = &service.operations[usize::from(call.operation)];
+        if !operation.waits {
+            continue;
+        }
+        let full = format!("`{}.{}`", service.name, operation.name);
+        let is_far = delays[usize::from(call.service)].is_some();
+        let help = format!("write `[network.{}]` and `delay = [1, 1]`", service.name);
+        if let (Context::Handler(_), false) = (context, sent) {
+            report
+                .error(
+                    span,
+                    format!("{full} takes its time, and a handler is one step"),
+                )
+                .help("let a thread call it");
+        } else if sent && !is_far {
+            report
+                .error(
+                    span,
+                    format!("{full} takes its time, and nobody waits for it"),
+                )
+                .note("this needs messages that travel")
+                .help(help);
+        } else if call.within.is_some() && !is_far {
+            report
+                .error(span, format!("{full} takes its time, and may be given up"))
+                .note("this needs messages that travel")
+                .help(help);
+        }
+    }
+}
+
+/// Who begins anew again and again within a tick would send any number of messages.
+fn sends_at_restart(
+    code: &Code,
+    services: &[Service],
+    delays: &[Option<Delay>],
+    report: &mut Report,
+) {
+    report.source = Some(code.source);
+    for (line, span) in code.lines.iter().zip(&code.spans) {
+        let Line::Send(call) = line else { continue };
+        if delays[usize::from(call.service)].is_some() {
+            let name = &services[usize::from(call.service)].name;
+            report
+                .error(
+                    span,
+                    format!("`on restart` sends to `{name}`, which has a delay"),
+                )
+                .note("what a client does when it begins anew takes no time")
+                .help("let a thread send it in its first step");
+        }
+    }
+}
+
+/// Where a thread, or an operation that waits, comes to rest.
+fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> Vec<Rest> {
+    let mut rests: Vec<Rest> = Vec::new();
+    let first = if is_thread {
+        Some(code.rests_first())
+    } else {
+        None
+    };
+    for (position, line) in code.lines.iter().enumerate() {
+        let pc: Pc = number_of(position);
+        let is_rest = match line {
+            Line::Step
+            | Line::Wait { .. }
+            | Line::WaitUntil(_)
+            | Line::WaitAny
+            | Line::NextTick
+            | Line::Await { .. }
+            | Line::Call(_) => true,
+            _ => first == Some(pc),
+        };
+        if is_rest {
+            rests.push(Rest {
+                pc,
+                label: label(code, labels, position),
+                forget: Forget::default(),
+            });
+        }
+    }
+    rests
+}
+
+/// The label of the step that is next: the one that follows at once, or the one that the line stands
+/// under.
+fn label(code: &Code, labels: &[Option<std::rc::Rc<str>>], position: usize) -> Option<String> {
+    let own = || labels[position].as_deref().map(str::to_string);
+    match &code.lines[position] {
+        Line::Wait { .. } | Line::WaitUntil(_) | Line::WaitAny | Line::NextTick => {
+            let mut at = position + 1;
+            for _ in 0..code.lines.len() {
+                match code.lines.get(at) {
+                    Some(Line::Jump(to)) => at = usize::from(*to),
+                    Some(Line::Step) => return labels[at].as_deref().map(str::to_string),
+                    _ => break,
+                }
+            }
+            own()
+        }
+        _ => own(),
+    }
+}
+
+impl Code {
+    /// How many ticks a thread with this code waits where it begins: there it is not waiting yet, so
+    /// the whole wait is ahead.
+    #[must_use]
+    pub fn waits_first(&self) -> u16 {
+        match self.lines.get(usize::from(self.rests_first())) {
+            Some(Line::Wait {
+                least: Expr::Value(crate::program::Value::Number(ticks)),
+                ..
+            }) => u16::try_from(*ticks).unwrap_or(0),
+            _ => 0,
+        }
+    }
+
+    /// The line at which a thread that executes the code rests at the beginning.
+    #[must_use]
+    pub fn rests_first(&self) -> Pc {
+        let mut at = 0;
+        for _ in 0..self.lines.len() {
+            match self.lines.get(usize::from(at)) {
+                Some(Line::Jump(to)) => at = *to,
+                _ => break,
+            }
+        }
+        at
+    }
+}
+
+impl Lower<'_, '_> {
+    /// A condition that is looked at again and again. So it cannot make a choice, or an id.
+    pub(super) fn looked_at(&mut self, condition: &ast::ExprAt) -> Expr {
+        let typed = self.yes_no(condition);
+        let mut chooses = false;
+        walk::each_part(&typed.expr, &mut |part| {
+            chooses |= matches!(part, Expr::AnyOf(..) | Expr::Pick(..) | Expr::FreshId);
+        });
+        if chooses {
+            let title = "a condition that is looked at all the time makes no free choice";
+            self.report
+                .error(&condition.span, title)
+                .help("bind it, as in `for any client c, when …`, or choose in what follows");
+        }
+        typed.expr
+    }
+
+    /// The head of an act: what its binders go over, its condition, how late it may be.
+    fn act_head(
+        &mut self,
+        binders: &[ast::Binder],
+        condition: Option<&ast::ExprAt>,
+        within: Option<&ast::ExprAt>,
+    ) -> (Vec<Domain>, Expr, u16) {
+        let mut domains = Vec::new();
+        let mut members = Vec::new();
+        for binder in binders {
+            if !self.may_declare(&binder.name) {
+                continue;
+            }
+            let (domain, ty, of) = match &binder.over {
+                ast::Domain::Type(ty) => {
+                    let owner = self.context.owner();
+                    let domain = spelled::domain(self.env, &owner, ty, self.report);
+                    let member = spelled::member_type(self.env, &owner, ty, self.report);
+                    (domain, member, None)
+                }
+                ast::Domain::Members(of) => match self.collection(of) {
+                    Some((place, member, _)) => {
+                        let domain = self.domain_of(&member, of);
+                        (domain, Some(member), Some(place))
+                    }
+                    None => (None, None, None),
+                },
+            };
+            let (Some(domain), Some(ty)) = (domain, ty) else {
+                continue;
+            };
+            let local = self.hidden(&binder.name.node, Some(ty.clone()));
+            self.scope
+                .push((binder.name.node.clone(), Bound::Local(local)));
+            domains.push(domain);
+            if let Some(place) = of {
+                let member = Expr::Load(self.local_place(local, ty));
+                members.push(Expr::In(Box::new(member), place));
+            }
+        }
+        let saved = self.no_calls.replace("no call can stand in this condition");
+        let typed = condition.map(|condition| self.looked_at(condition));
+        self.no_calls = saved;
+        let always = Expr::Value(crate::program::Value::YesNo(true));
+        let own = typed.filter(|condition| *condition != always);
+        let all = members.into_iter().chain(own);
+        let condition = all
+            .reduce(|one, other| Expr::And(Box::new(one), Box::new(other)))
+            .unwrap_or(always);
+        let within = match within {
+            None => 0,
+            Some(within) => {
+                let ticks = self.constant(within).unwrap_or(0);
+                u16::try_from(ticks).unwrap_or(0)
+            }
+        };
+        (domains, condition, within)
+    }
+
+    /// The domain of all values of a type, where it is finite.
+    fn domain_of(&mut self, ty: &Type, of: &ast::ExprAt) -> Option<Domain> {
+        match ty {
+            Type::Client => Some(Domain::Client),
+            Type::Server(service) => Some(Domain::Server(*service)),
+            Type::Number { low, high, .. } => Some(Domain::Number(*low, *high)),
+            Type::Choice { words, .. } => Some(Domain::Choice(number_of(words.len()))),
+            Type::YesNo => Some(Domain::YesNo),
+            other => {
+                let title = format!(
+                    "an act cannot go over a collection ({} each)",
+                    in_words(other)
+                );
+                self.report
+                    .error(&of.span, title)
+                    .note("it goes over clients, servers, numbers and choices")
+                    .help("pick a member in the body: `any p in … where …`");
+                None
+            }
+        }
+    }
+
+    /// The local that takes the value of a notice.
+    fn notice_value(&mut self, name: &ast::Name, notice: Option<u8>) {
+        if !self.may_declare(name) {
+            return;
+        }
+        let known = notice.map(|notice| self.env.notices[usize::from(notice)].value.clone());
+        if let Some(None) = known
+            && !self.report.quiet
+        {
+            self.report
+                .error(&name.span, "this notice brings no value")
+                .help("leave out `with …`");
+        }
+        let local = self.hidden(&name.node, known.flatten());
+        self.scope.push((name.node.clone(), Bound::Local(local)));
+    }
+}

@@ -1,0 +1,455 @@
+//! Statements become lines.
+
+mod answers;
+mod grants;
+mod holders;
+mod notices;
+mod procedures;
+mod waits;
+mod ways;
+
+use super::env::{Part, Variable};
+use super::lower::{Context, Found, GoTo, Lower, with_stack};
+use super::number::number_of;
+use super::types::{Ty, fits, in_words};
+use crate::ast::{self, At, Block, Expr as Ast, ExprAt, Span, Stmt};
+use crate::document::words::{listed, quoted};
+use crate::limits;
+use crate::program::{Basis, Expr, Line, Type, Value};
+
+impl Lower<'_, '_> {
+    /// Statements, one after another.
+    pub(super) fn block(&mut self, block: &Block) {
+        self.depth += 1;
+        for statement in block {
+            self.report
+                .within(limits::INLINED_DEPTH, self.depth, &statement.span);
+            if self.report.has_exceeded_limit() {
+                break;
+            }
+            self.env.code_size += 1;
+            with_stack(|| self.statement(statement));
+            self.check_limits(&statement.span);
+        }
+        self.depth -= 1;
+    }
+
+    /// Reports a limit that the statement just lowered has exceeded.
+    fn check_limits(&mut self, span: &Span) {
+        let names = self.env.effects.len().max(self.env.notices.len());
+        self.report.within(limits::NAMES, names, span);
+        self.report.within(limits::LABELS, self.label_count, span);
+        self.report
+            .within(limits::CODE_SIZE, self.env.code_size, span);
+        if self.emit.too_long {
+            self.report.exceed(limits::INSTRUCTIONS, span);
+        }
+    }
+
+    fn statement(&mut self, statement: &At<Stmt>) {
+        let span = &statement.span;
+        match &statement.node {
+            Stmt::Label { name, body } => self.label(name, body),
+            Stmt::Assign { targets, value } => self.assign(targets, value, span),
+            Stmt::Grant {
+                target,
+                to,
+                joins,
+                length,
+                promised,
+            } => self.grant(target, to, *joins, length.as_ref(), promised.as_ref(), span),
+            Stmt::Revoke(target) => self.revoke(target, span),
+            Stmt::Raise(target) => self.raise(target, span),
+            Stmt::StartTimer { timer, length } => self.start_timer(timer, length, span),
+            Stmt::StartThread(name) => self.start_thread(name, span),
+            Stmt::Stop(what) => self.stop(what.as_ref(), span),
+            Stmt::Push { value, to } => self.push(value, to, span),
+            Stmt::Remove { value, from } => self.remove(value, from, span),
+            Stmt::Read(data) => self.read(data, span),
+            Stmt::Write { data, basis } => self.write(data, basis, span),
+            Stmt::Refuse(guard) => self.guarded(guard, Line::Refuse, "refuse", span),
+            Stmt::NoAnswer(guard) => self.guarded(guard, Line::NoAnswer, "no answer", span),
+            Stmt::Return(values) => self.returned(values, span),
+            Stmt::Do(expr) => self.done(expr, span),
+            Stmt::Send(call) => self.send(call, span),
+            Stmt::Retry { targets, call } => self.retry(targets, call, span),
+            Stmt::Notify {
+                client,
+                notice,
+                value,
+                within,
+            } => self.notify(client, notice, value.as_ref(), within.as_ref(), span),
+            Stmt::Await {
+                targets,
+                notice,
+                within,
+            } => self.await_notice(targets, notice, within.as_ref(), span),
+            Stmt::If { arms, otherwise } => self.if_(arms, otherwise.as_ref(), span),
+            Stmt::Loop(body) => self.loop_(body, span),
+            Stmt::Repeat {
+                times,
+                body,
+                otherwise,
+            } => self.repeat(times, body, otherwise.as_ref(), span),
+            Stmt::Either(blocks) => self.either(blocks, span),
+            Stmt::ForEach { binder, body } => self.for_each(binder, body, span),
+            Stmt::Break => self.leave(span, true),
+            Stmt::Continue => self.leave(span, false),
+            Stmt::GoTo(name) => self.go_to(name, span),
+            Stmt::Wait { least, most } => self.wait(least, most.as_ref(), span),
+            Stmt::WaitUntil(condition) => self.wait_until(condition, span),
+            Stmt::WaitAny => self.wait_any(span),
+            Stmt::Want(lock) => {
+                if let Some(lock) = self.own_lock(lock.as_ref(), "want", span) {
+                    self.emit.line(Line::Want(lock), span);
+                }
+            }
+            Stmt::Hold { lock, while_, with } => {
+                self.hold(lock.as_ref(), while_.as_ref(), with.as_ref(), span);
+            }
+            Stmt::Drop(lock) => {
+                if let Some(lock) = self.own_lock(lock.as_ref(), "drop", span) {
+                    self.emit.line(Line::Drop(lock), span);
+                }
+            }
+            Stmt::Serve(what) => self.serve(what, span),
+            Stmt::Effect { name, job } => self.effect(name, job.as_ref(), span),
+            Stmt::Error => {}
+        }
+    }
+
+    /// Says that a statement belongs elsewhere, if it does.
+    fn only_in(&mut self, is_here: bool, what: &str, belongs: &str, span: &Span) -> bool {
+        if !is_here {
+            let title = match what {
+                "label" => format!("a label belongs to {belongs}"),
+                _ => format!("`{what}` belongs to {belongs}"),
+            };
+            let mistake = self.report.error(span, title);
+            if what == "return" && self.context.kind().is_some() {
+                mistake.help("a thread goes on with `continue` or `go to`, and ends with `stop`");
+            }
+        }
+        is_here
+    }
+
+    fn in_thread(&mut self, what: &str, span: &Span) -> bool {
+        let here = matches!(self.context, Context::Thread(..));
+        self.only_in(here, what, "a thread of a client", span)
+    }
+
+    fn in_client(&mut self, what: &str, span: &Span) -> bool {
+        let here = self.context.kind().is_some();
+        self.only_in(here, what, "a client", span)
+    }
+
+    fn in_service(&mut self, what: &str, span: &Span) -> bool {
+        let here = self.context.service().is_some();
+        self.only_in(here, what, "a service", span)
+    }
+
+    fn in_operation(&mut self, what: &str, span: &Span) -> bool {
+        let here = matches!(self.context, Context::Operation(..));
+        self.only_in(here, what, "an operation", span)
+    }
+
+    fn label(&mut self, name: &ast::Name, body: &Block) {
+        if !self.in_thread("label", &name.span) {
+            self.block(body);
+            return;
+        }
+        let labels = &self.labels[self.label_scope].known;
+        if let Some((_, other)) = labels.get(&name.node).cloned() {
+            let title = format!("there are two labels {}", quoted(&name.node));
+            self.report
+                .error(&name.span, title)
+                .beside(&other, "here for the first time");
+        }
+        let mark = self.emit.mark();
+        self.emit.place(mark);
+        self.labels[self.label_scope]
+            .known
+            .insert(name.node.clone(), (mark, name.span.clone()));
+        self.label_count += 1;
+        self.emit.label = Some(name.node.as_str().into());
+        self.emit.line(Line::Step, &name.span);
+        self.block(body);
+    }
+
+    fn go_to(&mut self, name: &ast::Name, span: &Span) {
+        if !self.in_thread("go to", span) {
+            return;
+        }
+        let mark = self.emit.mark();
+        self.emit.line(Line::Jump(mark), span);
+        self.gotos.push(GoTo {
+            name: name.clone(),
+            from: self.label_scope,
+            mark,
+        });
+    }
+
+    fn assign(&mut self, targets: &[ExprAt], value: &ExprAt, span: &Span) {
+        if let Some(call) = self.as_call(value) {
+            self.call_into(targets, &call, span, false);
+            return;
+        }
+        let [target] = targets else {
+            self.report
+                .error(&value.span, "several values come from a call only");
+            return;
+        };
+        let Some(found) = self.target(target) else {
+            self.expr(value, None);
+            return;
+        };
+        match found.ty.known() {
+            Some(Type::Grant(lock)) => {
+                let lock = *lock;
+                self.set_grant(found, lock, value, span);
+                return;
+            }
+            Some(Type::Data(_)) => {
+                self.report
+                    .error(&target.span, "`data` is read and written, not assigned")
+                    .help("`write d` replaces it");
+                return;
+            }
+            Some(Type::Timer(_))
+                if !matches!(value.node, Ast::Name(_) | Ast::Index(..) | Ast::Field(..)) =>
+            {
+                self.report
+                    .error(&value.span, "a timer is started, or copied from another")
+                    .help("`start t for 3`");
+                return;
+            }
+            _ => {}
+        }
+        let typed = self.expr(value, found.ty.known());
+        if let Ty::Is(known) = &found.ty {
+            let is_local =
+                matches!(found.variable, Some(Variable::Local(..))) && found.parts.is_empty();
+            // A local takes what it is given; its bounds follow.
+            let fine = match (&typed.ty, is_local) {
+                (Ty::Is(ty), true) if fits(known, ty) => true,
+                (Ty::None, true) => {
+                    matches!(known, Type::Number { .. } | Type::Choice { .. })
+                        || self.check(value, &typed, known)
+                }
+                _ => self.check(value, &typed, known),
+            };
+            if !fine {
+                return;
+            }
+        }
+        let before = self.env.changed;
+        self.learn(&found, &typed.ty);
+        if self.env.changed
+            && !before
+            && let (Some(Variable::Local(_, name)), Ty::Is(Type::Number { .. })) =
+                (&found.variable, &typed.ty)
+        {
+            self.env.growing = Some((name.clone(), self.report.source, target.span.clone()));
+        }
+        self.emit.line(Line::Set(found.place, typed.expr), span);
+    }
+
+    fn raise(&mut self, target: &ExprAt, span: &Span) {
+        let Some(found) = self.place(target) else {
+            return;
+        };
+        match &found.ty {
+            Ty::Is(Type::Counter(_)) => self.emit.line(Line::Raise(found.place), span),
+            Ty::Is(ty) => {
+                let words = in_words(ty);
+                self.report.error(
+                    &target.span,
+                    format!("this is {words}, and only a counter is raised"),
+                );
+            }
+            Ty::Unknown | Ty::None => {}
+        }
+    }
+
+    fn start_timer(&mut self, timer: &ExprAt, length: &ExprAt, span: &Span) {
+        let ticks = self.ticks(length);
+        let Some(found) = self.place(timer) else {
+            return;
+        };
+        match (&found.ty, ticks) {
+            (Ty::Is(Type::Timer(_)), Some((value, most))) => {
+                self.learn(&found, &Ty::Is(Type::Timer(most)));
+                self.emit.line(Line::StartTimer(found.place, value), span);
+            }
+            (Ty::Is(Type::Timer(_)) | Ty::Unknown | Ty::None, _) => {}
+            (Ty::Is(ty), _) => {
+                let words = in_words(ty);
+                self.report
+                    .error(&timer.span, format!("this is {words}, not a timer"));
+            }
+        }
+    }
+
+    fn own_thread(&mut self, name: &ast::Name) -> Option<usize> {
+        let found = self.thread(&name.node);
+        if found.is_none() {
+            let mut names: Vec<String> = Vec::new();
+            if let Some(kind) = self.context.kind() {
+                let threads = &self.env.kinds[kind].threads;
+                names.extend(threads.iter().map(|thread| thread.name.clone()));
+            }
+            let title = format!("the client has no thread {}", quoted(&name.node));
+            let mistake = self
+                .report
+                .error(&name.span, title)
+                .nearest(&name.node, &names);
+            if !names.is_empty() {
+                mistake.note(format!("it has {}", listed(&names, "and")));
+            }
+        }
+        found
+    }
+
+    fn start_thread(&mut self, name: &ast::Name, span: &Span) {
+        if !self.in_client("start", span) {
+            return;
+        }
+        let Some(thread) = self.own_thread(name) else {
+            return;
+        };
+        if let Context::Thread(_, own) = self.context
+            && own == thread
+        {
+            self.report
+                .error(span, "a thread cannot start itself: it runs already");
+            return;
+        }
+        self.emit.line(Line::StartThread(number_of(thread)), span);
+    }
+
+    fn stop(&mut self, what: Option<&ExprAt>, span: &Span) {
+        let Some(what) = what else {
+            if self.in_thread("stop", span) {
+                self.emit.line(Line::Stop, span);
+            }
+            return;
+        };
+        match &what.node {
+            Ast::Name(name) if self.thread(name).is_some() || self.meaning(name).is_none() => {
+                let name = At {
+                    node: name.clone(),
+                    span: what.span.clone(),
+                };
+                self.stop_thread(&name, span);
+            }
+            _ => {
+                if let Some(timer) = self.timer_to_set(what) {
+                    let over = Expr::Value(Value::Empty);
+                    self.emit.line(Line::Set(timer.place, over), span);
+                }
+            }
+        }
+    }
+
+    fn stop_thread(&mut self, name: &ast::Name, span: &Span) {
+        if !self.in_client("stop", span) {
+            return;
+        }
+        let Some(thread) = self.own_thread(name) else {
+            return;
+        };
+        match self.context {
+            Context::Thread(_, own) if own == thread => self.emit.line(Line::Stop, span),
+            _ => self.emit.line(Line::StopThread(number_of(thread)), span),
+        }
+    }
+
+    fn push(&mut self, value: &ExprAt, to: &ExprAt, span: &Span) {
+        let found = self.place(to);
+        let collection = self.collection_of(found, to);
+        let Some((found, member)) = collection else {
+            self.expr(value, None);
+            return;
+        };
+        if let Some(typed) = self.expected(value, &member) {
+            let inside = Found {
+                parts: [found.parts.as_slice(), &[Part::Member]].concat(),
+                ..found
+            };
+            self.learn(&inside, &typed.ty);
+            self.emit.line(Line::Push(inside.place, typed.expr), span);
+        }
+    }
+
+    fn remove(&mut self, value: &ExprAt, from: &ExprAt, span: &Span) {
+        let found = self.place(from);
+        let collection = self.collection_of(found, from);
+        let Some((found, member)) = collection else {
+            self.expr(value, None);
+            return;
+        };
+        if let Some(typed) = self.expected(value, &member) {
+            if let Ty::Is(given) = &typed.ty {
+                self.compared(&member, &given.clone());
+            }
+            self.emit.line(Line::Remove(found.place, typed.expr), span);
+        }
+    }
+
+    fn collection_of(&mut self, found: Option<Found>, expr: &ExprAt) -> Option<(Found, Type)> {
+        let found = found?;
+        match &found.ty {
+            Ty::Is(Type::Queue(member, _) | Type::Set(member, _)) => {
+                let member = (**member).clone();
+                Some((found, member))
+            }
+            Ty::Is(ty) => {
+                let words = in_words(ty);
+                self.report
+                    .error(&expr.span, format!("this is {words}, not a queue or a set"));
+                None
+            }
+            Ty::Unknown | Ty::None => None,
+        }
+    }
+
+    fn read(&mut self, data: &ExprAt, span: &Span) {
+        if self.in_operation("read", span)
+            && let Some(data) = self.data_place(data)
+        {
+            self.emit.line(Line::Read(data), span);
+        }
+    }
+
+    fn write(&mut self, data: &ExprAt, basis: &ast::Basis, span: &Span) {
+        if !self.in_operation("write", span) {
+            return;
+        }
+        let place = self.data_place(data);
+        let basis = match basis {
+            ast::Basis::LastRead => Some(Basis::LastRead),
+            ast::Basis::Blind => Some(Basis::Blind),
+            ast::Basis::Copy(from) => {
+                let ty = place.as_ref().map(|place| Type::Copy(place.first));
+                ty.and_then(|ty| self.expected(from, &ty))
+                    .map(|typed| Basis::Copy(typed.expr))
+            }
+        };
+        if let (Some(place), Some(basis)) = (place, basis) {
+            self.emit.line(Line::Write(place, basis), span);
+        }
+    }
+}
+
+fn has_label(block: &Block) -> bool {
+    block.iter().any(|statement| match &statement.node {
+        Stmt::Label { .. } => true,
+        Stmt::If { arms, otherwise } => {
+            arms.iter().any(|(_, block)| has_label(block))
+                || otherwise.as_ref().is_some_and(has_label)
+        }
+        Stmt::Loop(block) => has_label(block),
+        Stmt::Either(blocks) => blocks.iter().any(has_label),
+        _ => false,
+    })
+}

@@ -1,0 +1,140 @@
+//! Lines about locks: who is promised what, and for how long.
+
+use crate::ast::{Expr as Ast, ExprAt, Span};
+use crate::program::{Expr, Line, LockId, Ticks, Type, Value};
+use crate::resolve::env::Variable;
+use crate::resolve::lower::{Found, Lower};
+use crate::resolve::types::{Ty, in_words};
+
+impl Lower<'_, '_> {
+    pub(super) fn set_grant(&mut self, found: Found, lock: LockId, value: &ExprAt, span: &Span) {
+        if value.node == Ast::None {
+            self.emit.line(Line::Clear(found.place), span);
+            return;
+        }
+        if let Some(typed) = self.expected(value, &Type::Client) {
+            self.promised(lock, None, None);
+            let line = Line::Grant {
+                place: found.place,
+                to: typed.expr,
+                length: None,
+                promised: None,
+                joins: false,
+            };
+            self.emit.line(line, span);
+        }
+    }
+
+    /// Notes how long a lock is promised for; `None` is without end.
+    pub(super) fn promised(
+        &mut self,
+        first: LockId,
+        length: Option<Ticks>,
+        promised: Option<Ticks>,
+    ) {
+        if self.dead {
+            return;
+        }
+        let longest = promised.or(length);
+        for (list, ticks) in [
+            (&mut self.env.lengths, length),
+            (&mut self.env.promises, longest),
+        ] {
+            if let Some(known) = list.get_mut(usize::from(first)) {
+                let new = match ticks {
+                    Some(ticks) => (known.0.max(ticks), known.1),
+                    None => (known.0, true),
+                };
+                self.env.changed |= new != *known;
+                *known = new;
+            }
+        }
+    }
+
+    pub(super) fn grant(
+        &mut self,
+        target: &ExprAt,
+        to: &ExprAt,
+        joins: bool,
+        length: Option<&ExprAt>,
+        promised: Option<&ExprAt>,
+        span: &Span,
+    ) {
+        let Some((found, lock)) = self.grant_field(target) else {
+            return;
+        };
+        let to = self.expected(to, &Type::Client);
+        let length = match length.map(|length| self.some_ticks(length)) {
+            Some(None) => return,
+            other => other.flatten(),
+        };
+        let ahead = match promised.map(|promised| self.some_ticks(promised)) {
+            Some(None) => return,
+            other => other.flatten(),
+        };
+        let Some(to) = to else {
+            return;
+        };
+        if let (Some((_, kept)), Some((Expr::Value(Value::Number(_)), said)), Some(at)) =
+            (&length, &ahead, promised)
+            && said > kept
+        {
+            self.report.error(
+                &at.span,
+                format!("{said} ticks are promised, and the lock is kept for {kept} at most"),
+            );
+        }
+        let ticks = |one: &Option<(Expr, Ticks)>| one.as_ref().map(|(_, most)| *most);
+        self.promised(lock, ticks(&length), ticks(&ahead));
+        let line = Line::Grant {
+            place: found.place,
+            to: to.expr,
+            length: length.map(|(value, _)| value),
+            promised: ahead.map(|(value, _)| value),
+            joins,
+        };
+        self.emit.line(line, span);
+    }
+
+    /// The ticks of a promise. One for none at all would make every proof of it an empty one.
+    pub(super) fn some_ticks(&mut self, expr: &ExprAt) -> Option<(Expr, Ticks)> {
+        let ticks = self.ticks(expr)?;
+        if ticks.0 == Expr::Value(Value::Number(0)) && !self.dead {
+            self.report
+                .error(&expr.span, "a promise for 0 ticks is none")
+                .help("promise at least 1 tick; without `for` it lasts until it is given back");
+            return None;
+        }
+        Some(ticks)
+    }
+
+    pub(super) fn grant_field(&mut self, target: &ExprAt) -> Option<(Found, LockId)> {
+        let found = self.target(target)?;
+        match found.ty {
+            Ty::Is(Type::Grant(lock)) => Some((found, lock)),
+            Ty::Is(ref ty) => {
+                let words = in_words(ty);
+                self.report
+                    .error(&target.span, format!("this is {words}, not a grant"))
+                    .note("only a lock is set for a time; a timer is started: `start t for 3`");
+                None
+            }
+            Ty::Unknown | Ty::None => {
+                if matches!(found.variable, Some(Variable::Local(..))) {
+                    self.report
+                        .error(&target.span, "no grant of this name is declared")
+                        .help("declare it: `owner: grant`");
+                }
+                None
+            }
+        }
+    }
+
+    pub(super) fn revoke(&mut self, target: &ExprAt, span: &Span) {
+        if self.in_service("revoke", span)
+            && let Some((found, _)) = self.grant_field(target)
+        {
+            self.emit.line(Line::Revoke(found.place), span);
+        }
+    }
+}

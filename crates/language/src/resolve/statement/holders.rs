@@ -1,0 +1,182 @@
+//! What clients do with a lock, and show to the world.
+
+use crate::ast::{self, Expr as Ast, ExprAt, Span};
+use crate::document::words::{listed, quoted};
+use crate::program::{Line, LockId, Snapshot, Type};
+use crate::resolve::lower::Lower;
+use crate::resolve::number::number_of;
+use crate::resolve::spelled;
+use crate::resolve::types::{Ty, in_words};
+
+impl Lower<'_, '_> {
+    /// The lock that a client means.
+    pub(super) fn own_lock(
+        &mut self,
+        named: Option<&ExprAt>,
+        what: &str,
+        span: &Span,
+    ) -> Option<LockId> {
+        if !self.in_client(what, span) {
+            return None;
+        }
+        let names: Vec<&str> = self
+            .env
+            .locks
+            .iter()
+            .map(|lock| lock.name.as_str())
+            .collect();
+        if names.is_empty() {
+            self.report
+                .error(span, format!("there is no lock to `{what}`"))
+                .help("a lock is a variable of a service: `owner: grant`");
+            return None;
+        }
+        let Some(named) = named else {
+            if names.len() == 1 {
+                return Some(0);
+            }
+            self.report
+                .error(span, format!("which lock does it `{what}`?"))
+                .note(format!("there are several: {}", listed(&names, "and")))
+                .help(format!("say it: `{what} {}`", names[0]));
+            return None;
+        };
+        if let Ast::Name(name) = &named.node
+            && self.meaning(name).is_some()
+        {
+            let title = format!("{} is no lock", quoted(name));
+            let mistake = self.report.error(&named.span, title);
+            if what == "hold" {
+                mistake.help(format!(
+                    "write `hold with {name}`: this is the token it shows"
+                ));
+            }
+            return None;
+        }
+        let (lock, count) = spelled::named_lock(self.env, None, named, self.report)?;
+        if count > 1 {
+            self.report
+                .error(&named.span, "which of these locks?")
+                .help(format!(
+                    "say it with an index, as in `{what} {}`",
+                    self.env.locks[usize::from(lock)].name
+                ));
+            return None;
+        }
+        Some(lock)
+    }
+
+    pub(super) fn hold(
+        &mut self,
+        lock: Option<&ExprAt>,
+        while_: Option<&ExprAt>,
+        with: Option<&ExprAt>,
+        span: &Span,
+    ) {
+        let lock = self.own_lock(lock, "hold", span);
+        let timer = match while_.map(|timer| self.timer(timer)) {
+            Some(None) => return,
+            other => other.flatten(),
+        };
+        let token = match with.map(|token| (token, self.expr(token, None))) {
+            None => None,
+            Some((token, typed)) => match &typed.ty {
+                Ty::Is(Type::Counter(_)) => {
+                    if let (Some(lock), Ty::Is(ty)) = (lock, &typed.ty) {
+                        self.shown(lock, &ty.clone());
+                    }
+                    Some(typed.expr)
+                }
+                Ty::Unknown => return,
+                other => {
+                    let words = other.known().map_or("none".to_string(), in_words);
+                    self.report.error(
+                        &token.span,
+                        format!("this is {words}, and a token is a counter"),
+                    );
+                    return;
+                }
+            },
+        };
+        if let Some(lock) = lock {
+            let line = Line::Hold {
+                lock,
+                while_: timer,
+                with: token,
+            };
+            self.emit.line(line, span);
+        }
+    }
+
+    /// Tokens that are shown for one lock are compared with one another.
+    pub(super) fn shown(&mut self, lock: LockId, ty: &Type) {
+        if self.dead {
+            return;
+        }
+        match self.env.tokens.get(&lock).cloned() {
+            Some(known) => self.compared(&known, ty),
+            None => {
+                self.env.tokens.insert(lock, ty.clone());
+                self.env.changed = true;
+            }
+        }
+    }
+
+    pub(super) fn serve(&mut self, what: &ExprAt, span: &Span) {
+        if !self.in_client("serve", span) {
+            return;
+        }
+        if let Ast::Field(base, _) = &what.node
+            && let Ast::Name(service) = &base.node
+            && self.meaning(service).is_none()
+        {
+            let owner = self.context.owner();
+            let Some(data) = spelled::named_data(self.env, &owner, what, self.report) else {
+                return;
+            };
+            let shape = self.env.shapes.get(&data).copied();
+            let service = self.env.data[usize::from(data)].service;
+            let servers = self.env.services[usize::from(service)].servers;
+            if let Some(shape) = shape
+                && (shape.count > 1 || (shape.of_each_server && servers > 1))
+            {
+                self.report
+                    .error(&what.span, "which of these values?")
+                    .help("keep what a call returns, `x = …`, and show that: `serve x`");
+                return;
+            }
+            let line = Line::Serve(Snapshot::LastRead(data));
+            self.emit.line(line, span);
+            return;
+        }
+        let typed = self.expr(what, None);
+        match &typed.ty {
+            Ty::Is(Type::Copy(_)) => {
+                let line = Line::Serve(Snapshot::Copy(typed.expr));
+                self.emit.line(line, span);
+            }
+            Ty::Unknown => {}
+            other => {
+                let words = other.known().map_or("none".to_string(), in_words);
+                let title = format!("this is {words}, not a snapshot");
+                let mistake = self.report.error(&what.span, title);
+                if let Some(data) = self.env.data.first() {
+                    mistake.help(format!("`serve {}` shows the last read", data.name));
+                }
+            }
+        }
+    }
+
+    pub(super) fn effect(&mut self, name: &ast::Name, job: Option<&ExprAt>, span: &Span) {
+        let job = match job.map(|job| self.expr(job, None)) {
+            Some(typed) if typed.ty == Ty::Unknown => return,
+            other => other.map(|typed| typed.expr),
+        };
+        let known = self.env.effects.iter().position(|one| *one == name.node);
+        let number = known.unwrap_or_else(|| {
+            self.env.effects.push(name.node.clone());
+            self.env.effects.len() - 1
+        });
+        self.emit.line(Line::Effect(number_of(number), job), span);
+    }
+}

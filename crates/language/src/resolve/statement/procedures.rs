@@ -1,0 +1,141 @@
+//! Procedures: their lines stand where they are called.
+
+use crate::ast::{self, ExprAt, Span};
+use crate::document::words::{counted, quoted};
+use crate::limits;
+use crate::program::{Expr, Line};
+use crate::resolve::declare::arguments;
+use crate::resolve::lower::{Bound, Labels, Lower};
+use crate::resolve::types::Ty;
+
+impl Lower<'_, '_> {
+    /// A procedure stands for its text.
+    pub(super) fn procedure(&mut self, name: &ast::Name, args: &[ExprAt], span: &Span) {
+        let Some(procedure) = self.text().procedures.get(name.node.as_str()).copied() else {
+            let mut known: Vec<String> = self
+                .text()
+                .procedures
+                .keys()
+                .map(ToString::to_string)
+                .collect();
+            for service in &self.env.services {
+                for operation in &service.operations {
+                    known.push(format!("{}.{}", service.name, operation.name.node));
+                }
+            }
+            let title = format!("there is no procedure {}", quoted(&name.node));
+            let same = known
+                .iter()
+                .find(|one| one.ends_with(&format!(".{}", name.node)));
+            let same = same.cloned();
+            let mistake = self.report.error(&name.span, title);
+            match same {
+                Some(same) => mistake.help(format!("did you mean {}?", quoted(&same))),
+                None => mistake.nearest(&name.node, &known),
+            };
+            return;
+        };
+        self.env
+            .used_procedures
+            .insert((self.text().source, name.node.clone()));
+        if self.inside.contains(&name.node) {
+            let title = format!("the procedure {} calls itself", quoted(&name.node));
+            self.report
+                .error(&name.span, title)
+                .note("a procedure stands for its text, which would have no end")
+                .help("use `loop` or `repeat`");
+            return;
+        }
+        if !self.has_room(span) {
+            return;
+        }
+        if procedure.params.len() != args.len() {
+            let title = format!(
+                "{} takes {}, not {}",
+                quoted(&name.node),
+                counted(procedure.params.len(), "argument"),
+                args.len()
+            );
+            self.report
+                .error(span, title)
+                .beside(&procedure.name.span, "declared here");
+            return;
+        }
+        let scope = self.scope.len();
+        if !self.bind_arguments(&procedure, args, span) {
+            self.scope.truncate(scope);
+            return;
+        }
+        self.inside.push(name.node.clone());
+        let outer = self.label_scope;
+        let loops = std::mem::take(&mut self.loops);
+        let label = self.emit.label.clone();
+        self.labels.push(Labels {
+            outer: Some(outer),
+            ..Labels::default()
+        });
+        self.label_scope = self.labels.len() - 1;
+        self.block(procedure.body);
+        self.label_scope = outer;
+        self.loops = loops;
+        self.emit.label = label;
+        self.inside.pop();
+        self.scope.truncate(scope);
+    }
+
+    /// Whether text can stand once more for its lines: repeated and used procedures could grow without
+    /// measure.
+    pub(super) fn has_room(&mut self, span: &Span) -> bool {
+        self.copies += 1;
+        self.report.within(limits::EXPANSIONS, self.copies, span)
+            && self
+                .report
+                .within(limits::INSTRUCTIONS_BEFORE_EXPANSION, self.emit.len(), span)
+    }
+
+    pub(super) fn bind_arguments(
+        &mut self,
+        procedure: &crate::resolve::env::Procedure<'_>,
+        args: &[ExprAt],
+        span: &Span,
+    ) -> bool {
+        if args.is_empty() {
+            return true;
+        }
+        let owner = self.context.owner();
+        let key = (
+            self.text().source,
+            procedure.name.node.clone(),
+            format!("{owner:?}"),
+        );
+        // Counters among arguments are the same ones each time the types are looked at.
+        let params = match self.env.procedure_params.get(&key) {
+            Some(params) => params.clone(),
+            None => {
+                let params = arguments(self.env, &owner, procedure.params, self.report);
+                self.env.procedure_params.insert(key, params.clone());
+                params
+            }
+        };
+        for (param, arg) in params.iter().zip(args) {
+            let Some(typed) = self.expected(arg, &param.ty) else {
+                return false;
+            };
+            if let Ty::Is(given) = &typed.ty {
+                self.compared(&param.ty, &given.clone());
+            }
+            let bound = match &typed.expr {
+                Expr::Value(value) => Bound::Constant(value.clone(), param.ty.clone()),
+                _ => {
+                    let ty = typed.ty.known().cloned().unwrap_or(param.ty.clone());
+                    let local = self.hidden(&param.name, Some(ty.clone()));
+                    let place = self.local_place(local, ty);
+                    self.emit.line(Line::Set(place, typed.expr), span);
+                    Bound::Local(local)
+                }
+            };
+            self.scope.push((param.name.clone(), bound));
+        }
+        true
+    }
+}

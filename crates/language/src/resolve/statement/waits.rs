@@ -1,0 +1,79 @@
+//! How long a thread rests.
+
+use crate::ast::{ExprAt, Most, Span};
+use crate::program::{Expr, Line, Value};
+use crate::resolve::lower::{Context, Lower};
+
+impl Lower<'_, '_> {
+    pub(super) fn wait(&mut self, least: &ExprAt, most: Option<&Most>, span: &Span) {
+        let in_thread = matches!(self.context, Context::Thread(..));
+        if !in_thread && !matches!(self.context, Context::Operation(..)) {
+            self.only_in(false, "wait", "a thread or an operation", span);
+            return;
+        }
+        let Some((value, high)) = self.ticks(least) else {
+            return;
+        };
+        if in_thread && high < 1 && !self.dead {
+            self.report
+                .error(&least.span, "a thread waits for at least 1 tick")
+                .note("`wait 1` is the ordinary next tick");
+            return;
+        }
+        let is_fixed = most.is_none() && matches!(value, Expr::Value(Value::Number(_)));
+        if in_thread && self.emit.len() == 0 && !is_fixed {
+            self.report
+                .error(
+                    span,
+                    "a thread cannot begin with a wait of more than one length",
+                )
+                .help("begin with `wait any`, or with a wait of a fixed length such as `wait 1`");
+            return;
+        }
+        let most = match most {
+            None => Some(value.clone()),
+            Some(Most::Any) => None,
+            Some(Most::Ticks(most)) => {
+                let Some((ticks, highest)) = self.ticks(most) else {
+                    return;
+                };
+                if let Expr::Value(Value::Number(low)) = value
+                    && i32::from(highest) < low
+                {
+                    self.report
+                        .error(&most.span, "the bounds are the wrong way round")
+                        .help("the fewest ticks come first");
+                    return;
+                }
+                Some(ticks)
+            }
+        };
+        let line = Line::Wait { least: value, most };
+        self.emit.line(line, span);
+    }
+
+    pub(super) fn wait_until(&mut self, condition: &ExprAt, span: &Span) {
+        if !matches!(self.context, Context::Thread(..) | Context::Operation(..)) {
+            self.only_in(false, "wait until", "a thread or an operation", span);
+            return;
+        }
+        let saved = self
+            .no_calls
+            .replace("no call can stand in this condition: it is looked at all the time");
+        let condition = self.looked_at(condition);
+        self.no_calls = saved;
+        self.emit.line(Line::WaitUntil(condition), span);
+    }
+
+    pub(super) fn wait_any(&mut self, span: &Span) {
+        if let Context::Operation(..) = self.context {
+            self.report
+                .error(span, "`wait any` belongs to a thread of a client")
+                .help("an operation that takes its time says `wait 0..any`");
+            return;
+        }
+        if self.in_thread("wait any", span) {
+            self.emit.line(Line::WaitAny, span);
+        }
+    }
+}

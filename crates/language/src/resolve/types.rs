@@ -1,0 +1,156 @@
+//! What types have to do with one another.
+
+use crate::document::words::listed;
+use crate::program::{Type, Value};
+
+/// The type of an expression, as far as it is known.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Ty {
+    /// Not known: not yet, or because of a mistake that was reported.
+    Unknown,
+    /// The word `none` or `nobody`, which belongs to many types.
+    None,
+    /// This one.
+    Is(Type),
+}
+
+impl Ty {
+    /// The type, if it is known.
+    pub(super) fn known(&self) -> Option<&Type> {
+        match self {
+            Ty::Is(ty) => Some(ty),
+            Ty::Unknown | Ty::None => None,
+        }
+    }
+}
+
+/// A number within bounds that is never absent.
+pub(super) fn number(low: i32, high: i32) -> Type {
+    Type::Number {
+        low,
+        high,
+        optional: false,
+    }
+}
+
+/// Whether a value of one type can stand where another is expected, bounds apart.
+pub(super) fn fits(target: &Type, source: &Type) -> bool {
+    match (target, source) {
+        (Type::Number { .. }, Type::Number { .. })
+        | (Type::YesNo, Type::YesNo)
+        | (Type::Client, Type::Client | Type::Grant(_))
+        | (Type::Grant(_), Type::Client | Type::Grant(_))
+        | (Type::Id, Type::Id)
+        | (Type::Counter(_), Type::Counter(_))
+        | (Type::Timer(_), Type::Timer(_))
+        | (Type::Instant { .. }, Type::Instant { .. }) => true,
+        (Type::Choice { words, .. }, Type::Choice { words: others, .. }) => words == others,
+        (Type::Server(one), Type::Server(other)) => one == other,
+        (Type::Queue(one, _), Type::Queue(other, _)) | (Type::Set(one, _), Type::Set(other, _)) => {
+            fits(one, other)
+        }
+        (Type::Record(fields), Type::Record(others)) => {
+            fields.len() == others.len()
+                && fields
+                    .iter()
+                    .zip(others)
+                    .all(|((name, ty), (other, given))| name == other && fits(ty, given))
+        }
+        (Type::Table(domain, one), Type::Table(other, given)) => {
+            domain == other && fits(one, given)
+        }
+        (Type::Copy(one), Type::Copy(other) | Type::Data(other))
+        | (Type::Version(one), Type::Version(other)) => one == other,
+        _ => false,
+    }
+}
+
+/// Whether `none` is a value of the type.
+pub(super) fn can_be_none(ty: &Type) -> bool {
+    match ty {
+        Type::Number { optional, .. } | Type::Choice { optional, .. } => *optional,
+        Type::Client
+        | Type::Server(_)
+        | Type::Id
+        | Type::Counter(_)
+        | Type::Instant { .. }
+        | Type::Grant(_)
+        | Type::Copy(_)
+        | Type::Version(_) => true,
+        Type::YesNo
+        | Type::Timer(_)
+        | Type::Queue(..)
+        | Type::Set(..)
+        | Type::Record(_)
+        | Type::Table(..)
+        | Type::Data(_) => false,
+    }
+}
+
+/// The same type, with `none` as a value if it can have that.
+pub(super) fn optional(ty: &Type) -> Type {
+    match ty {
+        Type::Number { low, high, .. } => Type::Number {
+            low: *low,
+            high: *high,
+            optional: true,
+        },
+        Type::Choice { words, .. } => Type::Choice {
+            words: words.clone(),
+            optional: true,
+        },
+        other => other.clone(),
+    }
+}
+
+/// What a variable of the type holds before anything is assigned to it.
+pub(super) fn initial(ty: &Type) -> Value {
+    match ty {
+        Type::Number { low, optional, .. } => match optional {
+            true => Value::None,
+            false => Value::Number(*low),
+        },
+        Type::Choice { optional, .. } => match optional {
+            true => Value::None,
+            false => Value::Choice(0),
+        },
+        Type::YesNo => Value::YesNo(false),
+        Type::Client
+        | Type::Server(_)
+        | Type::Id
+        | Type::Instant { .. }
+        | Type::Copy(_)
+        | Type::Version(_) => Value::None,
+        Type::Counter(_) => Value::Lowest,
+        Type::Timer(_) | Type::Queue(..) | Type::Set(..) | Type::Grant(_) | Type::Data(_) => {
+            Value::Empty
+        }
+        Type::Record(fields) => {
+            Value::Record(fields.iter().map(|(_, field)| initial(field)).collect())
+        }
+        Type::Table(_, member) => Value::Each(Box::new(initial(member))),
+    }
+}
+
+/// The type in words, with its article.
+pub(super) fn in_words(ty: &Type) -> String {
+    match ty {
+        Type::YesNo => "yes or no".to_string(),
+        Type::Number { .. } => "a number".to_string(),
+        Type::Choice { words, .. } => format!("one of {}", listed(words, "or")),
+        Type::Client => "a client".to_string(),
+        Type::Server(_) => "a server".to_string(),
+        Type::Id => "an id".to_string(),
+        Type::Counter(_) => "a counter".to_string(),
+        Type::Timer(_) => "a timer".to_string(),
+        Type::Instant { .. } => "an instant".to_string(),
+        Type::Queue(member, _) => format!("a queue ({} each)", in_words(member)),
+        Type::Set(member, _) => format!("a set ({} each)", in_words(member)),
+        Type::Record(_) => "a record".to_string(),
+        Type::Table(_, member) => format!("a table ({} each)", in_words(member)),
+        Type::Grant(_) => "a grant".to_string(),
+        Type::Data(_) => "data".to_string(),
+        Type::Copy(_) => "a snapshot".to_string(),
+        Type::Version(_) => "a version".to_string(),
+    }
+}

@@ -1,0 +1,203 @@
+//! Syntactic facts about threads and connections that the definitions of the properties refer to.
+
+use super::program::{
+    Call, Code, DataId, Line, Link, LockId, Machine, Operation, Pc, Program, ThreadId, Type,
+};
+
+impl Program {
+    /// The code of a thread.
+    pub fn thread_code(&self, thread: ThreadId) -> &Code {
+        &self.codes[usize::from(self.threads[usize::from(thread)].code)]
+    }
+
+    /// The operation that a call invokes.
+    pub fn callee(&self, call: &Call) -> &Operation {
+        &self.services[usize::from(call.service)].operations[usize::from(call.operation)]
+    }
+
+    /// All threads of the client that a thread belongs to.
+    pub fn siblings(&self, thread: ThreadId) -> std::ops::Range<ThreadId> {
+        self.clients[usize::from(self.client_of(thread))]
+            .threads
+            .clone()
+    }
+
+    /// The lines of the handlers and of `on restart` of a thread's client.
+    pub(crate) fn handler_lines(&self, thread: ThreadId) -> impl Iterator<Item = &Line> {
+        let kind = self.clients[usize::from(self.client_of(thread))].kind;
+        let codes = self.kinds[usize::from(kind)].other_codes();
+        codes.flat_map(|code| &self.codes[usize::from(code)].lines)
+    }
+
+    /// The lines that run on behalf of a thread. Handlers count for the first thread of their client.
+    pub fn lines_of(&self, thread: ThreadId) -> impl Iterator<Item = &Line> {
+        let is_first = self.siblings(thread).start == thread;
+        let handlers = self.handler_lines(thread).filter(move |_| is_first);
+        self.thread_code(thread).lines.iter().chain(handlers)
+    }
+
+    /// Whether a thread never reads a value itself, and so works with what other threads of its client read.
+    pub fn borrows_reads(&self, thread: ThreadId, data: DataId) -> bool {
+        let reads = |thread| {
+            self.lines_of(thread).any(|line| match line {
+                Line::Send(call) if !self.send_is_read(call) => false,
+                Line::Call(call) | Line::Send(call) => self.callee(call).can_read.contains(&data),
+                _ => false,
+            })
+        };
+        !reads(thread) && self.siblings(thread).any(reads)
+    }
+
+    /// Whether a thread can use a read of another thread of its client.
+    pub fn uses_reads_of_siblings(&self, thread: ThreadId, data: DataId) -> bool {
+        let code = self.thread_code(thread);
+        let mut needed = code
+            .rests
+            .iter()
+            .filter(|rest| !rest.forget.reads.contains(&data));
+        let touches = |other| {
+            self.lines_of(other).any(|line| {
+                let (Line::Call(call) | Line::Send(call)) = line else {
+                    return false;
+                };
+                let codes = self.with_callees([self.callee(call).code].into());
+                let mut operations = self.services.iter().flat_map(|it| &it.operations);
+                operations.any(|it| {
+                    codes.contains(&it.code)
+                        && (it.can_read.contains(&data) || it.can_write.contains(&data))
+                })
+            })
+        };
+        self.borrows_reads(thread, data) && needed.clone().next().is_some()
+            || needed.any(|rest| rest.pc == code.rests_first())
+                && self
+                    .siblings(thread)
+                    .any(|other| other != thread && touches(other))
+    }
+
+    /// Whether a call writes nothing. On the instant network its reads then count even if it is a `send`.
+    pub fn only_reads(&self, call: &Call) -> bool {
+        self.callee(call).can_write.is_empty()
+    }
+
+    /// Whether a `send` of this call counts as a read of its sender.
+    pub fn send_is_read(&self, call: &Call) -> bool {
+        self.only_reads(call)
+            && !self.callee(call).can_read.is_empty()
+            && self.network.delay(call.service).is_none()
+    }
+
+    /// Whether, on the instant network, the answer to a thread's read can come later or not at all.
+    pub fn read_can_go_unanswered(&self, thread: ThreadId, data: DataId) -> bool {
+        self.lines_of(thread).any(|line| {
+            let call = match line {
+                Line::Call(call) => call,
+                Line::Send(call) if !self.only_reads(call) => call,
+                _ => return false,
+            };
+            let operation = self.callee(call);
+            let is_lossy =
+                self.adversary.losses.iter().any(|it| {
+                    it.service == call.service && it.what == super::program::Lost::Answer
+                });
+            let is_silent = self.codes[usize::from(operation.code)]
+                .lines
+                .contains(&Line::NoAnswer);
+            operation.can_read.contains(&data)
+                && self.network.delay(call.service).is_none()
+                && (matches!(line, Line::Send(_)) || operation.waits || is_lossy || is_silent)
+        })
+    }
+
+    /// Whether a thread does the work of a holder: it has a `hold`, an `effect` or a `serve`, or accesses data.
+    /// Other threads, such as watchers, may wait for ever while their client is live.
+    pub fn is_working_thread(&self, thread: ThreadId) -> bool {
+        self.lines_of(thread).any(|line| match line {
+            Line::Call(call) | Line::Send(call) => {
+                let operation = self.callee(call);
+                !operation.can_read.is_empty() || !operation.can_write.is_empty()
+            }
+            line => matches!(line, Line::Hold { .. } | Line::Effect(..) | Line::Serve(_)),
+        })
+    }
+
+    /// The `retry`s that ask for a lock. They go on asking after a grant whose answer was lost has closed the attempt.
+    pub fn retries_of(&self, lock: LockId) -> Vec<(ThreadId, Pc)> {
+        let lines = |thread| {
+            (0..)
+                .take(self.thread_code(thread).lines.len())
+                .map(move |pc| (thread, pc))
+        };
+        (0..)
+            .take(self.threads.len())
+            .flat_map(lines)
+            .filter(|(thread, pc)| self.retries_for(*thread, *pc, lock))
+            .collect()
+    }
+
+    /// Whether the call at `pc` is a `retry` of an operation that grants a lock which the thread wants.
+    pub fn retries_for(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
+        let code = self.thread_code(thread);
+        let Some(Line::Call(call)) = code.lines.get(usize::from(pc)) else {
+            return false;
+        };
+        let grants = |line: &Line| matches!(line, Line::Grant { place, .. } if place.ty == Type::Grant(lock) && place.path.is_empty());
+        code.is_retry(pc)
+            && code.lines.contains(&Line::Want(lock))
+            && self.codes[usize::from(self.callee(call).code)]
+                .lines
+                .iter()
+                .any(grants)
+    }
+
+    /// Whether all accesses of a thread to a value use this link and take effect in the order of sending.
+    pub fn is_ordered(&self, link: &Link, data: DataId) -> bool {
+        let (thread, field) = (link.from.thread, &self.data[usize::from(data)]);
+        let service = &self.services[usize::from(link.service)];
+        let is_only_route = link.from.server.is_none()
+            && field.service == link.service
+            && (service.servers == 1 || field.server == Some(link.server))
+            && !self
+                .network
+                .links
+                .iter()
+                .any(|it| it.service == link.service && it.from.server.is_some());
+        let mut operations = service
+            .operations
+            .iter()
+            .flat_map(|it| &self.codes[usize::from(it.code)].lines);
+        is_only_route
+            && !operations.any(|line| matches!(line, Line::Wait { .. } | Line::WaitUntil(_)))
+            && !self.network.reorders(link.service)
+            && self.adversary.doubles(link.service) == Some(0)
+            && !self.can_disconnect(thread, link.service)
+    }
+
+    /// Whether a thread can abandon a request to a service, which later requests may then overtake.
+    pub fn can_disconnect(&self, thread: ThreadId, service: u8) -> bool {
+        let stop = Line::StopThread(self.threads[usize::from(thread)].number);
+        let times_out = |line: &Line| matches!(line, Line::Call(call) if call.service == service && call.within.is_some());
+        self.lines_of(thread).any(times_out)
+            || self
+                .siblings(thread)
+                .any(|other| self.lines_of(other).any(|line| *line == stop))
+            || self
+                .adversary
+                .can_restart(Machine::Node(self.node_of(thread)))
+    }
+}
+
+impl Code {
+    /// Whether the line at `pc` is the call of a `retry`: call, branch on failure, next tick, jump back.
+    pub fn is_retry(&self, pc: Pc) -> bool {
+        matches!(
+            self.lines.get(usize::from(pc)..),
+            Some([Line::Call(_), Line::Branch(..), Line::NextTick, Line::Jump(to), ..]) if *to == pc
+        )
+    }
+
+    /// The `retry` whose next attempt a thread waits for at `pc`.
+    pub fn retry_before(&self, pc: Pc) -> Option<Pc> {
+        pc.checked_sub(2).filter(|call| self.is_retry(*call))
+    }
+}

@@ -1,0 +1,174 @@
+//! Code texts: where each stands, so that a mistake in it is shown in the file that a person wrote.
+
+use std::collections::HashMap;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use fencepost_language::ast::{Code, Span};
+use fencepost_language::diagnostic::Diagnostic;
+use fencepost_language::document::{Place, SpecError, Text};
+
+/// A code text: part of a model file, a file beside it, or a piece of the library.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Source {
+    text: Arc<Text>,
+    span: Range<usize>,
+}
+
+impl Source {
+    /// The whole of a text.
+    pub(super) fn whole(text: &Arc<Text>) -> Source {
+        Source {
+            text: Arc::clone(text),
+            span: 0..text.content.len(),
+        }
+    }
+
+    /// The content of a string, which has to stand in the file as it is: without escapes.
+    pub(super) fn of_string(string: &Place) -> Result<Source, SpecError> {
+        let span = verbatim(string).ok_or_else(|| {
+            SpecError::at(string, "code has to stand in `'''`", "a text with escapes")
+                .note("between `'''` and `'''` nothing is escaped, so that places in it are exact")
+                .help(["write `code = '''`, the code on lines of its own, and `'''` at the end"])
+        })?;
+        Ok(Source {
+            text: Arc::clone(string.text()),
+            span,
+        })
+    }
+
+    /// What it is part of: the path of a file, or what stands for it.
+    #[must_use]
+    pub fn origin(&self) -> &str {
+        &self.text.origin
+    }
+
+    /// The code.
+    #[must_use]
+    pub fn code(&self) -> &str {
+        &self.text.content[self.span.clone()]
+    }
+
+    /// Line and column in the whole file, both from 1, of a span of the code.
+    #[must_use]
+    pub fn line_and_column(&self, span: &Span) -> (usize, usize) {
+        self.place(span).line_and_column()
+    }
+
+    /// The place in the whole file of a span of the code.
+    pub fn place(&self, span: &Span) -> Place {
+        let end = self.span.end;
+        let shifted = |byte: usize| self.span.start.saturating_add(byte).min(end);
+        Place::new(&self.text, shifted(span.start)..shifted(span.end))
+    }
+
+    /// A mistake in the code as one of the file.
+    pub(super) fn mistake(&self, found: &Diagnostic) -> SpecError {
+        let error = SpecError::at(&self.place(&found.span), &*found.title, &*found.label);
+        told(error, found)
+    }
+}
+
+/// The error with the reasons and the ways out.
+pub(super) fn told(error: SpecError, found: &Diagnostic) -> SpecError {
+    let error = found
+        .notes
+        .iter()
+        .fold(error, |error, note| error.note(&**note));
+    error.help(found.help.iter())
+}
+
+/// Where the content of a string stands, if it stands there as it is.
+fn verbatim(string: &Place) -> Option<Range<usize>> {
+    let span = string.span();
+    let written = &string.text().content[span.clone()];
+    let quotes = ["'''", "\"\"\"", "'", "\""]
+        .into_iter()
+        .find(|quotes| written.starts_with(quotes))?;
+    let content = written
+        .strip_prefix(quotes)
+        .and_then(|rest| rest.strip_suffix(quotes))?;
+    if quotes.starts_with('"') && content.contains('\\') {
+        return None;
+    }
+    // A newline right behind the quotes belongs to them.
+    let newline = match quotes.len() {
+        3 if content.starts_with("\r\n") => 2,
+        3 if content.starts_with('\n') => 1,
+        _ => 0,
+    };
+    let start = span.start + quotes.len() + newline;
+    Some(start..start + content.len() - newline)
+}
+
+/// A code text that has been parsed.
+#[derive(Debug)]
+pub(super) struct Parsed {
+    pub code: Code,
+    pub mistakes: Vec<Diagnostic>,
+}
+
+/// What has been parsed already. A sweep reads the same code a thousand times.
+#[derive(Debug, Default)]
+pub(super) struct Parses(Mutex<HashMap<String, Arc<Parsed>>>);
+
+impl Parses {
+    pub(super) fn parse(&self, code: &str) -> Arc<Parsed> {
+        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(parsed) = known.get(code) {
+            return Arc::clone(parsed);
+        }
+        let (tree, mistakes) = fencepost_language::parse(code);
+        let parsed = Arc::new(Parsed {
+            code: tree,
+            mistakes,
+        });
+        known.insert(code.to_string(), Arc::clone(&parsed));
+        parsed
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn source(content: &str) -> Option<(usize, String)> {
+        let file = Text::file("x.toml", content);
+        let document = fencepost_language::document::toml::parse(&file).unwrap();
+        let place = &document.entry("code").unwrap().node.place;
+        let source = Source::of_string(place).ok()?;
+        Some((source.span.start, source.code().to_string()))
+    }
+
+    #[test]
+    fn code_begins_where_its_first_line_begins() {
+        let toml = "a = 1\ncode = '''\nstate\n  x: id\n'''\n";
+        let start = toml.find("state").unwrap();
+        assert_eq!(source(toml), Some((start, "state\n  x: id\n".into())));
+        let windows = toml.replace('\n', "\r\n");
+        let start = windows.find("state").unwrap();
+        assert_eq!(
+            source(&windows),
+            Some((start, "state\r\n  x: id\r\n".into()))
+        );
+        assert_eq!(source("code = 'loop'"), Some((8, "loop".into())));
+        assert_eq!(
+            source("code = \"\"\"\nloop\n\"\"\""),
+            Some((11, "loop\n".into()))
+        );
+    }
+
+    #[test]
+    fn escapes_move_places_and_are_refused() {
+        assert_eq!(source(r#"code = "state\n  x: id""#), None);
+        assert_eq!(source("code = '''a\\n'''"), Some((10, "a\\n".into())));
+    }
+
+    #[test]
+    fn places_in_code_are_places_in_the_file() {
+        let text = Text::file("x.toml", "code = '''\n  a b\n'''");
+        let source = Source { text, span: 11..17 };
+        assert_eq!(source.line_and_column(&(2..3)), (2, 3));
+        assert_eq!(source.place(&(4..99)).span(), 15..17);
+    }
+}

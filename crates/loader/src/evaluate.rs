@@ -1,0 +1,257 @@
+//! Numbers of the page that are worked out from parameters: `quorum = "wait-for + 1"`.
+
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::foreign::minus;
+use fencepost_language::page::{Constant, Parameter};
+
+/// Why an expression has no value: what is wrong, and a way out.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct NoValue {
+    pub what: String,
+    pub help: Option<String>,
+}
+
+/// The deepest nesting of parentheses.
+const DEEPEST: usize = 32;
+
+/// The value of an expression: numbers, parameters, `+`, `-`, `*`, `/` and parentheses. A parameter that
+/// occurs in it is used.
+pub(super) fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, NoValue> {
+    let tokens = tokens(text)?;
+    let mut reader = Reader {
+        tokens: &tokens,
+        parameters,
+        depth: 0,
+    };
+    let value = reader.sum()?;
+    match reader.tokens.first() {
+        None => Ok(value),
+        Some(token) => Err(no(format!("{} is out of place", quoted(token)))),
+    }
+}
+
+fn no(what: impl Into<String>) -> NoValue {
+    NoValue {
+        what: what.into(),
+        help: None,
+    }
+}
+
+/// Words, numbers and signs. A hyphen between letters belongs to a word.
+fn tokens(text: &str) -> Result<Vec<String>, NoValue> {
+    let characters: Vec<char> = text.chars().collect();
+    let mut tokens = Vec::new();
+    let mut place = 0;
+    while let Some(&first) = characters.get(place) {
+        let rest = &characters[place..];
+        let length = if first.is_ascii_alphabetic() {
+            word(rest)
+        } else if first.is_ascii_digit() {
+            rest.iter().take_while(|c| c.is_ascii_digit()).count()
+        } else if "+-*/()".contains(first) || first == ' ' {
+            1
+        } else {
+            return Err(no(format!(
+                "{} is out of place",
+                quoted(&first.to_string())
+            )));
+        };
+        if first != ' ' {
+            tokens.push(rest[..length].iter().collect());
+        }
+        place += length;
+    }
+    Ok(tokens)
+}
+
+fn word(characters: &[char]) -> usize {
+    let belongs = |place: usize| match characters.get(place) {
+        Some('-') => characters
+            .get(place + 1)
+            .is_some_and(char::is_ascii_alphanumeric),
+        Some(character) => character.is_ascii_alphanumeric() || *character == '_',
+        None => false,
+    };
+    (0..).take_while(|place| belongs(*place)).count()
+}
+
+struct Reader<'a> {
+    tokens: &'a [String],
+    parameters: &'a mut [Parameter],
+    depth: usize,
+}
+
+impl Reader<'_> {
+    fn sum(&mut self) -> Result<i64, NoValue> {
+        let mut value = self.product()?;
+        while let Some(sign) = self.next_of(&["+", "-"]) {
+            let other = self.product()?;
+            let sum = if sign == "+" {
+                value.checked_add(other)
+            } else {
+                value.checked_sub(other)
+            };
+            value = sum.ok_or_else(too_large)?;
+        }
+        Ok(value)
+    }
+
+    fn product(&mut self) -> Result<i64, NoValue> {
+        let mut value = self.atom()?;
+        while let Some(sign) = self.next_of(&["*", "/"]) {
+            let other = self.atom()?;
+            value = if sign == "*" {
+                value.checked_mul(other).ok_or_else(too_large)?
+            } else {
+                quotient(value, other)?
+            };
+        }
+        Ok(value)
+    }
+
+    fn atom(&mut self) -> Result<i64, NoValue> {
+        let Some((token, rest)) = self.tokens.split_first() else {
+            return Err(no("something is missing at its end"));
+        };
+        self.tokens = rest;
+        match token.as_str() {
+            "(" => self.in_parentheses(),
+            name if name.starts_with(|c: char| c.is_ascii_alphabetic()) => self.parameter(name),
+            number if number.starts_with(|c: char| c.is_ascii_digit()) => {
+                number.parse().map_err(|_| too_large())
+            }
+            sign => Err(no(format!("{} is out of place", quoted(sign)))),
+        }
+    }
+
+    fn in_parentheses(&mut self) -> Result<i64, NoValue> {
+        self.depth += 1;
+        if self.depth > DEEPEST {
+            return Err(no("it has too many parentheses"));
+        }
+        let value = self.sum()?;
+        self.depth -= 1;
+        match self.next_of(&[")"]) {
+            Some(_) => Ok(value),
+            None => Err(no("a `)` is missing")),
+        }
+    }
+
+    fn parameter(&mut self, name: &str) -> Result<i64, NoValue> {
+        let Some(parameter) = self.parameters.iter_mut().find(|known| known.name == name) else {
+            return Err(self.unknown(name));
+        };
+        parameter.used = true;
+        match parameter.value {
+            Constant::Number(number) => Ok(number),
+            Constant::YesNo(_) | Constant::Word(_) => {
+                Err(no(format!("the parameter {} is no number", quoted(name))))
+            }
+        }
+    }
+
+    fn unknown(&self, name: &str) -> NoValue {
+        let names = || self.parameters.iter().map(|known| known.name.as_str());
+        let known = if self.parameters.is_empty() {
+            "the file has no `[parameter]`".to_string()
+        } else {
+            format!("the parameters are {}", listed(names(), "and"))
+        };
+        NoValue {
+            what: format!("there is no parameter {}: {known}", quoted(name)),
+            help: minus(name, |part| names().any(|known| known == part))
+                .or_else(|| did_you_mean(name, names())),
+        }
+    }
+
+    fn next_of(&mut self, signs: &[&str]) -> Option<String> {
+        let (token, rest) = self.tokens.split_first()?;
+        if !signs.contains(&token.as_str()) {
+            return None;
+        }
+        self.tokens = rest;
+        Some(token.clone())
+    }
+}
+
+fn too_large() -> NoValue {
+    no("a number in it is too large")
+}
+
+/// A division has to come out even: nobody should have to guess how it is rounded.
+fn quotient(value: i64, by: i64) -> Result<i64, NoValue> {
+    match value.checked_rem(by) {
+        Some(0) => Ok(value / by),
+        Some(_) => Err(no(format!("{value} / {by} does not come out even"))),
+        None => Err(no("it divides by 0")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parameters() -> Vec<Parameter> {
+        let parameter = |name: &str, value| Parameter {
+            name: name.into(),
+            value,
+            one_of: None,
+            place: 0,
+            used: false,
+        };
+        vec![
+            parameter("wait-for", Constant::Number(2)),
+            parameter("ttl", Constant::Number(9)),
+            parameter("fast", Constant::YesNo(true)),
+        ]
+    }
+
+    #[test]
+    fn parameters_and_numbers_are_reckoned_with() {
+        let mut known = parameters();
+        for (text, value) in [
+            ("ttl", 9),
+            ("wait-for + 1", 3),
+            ("ttl*2 - (wait-for-1)", 17),
+            ("ttl * 2 / 3", 6),
+            ("2 + 3 * 4", 14),
+        ] {
+            let found = number(text, &mut known);
+            if text.contains("wait-for-1") {
+                let what = found.unwrap_err().what;
+                assert!(
+                    what.starts_with("there is no parameter `wait-for-1`"),
+                    "{what}"
+                );
+            } else {
+                assert_eq!(found, Ok(value), "{text}");
+            }
+        }
+        assert_eq!(number("ttl - (wait-for - 1)", &mut known), Ok(8));
+        let used: Vec<_> = known.iter().map(|known| known.used).collect();
+        assert_eq!(used, [true, true, false]);
+    }
+
+    #[test]
+    fn what_has_no_value_says_why() {
+        for (text, why) in [
+            ("", "missing"),
+            ("1 +", "missing"),
+            ("ttl / 2", "does not come out even"),
+            ("ttl / 0", "divides by 0"),
+            ("(1", "`)` is missing"),
+            ("1 2", "out of place"),
+            ("ttl = 1", "out of place"),
+            ("fast", "no number"),
+            ("9223372036854775807 + 1", "too large"),
+            ("99999999999999999999", "too large"),
+        ] {
+            let what = number(text, &mut parameters()).unwrap_err().what;
+            assert!(what.contains(why), "{text}: {what}");
+        }
+        let deep = "(".repeat(100_000);
+        assert!(number(&deep, &mut parameters()).is_err());
+        let help = number("tll", &mut parameters()).unwrap_err().help;
+        assert_eq!(help.as_deref(), Some("did you mean `ttl`?"));
+    }
+}

@@ -1,0 +1,55 @@
+//! The keys of what can go wrong. They can be set and swept though no table of the file has them.
+
+use std::ops::RangeInclusive;
+
+use fencepost_language::document::keys::{Key, names, range};
+use fencepost_language::page::OWN_FAULTS;
+
+use super::keys;
+
+/// All that are there for these services and kinds of clients; what code declares comes on top.
+pub(super) fn all(services: &[&str], clients: &[&str]) -> Vec<String> {
+    let machines = [services, clients].concat();
+    let losses: Vec<&str> = names(keys::LOSSES).collect();
+    let clocks: Vec<&str> = names(keys::CLOCK).collect();
+    [
+        of_table("adversary", &machines, &OWN_FAULTS),
+        of_table("adversary", clients, &["pauses"]),
+        of_table(
+            "network",
+            services,
+            &[&keys::TRAVEL[..], &losses[..]].concat(),
+        ),
+        of_table("network", &[], &["partition"]),
+        of_table("clock", &machines, &clocks),
+    ]
+    .concat()
+}
+
+/// Keys that are said of everybody, and of each name.
+fn of_table(table: &str, of: &[&str], keys: &[&str]) -> Vec<String> {
+    let tables = of.iter().map(|name| format!("{table}.{name}"));
+    let tables = std::iter::once(table.to_string()).chain(tables);
+    let each = tables.flat_map(|table| keys.iter().map(move |key| format!("{table}.{key}")));
+    each.collect()
+}
+
+/// The numbers that a key of these tables takes; none if it takes no number, or is of another table.
+pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
+    let is_one_of = |keys: &[Key], key: &str| names(keys).any(|known| known == key);
+    let parts: Vec<&str> = key.split('.').collect();
+    match parts[..] {
+        ["adversary", .., "pauses", "count"] => Some(range::PAUSE_COUNT),
+        ["adversary", .., "pauses", "length"] => Some(range::PAUSE_LENGTH),
+        ["adversary", .., "pauses"] | ["adversary", .., "pauses", _] => None,
+        ["network", .., "delay"] => Some(keys::DELAY),
+        ["network", .., "under-way"] => Some(keys::UNDER_WAY),
+        ["network", .., "reorder"] | ["network", "partition", "between"] => None,
+        ["network", "partition", "length"] => Some(keys::PARTITION_LENGTH),
+        ["adversary" | "network", _, ..] => Some(keys::BUDGET),
+        ["clock", .., "jump", "times"] => Some(keys::JUMPS),
+        ["clock", .., "offset"] => Some(keys::CLOCK_TICKS),
+        ["clock", .., "jump", key] if is_one_of(keys::JUMP, key) => Some(keys::CLOCK_TICKS),
+        _ => None,
+    }
+}

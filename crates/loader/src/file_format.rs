@@ -1,0 +1,114 @@
+//! The `format` key: which properties existed when a model file was written.
+//!
+//! A release that adds a property, or asks one in more models, adds a format. Existing formats keep
+//! their set of properties, so a new property cannot fail an older file.
+
+use std::ops::RangeInclusive;
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::Node;
+use fencepost_language::program::Program;
+use fencepost_semantics::property::Property;
+
+use super::fencing::Fencing;
+use super::origin::is_built_in;
+use super::short::{self, Short, Step};
+
+/// The properties of format 1.
+const ORIGINAL_PROPERTIES: [Property; 8] = [
+    Property::GrantOverlap,
+    Property::DoubleGrant,
+    Property::TokenOrder,
+    Property::StaleOverwrite,
+    Property::LostUpdate,
+    Property::FalseRejection,
+    Property::UnlockedWrite,
+    Property::StuckLock,
+];
+
+/// The format of a model file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FileFormat {
+    /// The format version.
+    pub number: u16,
+    /// Whether the file has a `format` key. Otherwise the number is inferred from its content.
+    pub is_declared: bool,
+}
+
+impl FileFormat {
+    /// The format that `new` writes.
+    pub const CURRENT: u16 = 3;
+
+    /// The valid numbers. The long form was introduced with format 2.
+    pub(super) fn range(is_long: bool) -> RangeInclusive<u16> {
+        (if is_long { 2 } else { 1 })..=FileFormat::CURRENT
+    }
+
+    /// Reads or infers the format of a whole file.
+    pub(super) fn of(root: &Node) -> Result<FileFormat, SpecError> {
+        let declared = root.entry("format");
+        let number = match declared {
+            Some(entry) => read(&entry.node, short::is_long(root))?,
+            None => infer(root),
+        };
+        Ok(FileFormat {
+            number,
+            is_declared: declared.is_some(),
+        })
+    }
+
+    /// Whether the release that introduced this format asks the property of the model.
+    pub(super) fn asks(self, property: Property, program: &Program, short: Option<&Short>) -> bool {
+        match self.number {
+            1 => short.is_some_and(|short| was_asked_in_format_1(property, short)),
+            2 => property.was_asked_in_format_2(program),
+            _ => property.not_asked(program).is_none(),
+        }
+    }
+}
+
+fn read(node: &Node, is_long: bool) -> Result<u16, SpecError> {
+    let field = Field {
+        path: "format".into(),
+        node,
+    };
+    field.whole(FileFormat::range(is_long)).map_err(|error| {
+        let is_newer = node.whole() > Some(FileFormat::CURRENT.into());
+        error.help(is_newer.then_some("upgrade Fencepost to read files of a newer format"))
+    })
+}
+
+/// Formats 1 and 2 predate the key, so such files are dated by their form and expectations.
+fn infer(root: &Node) -> u16 {
+    let variants = root.entry("variant").and_then(|entry| entry.node.list());
+    let variants = variants.unwrap_or_default();
+    let expects_later_property = variants
+        .iter()
+        .filter_map(|variant| variant.entry("expect")?.node.table())
+        .flat_map(|table| &table.entries)
+        .filter_map(|entry| Property::from_name(&entry.key))
+        .any(|property| !ORIGINAL_PROPERTIES.contains(&property));
+    let is_long = short::is_long(root);
+    // A program without variants is typically a first draft, in which every violation must count.
+    if is_built_in(&root.place.text().origin) || (is_long && variants.is_empty()) {
+        FileFormat::CURRENT
+    } else if is_long || expects_later_property {
+        2
+    } else {
+        1
+    }
+}
+
+fn was_asked_in_format_1(property: Property, short: &Short) -> bool {
+    let clients = || short.clients.iter();
+    let writes = clients().any(|client| client.program.contains(&Step::Write));
+    match property {
+        Property::StaleOverwrite | Property::LostUpdate | Property::UnlockedWrite => writes,
+        Property::FalseRejection => writes && short.fencing != Fencing::Off,
+        Property::StuckLock => {
+            clients().any(|client| client.attempts.is_none() || client.rounds.is_none())
+        }
+        _ => ORIGINAL_PROPERTIES.contains(&property),
+    }
+}

@@ -1,0 +1,351 @@
+//! Files as they should be laid out: the code in them, and nothing else of them, is written anew.
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::{fs, io};
+
+use fencepost_language::document::node::{Entry, Node};
+use fencepost_language::document::{Errors, SpecError, Text, harmless, read, toml};
+
+use super::code::Source;
+
+/// Tables of a model file whose tables have code.
+const WITH_CODE: [&str; 3] = ["service", "client", "node"];
+
+/// Words that lines at the left margin of code begin with.
+const OF_CODE: [&str; 12] = [
+    "state",
+    "volatile",
+    "durable",
+    "shared",
+    "record",
+    "operation",
+    "procedure",
+    "when",
+    "fault",
+    "thread",
+    "on",
+    "loop",
+];
+
+/// A text, and how it should be laid out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Formatted {
+    /// The path of the file, or what stands for it.
+    pub origin: String,
+    /// The text as it is.
+    pub before: String,
+    /// The text as it should be.
+    pub after: String,
+}
+
+/// The first line that is laid out otherwise, for a person: without line ends, and with the spaces at its
+/// end as dots.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Difference {
+    /// Its number, from 1.
+    pub line: usize,
+    /// What is there; `None` if the text has ended.
+    pub before: Option<String>,
+    /// What should be there; `None` if the text should have ended.
+    pub after: Option<String>,
+}
+
+impl Formatted {
+    /// Reads a file: a model file if its name ends with `.toml`, otherwise code.
+    ///
+    /// # Errors
+    /// If it cannot be read, is longer than 1 MiB or not UTF-8, or cannot be parsed.
+    pub fn read(path: &Path) -> Result<Formatted, Vec<SpecError>> {
+        let is_model = has_extension(path, "toml");
+        let what = match is_model {
+            true => "the model file",
+            false => "the file with code",
+        };
+        let text = read::text(path, what).map_err(|error| vec![error])?;
+        Formatted::of(&path.display().to_string(), text, is_model)
+    }
+
+    /// The same of a text without a name: a model file if it looks like one, otherwise code.
+    ///
+    /// # Errors
+    /// If it cannot be parsed.
+    pub fn of_text(origin: &str, text: String) -> Result<Formatted, Vec<SpecError>> {
+        let is_toml = || toml::parse(&Text::file(origin, &*text)).is_ok();
+        let is_model = text.lines().any(|line| line.starts_with('[')) || is_toml();
+        Formatted::of(origin, text, is_model)
+    }
+
+    fn of(origin: &str, before: String, is_model: bool) -> Result<Formatted, Vec<SpecError>> {
+        let text = Text::file(origin, &*before);
+        let after = if is_model {
+            model(&text)?
+        } else {
+            formatted(&Source::whole(&text))?
+        };
+        Ok(Formatted {
+            origin: origin.to_string(),
+            before,
+            after,
+        })
+    }
+
+    /// Where the text is first laid out otherwise than it should be, if it is.
+    #[must_use]
+    pub fn difference(&self) -> Option<Difference> {
+        if self.before == self.after {
+            return None;
+        }
+        let mut before = self.before.split('\n').map(Some).chain([None]);
+        let mut after = self.after.split('\n').map(Some).chain([None]);
+        let lines = std::iter::from_fn(|| Some((before.next()?, after.next()?)));
+        let (number, (before, after)) = (1..).zip(lines).find(|(_, (one, other))| one != other)?;
+        Some(Difference {
+            line: number,
+            before: before.map(shown),
+            after: after.map(shown),
+        })
+    }
+}
+
+/// A line with what cannot be seen at its end.
+fn shown(line: &str) -> String {
+    let line = harmless(line.trim_end_matches('\r'));
+    let seen = line.trim_end_matches(' ');
+    let dots = "\u{b7}".repeat(line.len() - seen.len());
+    format!("{seen}{dots}")
+}
+
+/// A model file with its code laid out anew; all else stays as it is.
+fn model(text: &Arc<Text>) -> Result<String, Vec<SpecError>> {
+    let document = toml::parse(text).map_err(|error| vec![error])?;
+    let mut errors = Errors::default();
+    let mut changes = Vec::new();
+    for entry in codes(&document) {
+        match change(text, entry) {
+            Ok(change) => changes.extend(change),
+            Err(mistakes) => errors.extend(mistakes),
+        }
+    }
+    errors.unless(|| changed(&text.content, changes))
+}
+
+/// The code texts of a model file.
+fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
+    let tables = WITH_CODE.iter().filter_map(|key| document.entry(key));
+    let tables = tables.filter_map(|entry| entry.node.table());
+    let named = tables.flat_map(|table| &table.entries);
+    let codes = named.filter_map(|entry| entry.node.entry("code"));
+    codes.filter(|entry| entry.node.text().is_some())
+}
+
+/// What to write in the place of a code text. One that stands in a single line is left alone.
+fn change(text: &Text, entry: &Entry) -> Result<Option<(Range<usize>, String)>, Vec<SpecError>> {
+    let place = &entry.node.place;
+    if !text.content[place.span()].contains('\n') {
+        return Ok(None);
+    }
+    let source = Source::of_string(place).map_err(|error| vec![error])?;
+    let span = source.place(&(0..source.code().len())).span();
+    let mut code = formatted(&source)?;
+    // Code that begins right behind the quotes gets a line of its own.
+    if !text.content[..span.start].ends_with('\n') {
+        let line_end = if code.contains("\r\n") { "\r\n" } else { "\n" };
+        code.insert_str(0, line_end);
+    }
+    Ok(Some((span, code)))
+}
+
+fn formatted(source: &Source) -> Result<String, Vec<SpecError>> {
+    fencepost_language::format(source.code()).map_err(|mistakes| {
+        let mistakes = mistakes.iter().map(|found| source.mistake(found));
+        mistakes.collect()
+    })
+}
+
+/// The text with these spans replaced.
+fn changed(text: &str, mut changes: Vec<(Range<usize>, String)>) -> String {
+    changes.sort_by_key(|(span, _)| span.start);
+    let mut changed = String::new();
+    let mut from = 0;
+    for (span, code) in changes {
+        changed += &text[from..span.start];
+        changed += &code;
+        from = span.end;
+    }
+    changed + &text[from..]
+}
+
+/// The files that a path of the command line stands for: the file, or those with code in a directory and
+/// in all directories below it, in the order of their paths. Hidden ones, and what is only linked to, are
+/// not looked at.
+///
+/// # Errors
+/// If there is nothing of this name, if it cannot be read, or if a directory has no file with code.
+pub fn files(path: &Path) -> Result<Vec<PathBuf>, SpecError> {
+    let unreadable = |error: io::Error| match error.kind() {
+        io::ErrorKind::NotFound => {
+            SpecError::new("there is no such file or directory").in_file(path.display().to_string())
+        }
+        _ => SpecError::new("it cannot be read")
+            .in_file(path.display().to_string())
+            .note(error.to_string()),
+    };
+    if !fs::metadata(path).map_err(unreadable)?.is_dir() {
+        return Ok(vec![path.to_path_buf()]);
+    }
+    let mut files = Vec::new();
+    collect(path, &mut files).map_err(unreadable)?;
+    if files.is_empty() {
+        return Err(SpecError::new("the directory has no code in it")
+            .in_file(path.display().to_string())
+            .note(
+                "code is in model files (`.toml`) with services or clients, and in `.lock` files",
+            ));
+    }
+    files.sort();
+    Ok(files)
+}
+
+fn collect(directory: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let (path, kind) = (entry.path(), entry.file_type()?);
+        if entry.file_name().as_encoded_bytes().starts_with(b".") {
+            continue;
+        }
+        if kind.is_dir() {
+            collect(&path, files)?;
+        } else if kind.is_file() && has_code(&path) {
+            files.push(path);
+        }
+    }
+    Ok(())
+}
+
+/// Whether a file of a directory is one of ours and has code. Other programs have `.toml` and `.lock` files
+/// as well.
+fn has_code(path: &Path) -> bool {
+    let begins: fn(&str) -> bool = if has_extension(path, "toml") {
+        begins_table_with_code
+    } else if has_extension(path, "lock") {
+        begins_code
+    } else {
+        return false;
+    };
+    match read::text(path, "the file") {
+        Ok(text) => text.lines().any(begins),
+        Err(_) => false,
+    }
+}
+
+fn begins_table_with_code(line: &str) -> bool {
+    let line = line.trim_start_matches(['[', ' ']);
+    let word = line.split(['.', ']', ' ', '=']).next();
+    word.is_some_and(|word| WITH_CODE.contains(&word))
+}
+
+fn begins_code(line: &str) -> bool {
+    let is_inner = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    let word = line.split(|c| !is_inner(c)).next();
+    word.is_some_and(|word| OF_CODE.contains(&word))
+}
+
+fn has_extension(path: &Path, extension: &str) -> bool {
+    path.extension().is_some_and(|it| it == extension)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn model_text(text: &str) -> Result<String, String> {
+        let formatted = Formatted::of("x.toml", text.to_string(), true);
+        formatted
+            .map(|formatted| formatted.after)
+            .map_err(|errors| errors[0].title().to_string())
+    }
+
+    #[test]
+    fn only_code_in_several_lines_is_touched() {
+        let text = "name='x' # as   it is\n[service.a]\ncode='''\nstate\n    x:id\n'''  \n\
+                    [service.b]\ncode = 'loop   '\n[other.c]\ncode='''\nx  y\n'''\n\
+                    [client.d]\ncode=\"\"\"loop\n   wait  any\"\"\" # end";
+        let expected = "name='x' # as   it is\n[service.a]\ncode='''\nstate\n  x: id\n'''  \n\
+                        [service.b]\ncode = 'loop   '\n[other.c]\ncode='''\nx  y\n'''\n\
+                        [client.d]\ncode=\"\"\"\nloop\n  wait any\n\"\"\" # end";
+        assert_eq!(model_text(text), Ok(expected.to_string()));
+    }
+
+    #[test]
+    fn a_short_form_comes_out_as_it_is() {
+        let text = "name =  'x'\n[lock]\nttl=3\n[[client]]\nname='A'\nprogram=['acquire']\n";
+        assert_eq!(model_text(text), Ok(text.to_string()));
+    }
+
+    #[test]
+    fn line_ends_stay_what_they_are() {
+        let text = "[service.a]\r\ncode = '''\r\nstate\r\n x:id\r\n\r\n'''\r\n";
+        let expected = "[service.a]\r\ncode = '''\r\nstate\r\n  x: id\r\n'''\r\n";
+        assert_eq!(model_text(text), Ok(expected.to_string()));
+    }
+
+    #[test]
+    fn code_with_escapes_is_refused() {
+        let text = "[service.a]\ncode = \"\"\"\nstate\\n\n\"\"\"\n";
+        let title = "code has to stand in `'''`".to_string();
+        assert_eq!(model_text(text), Err(title));
+    }
+
+    #[test]
+    fn every_mistake_is_told_in_the_order_of_the_file() {
+        let text = "[client.a]\ncode='''\nloop\n'''\n[service.b]\ncode='''\nstate\n  x\n'''\n";
+        let errors = Formatted::of("x.toml", text.to_string(), true).unwrap_err();
+        let lines: Vec<_> = errors.iter().map(SpecError::line_and_column).collect();
+        assert_eq!(lines, [Some((3, 5)), Some((8, 4))]);
+    }
+
+    #[test]
+    fn a_text_without_a_name_is_taken_for_what_it_looks_like() {
+        let after = |text: &str| Formatted::of_text("-", text.to_string()).unwrap().after;
+        assert_eq!(after("loop\n   wait   any"), "loop\n  wait any\n");
+        assert_eq!(after("name   = 'x'\n"), "name   = 'x'\n");
+        assert_eq!(
+            after("[client.a]\ncode='''\nloop\n   wait  any\n'''"),
+            "[client.a]\ncode='''\nloop\n  wait any\n'''"
+        );
+    }
+
+    #[test]
+    fn the_first_difference_is_shown() {
+        let difference = |text: &str| {
+            let formatted = Formatted::of("x.lock", text.to_string(), false).unwrap();
+            let difference = formatted.difference()?;
+            Some((difference.line, difference.before, difference.after))
+        };
+        let some = |line: &str| Some(line.to_string());
+        assert_eq!(difference("loop\n  wait any\n"), None);
+        assert_eq!(
+            difference("loop\n  wait any  \n"),
+            Some((2, some("  wait any\u{b7}\u{b7}"), some("  wait any")))
+        );
+        assert_eq!(difference("loop\n  wait any"), Some((3, None, some(""))));
+        assert_eq!(
+            difference("loop\n  wait any\n\n"),
+            Some((4, some(""), None))
+        );
+    }
+
+    #[test]
+    fn files_of_other_programs_are_told_from_ours() {
+        assert!(begins_table_with_code("[service.lock]"));
+        assert!(begins_table_with_code("[[ client ]]"));
+        assert!(!begins_table_with_code("[services]"));
+        assert!(!begins_table_with_code("[package]"));
+        assert!(begins_code("operation read"));
+        assert!(begins_code("loop"));
+        assert!(!begins_code("version = 4"));
+        assert!(!begins_code("  state"));
+    }
+}

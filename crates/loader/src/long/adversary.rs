@@ -1,0 +1,376 @@
+//! `[adversary]`: the faults there may be.
+//!
+//! `pauses` is `"any"`, `"none"`, or `{ count = 1, length = 14, of = ["A"] }`, or a list of such tables.
+//! `NAME.pauses` says the same of one kind of client, one client, one node or one thread
+//! (`worker.heart.pauses`); what is said of all no longer concerns it then. `SERVICE.FAULT = 1` allows a
+//! fault that the service's code declares. `crash = 1` and `restart = 1` are of any server and any client;
+//! `NAME.crash` and `NAME.restart` of a service, a kind of client, a client or a node.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::keys::range;
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::page::{CrashPage, FaultPage, OWN_FAULTS, PausePage};
+
+use super::program_text;
+use super::reader::Reader;
+use crate::keys;
+
+/// Faults that every system knows, and that no code declares; and whether what crashes stays down.
+const CRASHES: [(&str, bool); 2] = [("crash", true), ("restart", false)];
+
+fn stays_down(key: &str) -> Option<bool> {
+    let mut known = CRASHES.iter().filter(|(name, _)| *name == key);
+    known.next().map(|(_, stays_down)| *stays_down)
+}
+
+/// Of whom something is said by name, so that what is said of all does not concern them.
+#[derive(Default)]
+struct Narrowed {
+    pauses: Vec<String>,
+    /// Crashes, and restarts.
+    crashes: Vec<(bool, String)>,
+}
+
+/// Reads what the adversary may do.
+pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = fields.optional("adversary") else {
+        return;
+    };
+    let entries = reader.entries(&field);
+    let (mut of_all, mut narrowed) = (None, Narrowed::default());
+    let mut crashes = Vec::new();
+    for entry in entries {
+        let path = format!("adversary.{}", entry.key);
+        let node = &entry.node;
+        if entry.key == "pauses" {
+            of_all = Some(Field { path, node });
+        } else if let Some(stays_down) = stays_down(&entry.key) {
+            crashes.push((stays_down, entry, path));
+        } else {
+            of_name(reader, entry, &path, &mut narrowed);
+        }
+    }
+    for (stays_down, entry, path) in crashes {
+        let of = machines_but(reader, stays_down, &narrowed.crashes);
+        crash(reader, of, stays_down, entry, path);
+    }
+    if let Some(field) = of_all {
+        for (mut rule, limits) in rules(reader, &field) {
+            if rule.of.is_empty() && !narrowed.pauses.is_empty() {
+                rule.of = all_but(reader, &narrowed.pauses);
+                if rule.of.is_empty() {
+                    continue;
+                }
+            }
+            push(reader, rule, limits);
+        }
+    }
+}
+
+/// Whether a rule allows anything at all.
+type Allowed = bool;
+
+fn push(reader: &mut Reader<'_>, rule: PausePage, allowed: Allowed) {
+    if allowed {
+        reader.page.adversary.pauses.push(rule);
+    }
+}
+
+/// What is allowed of one name: pauses of a client, faults of a service, crashes of both.
+fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, narrowed: &mut Narrowed) {
+    let service = reader
+        .page
+        .services
+        .iter()
+        .position(|service| service.name == entry.key);
+    let pausable = is_pausable(reader, &entry.key);
+    if service.is_none() && !pausable {
+        let error = unknown(reader, entry);
+        reader.errors.push(error);
+        return;
+    }
+    let node = &entry.node;
+    let path = path.to_string();
+    for inner in reader.entries(&Field {
+        path: path.clone(),
+        node,
+    }) {
+        let path = format!("{path}.{}", inner.key);
+        let node = &inner.node;
+        if let Some(stays_down) = stays_down(&inner.key) {
+            crash(reader, vec![entry.key.clone()], stays_down, inner, path);
+            narrowed.crashes.push((stays_down, entry.key.clone()));
+        } else if inner.key == "pauses" && pausable {
+            of_target(reader, &entry.key, &Field { path, node });
+            narrowed.pauses.push(entry.key.clone());
+        } else if let (Some(service), false) = (service, inner.node.table().is_some()) {
+            fault(reader, service, inner, path);
+        } else {
+            of_thread(reader, &entry.key, inner, path);
+        }
+    }
+}
+
+/// `crash = 1`, `cell.restart = "any"`.
+fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Entry, path: String) {
+    let node = &entry.node;
+    let Some(count) = reader.budget(&Field { path, node }) else {
+        return;
+    };
+    if count != Some(0) && !of.is_empty() {
+        let place = reader.place(&entry.key_place);
+        reader.page.adversary.crashes.push(CrashPage {
+            of,
+            stays_down,
+            count,
+            place,
+        });
+    }
+}
+
+/// The services and clients of whom nothing is said by name.
+fn machines_but(reader: &Reader<'_>, stays_down: bool, narrowed: &[(bool, String)]) -> Vec<String> {
+    let narrowed = narrowed.iter().filter(|(of, _)| *of == stays_down);
+    let narrowed: Vec<String> = narrowed.map(|(_, name)| name.clone()).collect();
+    let services = reader.page.services.iter();
+    let services = services.map(|service| service.name.clone());
+    let services = services.filter(|name| !narrowed.contains(name));
+    services.chain(all_but(reader, &narrowed)).collect()
+}
+
+/// `worker.heart.pauses = …`.
+fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String) {
+    let target = format!("{client}.{}", entry.key);
+    let threads: Vec<String> = threads_of(reader, client);
+    if !threads.contains(&entry.key) {
+        let title = format!("{} has no thread {}", quoted(client), quoted(&entry.key));
+        let label = if threads.is_empty() {
+            "it names no threads; `pauses`, `crash` and `restart` are of all it does".to_string()
+        } else {
+            format!(
+                "its threads are {}; `pauses`, `crash` and `restart` are of all it does",
+                listed(&threads, "and")
+            )
+        };
+        let others = ["pauses", "crash", "restart"];
+        let known = threads.iter().map(String::as_str).chain(others);
+        let help = did_you_mean(&entry.key, known);
+        let error = SpecError::at(&entry.key_place, title, label).help(help);
+        reader.errors.push(error);
+        return;
+    }
+    let Some(fields) = reader.fields(&path, &entry.node, keys::PAUSES_ALONE) else {
+        return;
+    };
+    if let Some(field) = reader.errors.take(fields.required("pauses")) {
+        of_target(reader, &target, &field);
+        reader.page.adversary.apart.push(target);
+    }
+}
+
+fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
+    for (mut rule, allowed) in rules(reader, field) {
+        if rule.of.is_empty() {
+            rule.of = vec![target.to_string()];
+        }
+        push(reader, rule, allowed);
+    }
+}
+
+/// `cell.evict = 1`.
+fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
+    let page = &reader.page.services[service];
+    let name = page.name.clone();
+    let code = &reader.page.sources[usize::from(page.source)].code;
+    let declared: Vec<&str> = program_text::declared_faults(code).collect();
+    if !declared.contains(&entry.key.as_str()) {
+        let title = format!("{} declares no fault {}", quoted(&name), quoted(&entry.key));
+        let label = if declared.is_empty() {
+            "it declares none; `crash` and `restart` are of every service".to_string()
+        } else {
+            let declared = listed(&declared, "and");
+            format!("it declares {declared}; `crash` and `restart` are of every service")
+        };
+        let known = declared.iter().copied();
+        let help = did_you_mean(&entry.key, known.chain(OWN_FAULTS));
+        let error = SpecError::at(&entry.key_place, title, label).help(help);
+        reader.errors.push(error);
+        return;
+    }
+    let node = &entry.node;
+    if let Some(budget) = reader.budget(&Field { path, node }) {
+        let place = reader.place(&entry.key_place);
+        reader.page.adversary.faults.push(FaultPage {
+            service: name,
+            fault: entry.key.clone(),
+            budget,
+            place,
+        });
+    }
+}
+
+/// The rules of a `pauses`, and whether each allows anything.
+fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PausePage, Allowed)> {
+    match &field.node.value {
+        Value::Text(word) if word == "any" => vec![(free(reader, field.node), true)],
+        Value::Text(word) if word == "none" => vec![(free(reader, field.node), false)],
+        Value::Table(_) => table(reader, field).map_or_else(Vec::new, |rule| vec![rule]),
+        Value::List(list) => {
+            let each = list.iter().filter_map(|node| {
+                let path = field.path.clone();
+                table(reader, &Field { path, node })
+            });
+            each.collect()
+        }
+        _ => {
+            let error =
+                field.must_be("`any`, `none` or a table such as `{ count = 1, length = 14 }`");
+            reader.errors.push(error);
+            Vec::new()
+        }
+    }
+}
+
+fn free(reader: &mut Reader<'_>, node: &Node) -> PausePage {
+    PausePage {
+        of: Vec::new(),
+        count: None,
+        length: None,
+        place: reader.place(&node.place),
+    }
+}
+
+fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PausePage, Allowed)> {
+    let fields = reader.fields(&field.path, field.node, keys::PAUSES)?;
+    let bound = |key, range| {
+        let field = fields.required(key)?;
+        field.bound(range)
+    };
+    let count = reader
+        .errors
+        .take(bound("count", 0..=*range::PAUSE_COUNT.end()));
+    let length = reader.errors.take(bound("length", range::PAUSE_LENGTH));
+    let of = fields
+        .optional("of")
+        .map_or_else(Vec::new, |field| targets(reader, &field));
+    let rule = PausePage {
+        of,
+        count: count?,
+        length: length?,
+        place: reader.place(&field.node.place),
+    };
+    let allowed = rule.count != Some(0);
+    Some((rule, allowed))
+}
+
+/// `of = "heart"`, `of = ["A", "worker.heart"]`.
+fn targets(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<String> {
+    let nodes = match &field.node.value {
+        Value::List(list) => list.as_slice(),
+        _ => std::slice::from_ref(field.node),
+    };
+    let mut targets = Vec::new();
+    for node in nodes {
+        let path = field.path.clone();
+        let word = Field { path, node }.text();
+        let Some(word) = reader.errors.take(word) else {
+            continue;
+        };
+        let found = whole(reader, word);
+        if found.is_empty() {
+            let error = nobody(reader, word, node);
+            reader.errors.push(error);
+        }
+        targets.extend(found);
+    }
+    targets
+}
+
+/// The targets that a word means; a thread may be named without its client.
+fn whole(reader: &Reader<'_>, word: &str) -> Vec<String> {
+    if is_pausable(reader, word) {
+        return vec![word.to_string()];
+    }
+    if let Some((client, thread)) = word.split_once('.') {
+        let known = threads_of(reader, client)
+            .iter()
+            .any(|known| known == thread);
+        return Vec::from_iter(known.then(|| word.to_string()));
+    }
+    let kinds = reader.page.clients.iter().map(|client| &client.name);
+    kinds
+        .filter(|kind| threads_of(reader, kind).iter().any(|known| known == word))
+        .map(|kind| format!("{kind}.{word}"))
+        .collect()
+}
+
+/// The names of the threads of a kind of client or of one client.
+fn threads_of(reader: &Reader<'_>, client: &str) -> Vec<String> {
+    let is_it = |page: &&fencepost_language::page::ClientPage| {
+        page.name == client || page.copies.iter().any(|copy| copy.name == client)
+    };
+    let Some(page) = reader.page.clients.iter().find(is_it) else {
+        return Vec::new();
+    };
+    let code = &reader.page.sources[usize::from(page.source)].code;
+    program_text::threads(code)
+        .map(ToString::to_string)
+        .collect()
+}
+
+/// Whether this is a kind of client, a client, or a node.
+fn is_pausable(reader: &Reader<'_>, name: &str) -> bool {
+    pausable(reader).contains(&name)
+}
+
+/// The kinds of clients, clients and nodes.
+pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
+    let page = &reader.page;
+    let kinds = page.clients.iter().map(|client| client.name.as_str());
+    let copies = page.clients.iter().flat_map(|client| &client.copies);
+    let copies = copies.map(|copy| copy.name.as_str());
+    let nodes = page.nodes.iter().map(|node| node.name.as_str());
+    let named = page.clients.iter().flat_map(|client| {
+        let copies = client.copies.iter();
+        copies.filter_map(|copy| client.node_of(copy))
+    });
+    kinds.chain(copies).chain(nodes).chain(named).collect()
+}
+
+/// The clients of whom nothing is said by name.
+fn all_but(reader: &Reader<'_>, narrowed: &[String]) -> Vec<String> {
+    let is_named = |name: &str| narrowed.iter().any(|known| known == name);
+    let clients = reader.page.clients.iter();
+    clients
+        .filter(|client| !is_named(&client.name))
+        .flat_map(|client| client.copies.iter().map(move |copy| (client, copy)))
+        .filter(|(client, copy)| !client.node_of(copy).is_some_and(is_named))
+        .map(|(_, copy)| copy.name.clone())
+        .filter(|name| !is_named(name))
+        .collect()
+}
+
+fn nobody(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
+    let names = pausable(reader);
+    let title = format!("there is nobody called {} to pause", quoted(word));
+    let label = format!(
+        "there are {}; a thread is `CLIENT.THREAD`",
+        listed(&names, "and")
+    );
+    SpecError::at(&node.place, title, label).help(did_you_mean(word, names))
+}
+
+fn unknown(reader: &Reader<'_>, entry: &Entry) -> SpecError {
+    let services = reader.page.services.iter();
+    let services = services.map(|service| service.name.as_str());
+    let names: Vec<&str> = ["pauses", "crash", "restart"]
+        .into_iter()
+        .chain(services)
+        .chain(pausable(reader))
+        .collect();
+    let title = format!("unknown key {} in `adversary`", quoted(&entry.key));
+    let label = format!("allowed here: {}", listed(&names, "and"));
+    SpecError::at(&entry.key_place, title, label).help(did_you_mean(&entry.key, names))
+}

@@ -1,0 +1,148 @@
+//! What the adversary's budgets limit, one phrase each.
+
+use fencepost_language::clocks::Rate;
+use fencepost_language::document::words::counted;
+use fencepost_language::page::{
+    AdversaryPage, ClockPage, CrashPage, FaultPage, LossPage, Offset, PartitionPage, PausePage,
+    ServicePage,
+};
+use fencepost_language::program::Lost;
+
+/// The bounds that a complete search of this model proves its claims within.
+pub(super) fn of(adversary: &AdversaryPage) -> Vec<String> {
+    let counts = adversary.pauses.iter().filter_map(count);
+    let lengths = adversary.pauses.iter().filter_map(length);
+    let faults = adversary.faults.iter().filter_map(fault);
+    let losses = adversary.losses.iter().filter_map(loss);
+    let crashes = adversary.crashes.iter().filter_map(crash);
+    let clocks = adversary.clocks.iter().flat_map(clocks);
+    let all = counts.chain(lengths).chain(faults).chain(losses);
+    let partitions = adversary.partition.iter().flat_map(partition);
+    all.chain(crashes).chain(partitions).chain(clocks).collect()
+}
+
+/// How many messages can be under way, where the model says so.
+pub(super) fn under_way(service: &ServicePage) -> Option<String> {
+    let most = service.delay?.under_way?;
+    let messages = counted(most, "message");
+    Some(format!(
+        "at most {messages} under way from a thread to a server of {}",
+        service.name
+    ))
+}
+
+pub(super) fn crash(rule: &CrashPage) -> Option<String> {
+    let count = rule.count?;
+    let what = match (rule.stays_down, count) {
+        (true, 1) => "1 crash".to_string(),
+        (true, _) => format!("{count} crashes"),
+        (false, _) => counted(count, "restart"),
+    };
+    Some(format!("at most {what} of {}", rule.of.join(", ")))
+}
+
+/// How often the network may part, and for how long.
+pub(super) fn partition(rule: &PartitionPage) -> Vec<String> {
+    let between = match &rule.between[..] {
+        [] => String::new(),
+        between => format!(" between {}", between.join(" and ")),
+    };
+    let count = rule
+        .count
+        .map(|count| format!("at most {}{between}", counted(count, "partition")));
+    let length = rule.length.map(|ticks| {
+        let ticks = counted(ticks, "tick");
+        format!("no partition longer than {ticks}")
+    });
+    count.into_iter().chain(length).collect()
+}
+
+/// How far clocks differ from one another and from true time.
+pub(super) fn clocks(page: &ClockPage) -> Vec<String> {
+    let of = page.of.as_ref().map(|of| format!(" of {of}"));
+    let of = of.unwrap_or_default();
+    let offset = page.offset.as_ref().and_then(|(offset, _)| match offset {
+        Offset::Any | Offset::Apart(0) => None,
+        Offset::Apart(ticks) => Some(format!(
+            "clocks{of} at most {} apart",
+            counted(*ticks, "tick")
+        )),
+        Offset::OneOf(all) => {
+            let all: Vec<String> = all.iter().map(ToString::to_string).collect();
+            Some(format!("clocks{of} {} ticks ahead", all.join(" or ")))
+        }
+    });
+    let rate = page
+        .rate
+        .as_ref()
+        .filter(|(rates, _)| rates[..] != [Rate::TRUE]);
+    let rate = rate.map(|(rates, _)| {
+        let rates: Vec<String> = rates.iter().map(ToString::to_string).collect();
+        format!("clocks{of} that run at {}", rates.join(" or "))
+    });
+    let jump = page.jump.as_ref().and_then(|(jump, _)| {
+        let far = counted(jump.ahead.max(jump.back), "tick");
+        match jump.times {
+            Some(0) => None,
+            Some(times) => {
+                let jumps = counted(times, "jump");
+                Some(format!("at most {jumps} of clocks{of}, by at most {far}"))
+            }
+            None => Some(format!("no jump of clocks{of} by more than {far}")),
+        }
+    });
+    offset.into_iter().chain(rate).chain(jump).collect()
+}
+
+fn count(rule: &PausePage) -> Option<String> {
+    let count = rule.count?;
+    Some(format!(
+        "at most {}{}",
+        counted(count, "pause"),
+        whose(rule)
+    ))
+}
+
+fn length(rule: &PausePage) -> Option<String> {
+    let length = rule.length?;
+    Some(format!(
+        "no pause{} longer than {}",
+        whose(rule),
+        counted(length, "tick")
+    ))
+}
+
+fn whose(rule: &PausePage) -> String {
+    if rule.of.is_empty() {
+        String::new()
+    } else {
+        format!(" of {}", rule.of.join(", "))
+    }
+}
+
+/// A fault that may not happen at all is no bound: the model is without it.
+fn fault(rule: &FaultPage) -> Option<String> {
+    let budget = rule.budget.filter(|budget| *budget > 0)?;
+    let name = format!("{}.{}", rule.service, rule.fault);
+    Some(format!("at most {}", counted(budget, &name)))
+}
+
+pub(super) fn loss(rule: &LossPage) -> Option<String> {
+    let budget = rule.budget?;
+    let (what, of) = lost(rule);
+    Some(format!("at most {} of {of}", counted(budget, what)))
+}
+
+/// What is lost, and of which calls.
+pub(super) fn lost(rule: &LossPage) -> (&'static str, String) {
+    let what = match rule.what {
+        Lost::Request => "lost request",
+        Lost::Answer => "lost answer",
+        Lost::Nothing => "doubled request",
+    };
+    let of = match &rule.operation {
+        Some(operation) => format!("{}.{operation}", rule.service),
+        None => rule.service.clone(),
+    };
+    (what, of)
+}

@@ -1,0 +1,218 @@
+//! `[client.NAME]`: a kind of client, and its copies.
+
+use fencepost_language::document::client::{MOST_CLIENTS, client_name};
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::words::quoted;
+use fencepost_language::document::{Place, SpecError};
+use fencepost_language::page::{ClientPage, CopyPage, Parameter};
+
+use super::reader::Reader;
+use super::{parameter, program_text};
+use crate::keys;
+
+/// Reads the clients.
+pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = reader.errors.take(fields.required("client")) else {
+        reader.broken.any = true;
+        return;
+    };
+    let entries = reader.entries(&field);
+    let mut names = Names::of(entries);
+    for entry in entries {
+        read(reader, entry, &mut names);
+    }
+    let clients = reader.page.clients.iter();
+    let count: usize = clients.map(|client| client.copies.len()).sum();
+    if count > MOST_CLIENTS {
+        let title = format!("a model has at most {MOST_CLIENTS} clients, not {count}");
+        reader
+            .errors
+            .push(SpecError::at(&field.node.place, title, "too many of them"));
+    }
+    if entries.is_empty() {
+        let error = field.must_be("a table with at least one client");
+        reader.errors.push(error);
+    }
+}
+
+fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
+    let name = super::reader::name("a client", entry);
+    let name = reader.errors.take(name);
+    let piece = program_text::piece(reader, &entry.node);
+    if piece.is_none() && entry.node.entry("use").is_some() {
+        reader.broken.any = true;
+        return;
+    }
+    let path = format!("client.{}", entry.key);
+    let Some(fields) = reader.fields(&path, &entry.node, &keys::client(piece)) else {
+        reader.broken.any = true;
+        return;
+    };
+    let source = program_text::code(reader, &fields);
+    let told = piece.map_or_else(Vec::new, |piece| {
+        parameter::of_piece(reader, &fields, piece)
+    });
+    let mut copies = copies(reader, &fields, entry, names);
+    for copy in &mut copies {
+        copy.parameters.extend(told.iter().cloned());
+    }
+    let on = fields
+        .optional("on")
+        .and_then(|field| node_name(reader, &field));
+    let pace = fields
+        .optional("pace")
+        .map(|field| field.choice(&[("any", true)]));
+    let any_pace = reader.errors.take(pace.transpose()).flatten();
+    if let (Some(name), Some(source)) = (name, source) {
+        reader.page.clients.push(ClientPage {
+            name,
+            copies,
+            on,
+            any_pace: any_pace.unwrap_or(false),
+            source,
+        });
+    }
+}
+
+/// The node of `on = "host-a"`.
+fn node_name(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<String> {
+    let name = field.text();
+    let name = name.and_then(|name| super::reader::name_at("a node", name, &field.node.place));
+    reader.errors.take(name)
+}
+
+/// The copies of a client: so many, or these, or these with parameters of their own. Without `copies`
+/// there is one, with the name of its kind.
+fn copies(
+    reader: &mut Reader<'_>,
+    fields: &Fields<'_>,
+    entry: &Entry,
+    names: &mut Names,
+) -> Vec<CopyPage> {
+    let Some(field) = fields.optional("copies") else {
+        let name = names.own(reader, &entry.key, &entry.key_place);
+        return vec![plain(name)];
+    };
+    match &field.node.value {
+        Value::List(list) if list.is_empty() => {
+            let error = field.must_be("a list of at least one client");
+            reader.errors.push(error);
+            Vec::new()
+        }
+        Value::List(list) => list
+            .iter()
+            .filter_map(|node| copy(reader, &field, node, names))
+            .collect(),
+        _ => {
+            let count = most_clients();
+            let number = reader.number(&field, 1..=count, &mut Vec::new());
+            (0..number.unwrap_or(1))
+                .map(|_| plain(names.letter()))
+                .collect()
+        }
+    }
+}
+
+fn most_clients() -> u16 {
+    u16::try_from(MOST_CLIENTS).unwrap_or(u16::MAX)
+}
+
+fn plain(name: String) -> CopyPage {
+    CopyPage {
+        name,
+        on: None,
+        parameters: Vec::new(),
+    }
+}
+
+fn copy(
+    reader: &mut Reader<'_>,
+    field: &Field<'_>,
+    node: &Node,
+    names: &mut Names,
+) -> Option<CopyPage> {
+    let of_copy = |node| Field {
+        path: field.path.clone(),
+        node,
+    };
+    let Value::Table(table) = &node.value else {
+        let name = client_name(&of_copy(node)).map(ToString::to_string);
+        let name = reader.errors.take(name)?;
+        return Some(plain(names.own(reader, &name, &node.place)));
+    };
+    let Some(named) = table.get("name") else {
+        let title = format!("a copy in {} has no `name`", quoted(&field.path));
+        let error = SpecError::at(&node.place, title, "`name` is missing");
+        let help = "for example { name = \"A\", length = 30 }";
+        reader.errors.push(error.help([help]));
+        return None;
+    };
+    let name = client_name(&of_copy(&named.node)).map(ToString::to_string);
+    let name = reader.errors.take(name)?;
+    let name = names.own(reader, &name, &named.node.place);
+    let on = table
+        .get("on")
+        .and_then(|entry| node_name(reader, &of_copy(&entry.node)));
+    let is_own = |entry: &&Entry| !["name", "on"].contains(&entry.key.as_str());
+    let own = table.entries.iter().filter(is_own);
+    let parameters: Vec<Parameter> = own
+        .filter_map(|entry| {
+            let name = super::reader::name("a parameter", entry);
+            let name = reader.errors.take(name)?;
+            let path = format!("{}.{}", field.path, entry.key);
+            let node = &entry.node;
+            parameter::own(reader, &Field { path, node }, &name)
+        })
+        .collect();
+    Some(CopyPage {
+        name,
+        on,
+        parameters,
+    })
+}
+
+/// The names of clients: none is used twice.
+struct Names {
+    /// Names that the file gives; copies that are only counted get others.
+    given: Vec<String>,
+    used: Vec<String>,
+}
+
+impl Names {
+    fn of(entries: &[Entry]) -> Names {
+        let copies = entries
+            .iter()
+            .filter_map(|entry| entry.node.entry("copies"));
+        let listed = copies.filter_map(|copies| copies.node.list()).flatten();
+        let name = |node: &Node| match node.entry("name") {
+            Some(named) => named.node.text().map(ToString::to_string),
+            None => node.text().map(ToString::to_string),
+        };
+        let kinds = entries.iter().map(|entry| entry.key.clone());
+        Names {
+            given: kinds.chain(listed.filter_map(name)).collect(),
+            used: Vec::new(),
+        }
+    }
+
+    /// A name that the file gives; to give it twice is a mistake.
+    fn own(&mut self, reader: &mut Reader<'_>, name: &str, place: &Place) -> String {
+        if self.used.iter().any(|used| used == name) {
+            let title = format!("two clients have the name {}", quoted(name));
+            let error = SpecError::at(place, title, "taken by a client before");
+            reader.errors.push(error);
+        }
+        self.used.push(name.to_string());
+        name.to_string()
+    }
+
+    /// The next capital letter that is free. There are more than clients.
+    fn letter(&mut self) -> String {
+        let is_free = |name: &String| !self.given.contains(name) && !self.used.contains(name);
+        let letter = ('A'..='Z').map(String::from).find(is_free);
+        let letter = letter.unwrap_or_else(|| format!("C{}", self.used.len()));
+        self.used.push(letter.clone());
+        letter
+    }
+}

@@ -1,0 +1,213 @@
+//! `[clock]`: clocks that differ from true time.
+//!
+//! `offset = 3` means that clocks are at most three ticks apart, in both directions; a list names what each
+//! may be ahead of true time, and `"any"` is however far, where nobody can notice. `rate = ["7/8", "1",
+//! "9/8"]` lists how fast each may run. `jump = { ahead = 3, back = 3, times = 1 }` lets clocks jump, each
+//! time as a fault. `[clock.cell]` says the same of the servers of one service, of one kind of client, of
+//! one client or of one node.
+
+use fencepost_language::clocks::Rate;
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::page::{ClockPage, JumpPage, Offset};
+
+use super::Reader;
+use super::adversary::pausable;
+use crate::keys;
+
+/// Reads how clocks differ.
+pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = fields.optional("clock") else {
+        return;
+    };
+    let entries = reader.entries(&field);
+    let is_own = |entry: &&Entry| keys::CLOCK.iter().any(|key| key.name == entry.key);
+    let own: Vec<&Entry> = entries.iter().filter(is_own).collect();
+    clocks(reader, None, &field, &own);
+    for entry in entries.iter().filter(|entry| !is_own(entry)) {
+        let services = reader.page.services.iter();
+        let services = services.map(|service| service.name.as_str());
+        let known: Vec<&str> = services.chain(pausable(reader)).collect();
+        if !known.contains(&entry.key.as_str()) {
+            let error = unknown(entry, &known);
+            reader.errors.push(error);
+            continue;
+        }
+        let field = Field {
+            path: format!("clock.{}", entry.key),
+            node: &entry.node,
+        };
+        let Some(fields) = reader.fields(&field.path, field.node, keys::CLOCK) else {
+            continue;
+        };
+        let keys = keys::CLOCK.iter().filter_map(|key| fields.entry(key.name));
+        let own: Vec<&Entry> = keys.collect();
+        clocks(reader, Some(entry.key.clone()), &field, &own);
+    }
+}
+
+fn unknown(entry: &Entry, names: &[&str]) -> SpecError {
+    let own = keys::CLOCK.iter().map(|key| key.name);
+    let allowed: Vec<&str> = own.chain(names.iter().copied()).collect();
+    let title = format!("unknown key {} in `clock`", quoted(&entry.key));
+    let label = format!("allowed here: {}", listed(&allowed, "and"));
+    SpecError::at(&entry.key_place, title, label).help(did_you_mean(&entry.key, allowed))
+}
+
+/// What one table says.
+fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entries: &[&Entry]) {
+    let mut page = ClockPage {
+        of,
+        offset: None,
+        rate: None,
+        jump: None,
+        place: reader.place(&table.node.place),
+    };
+    for entry in entries {
+        let field = Field {
+            path: format!("{}.{}", table.path, entry.key),
+            node: &entry.node,
+        };
+        let place = reader.place(&entry.key_place);
+        match entry.key.as_str() {
+            "offset" => page.offset = offset(reader, &field).map(|offset| (offset, place)),
+            "rate" => page.rate = rates(reader, &field).map(|rates| (rates, place)),
+            _ => page.jump = jump(reader, &field).map(|jump| (jump, place)),
+        }
+    }
+    if page.offset.is_some() || page.rate.is_some() || page.jump.is_some() {
+        reader.page.adversary.clocks.push(page);
+    }
+}
+
+fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
+    match &field.node.value {
+        Value::Text(word) if word == "any" => Some(Offset::Any),
+        Value::List(list) => {
+            let most = i16::try_from(*keys::CLOCK_TICKS.end()).unwrap_or(i16::MAX);
+            let mut all = Vec::new();
+            for node in list {
+                let path = field.path.clone();
+                let one = Field { path, node };
+                let value = reader.value(&one, &mut Vec::new())?;
+                let value = i16::try_from(value).ok();
+                let Some(value) = value.filter(|value| (-most..=most).contains(value)) else {
+                    let allowed = format!("whole numbers from -{most} to {most}");
+                    reader.errors.push(one.must_be(&allowed));
+                    return None;
+                };
+                all.push(value);
+            }
+            if all.is_empty() {
+                reader.errors.push(field.must_be("a list with a number"));
+                return None;
+            }
+            all.sort_unstable();
+            all.dedup();
+            Some(Offset::OneOf(all))
+        }
+        _ => {
+            let number = reader.number(field, keys::CLOCK_TICKS, &mut Vec::new());
+            number.map(Offset::Apart)
+        }
+    }
+}
+
+/// One rate or a list of them.
+fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
+    let nodes = match &field.node.value {
+        Value::List(list) => list.as_slice(),
+        _ => std::slice::from_ref(field.node),
+    };
+    let mut rates: Vec<Rate> = Vec::new();
+    for node in nodes {
+        let path = field.path.clone();
+        let rate = rate(reader, &Field { path, node })?;
+        if !rates.contains(&rate) {
+            rates.push(rate);
+        }
+    }
+    let phases: u16 = rates.iter().map(|rate| rate.of).sum();
+    if rates.is_empty() || phases > MOST_PHASES {
+        let allowed = "a list of one rate or a few, such as `[\"7/8\", \"1\", \"9/8\"]`";
+        reader.errors.push(field.must_be(allowed));
+        return None;
+    }
+    Some(rates)
+}
+
+/// A clock begins in any phase of any rate, which is one free choice among at most 255.
+const MOST_PHASES: u16 = 255;
+
+/// `"9/8"`, `1`, `"speed/8"`: both sides may be parameters.
+fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
+    let allowed = format!(
+        "a rate such as `\"9/8\"`, with numbers from {} to {}",
+        keys::RATE.start(),
+        keys::RATE.end()
+    );
+    let text = match &field.node.value {
+        Value::Whole(number) => number.to_string(),
+        Value::Text(text) => text.clone(),
+        _ => {
+            reader.errors.push(field.must_be(&allowed));
+            return None;
+        }
+    };
+    let (own, of) = text.split_once('/').unwrap_or((&text, "1"));
+    let mut part = |text: &str| {
+        let node = Node {
+            value: Value::Text(text.trim().to_string()),
+            ..field.node.clone()
+        };
+        let path = field.path.clone();
+        let value = reader.value(&Field { path, node: &node }, &mut Vec::new())?;
+        let value = u16::try_from(value).ok();
+        let value = value.filter(|value| keys::RATE.contains(value));
+        if value.is_none() {
+            reader.errors.push(field.must_be(&allowed));
+        }
+        value
+    };
+    let (own, of) = (part(own)?, part(of)?);
+    let common = common_divisor(own, of);
+    Some(Rate {
+        own: own / common,
+        of: of / common,
+    })
+}
+
+fn common_divisor(one: u16, other: u16) -> u16 {
+    match other {
+        0 => one,
+        _ => common_divisor(other, one % other),
+    }
+}
+
+fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpPage> {
+    let fields = reader.fields(&field.path, field.node, keys::JUMP)?;
+    let mut ticks = |key| match fields.optional(key) {
+        None => Some(0),
+        Some(field) => reader.number(&field, keys::CLOCK_TICKS, &mut Vec::new()),
+    };
+    let (ahead, back) = (ticks("ahead")?, ticks("back")?);
+    if (ahead, back) == (0, 0)
+        && fields
+            .optional("ahead")
+            .or(fields.optional("back"))
+            .is_none()
+    {
+        let title = format!("{} does not say how far", quoted(&field.path));
+        let label = "`ahead` or `back` is missing";
+        let error = SpecError::at(&field.node.place, title, label);
+        let help = "add for example `ahead = 3`";
+        reader.errors.push(error.help([help]));
+        return None;
+    }
+    let times = fields.required("times");
+    let times = times.and_then(|field| field.bound(keys::JUMPS));
+    let times = reader.errors.take(times)?;
+    Some(JumpPage { ahead, back, times })
+}

@@ -1,0 +1,185 @@
+//! `[network]`: what goes wrong with messages between clients and servers.
+//!
+//! A request does not arrive (`loss`), its answer is lost after it took effect (`lost-answers`), or a request
+//! that travels arrives twice (`duplicates`). Each is a budget, a number or `"any"`. They can be said of the
+//! whole network, of one service (`[network.lock]`) and of one operation (`[network.lock.acquire]`).
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::Entry;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::page::LossPage;
+use fencepost_language::program::Lost;
+
+use super::reader::Reader;
+use super::{partition, program_text, travel};
+use crate::keys;
+
+/// What can go wrong.
+const LOSSES: [(&str, Lost); 3] = [
+    ("loss", Lost::Request),
+    ("lost-answers", Lost::Answer),
+    ("duplicates", Lost::Nothing),
+];
+
+/// Reads how messages travel, and what the network may do to them.
+pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = fields.optional("network") else {
+        return;
+    };
+    let entries = reader.entries(&field);
+    travel::read(reader, entries);
+    let others = entries.iter();
+    for entry in others.filter(|entry| !keys::TRAVEL.contains(&entry.key.as_str())) {
+        let path = format!("network.{}", entry.key);
+        if let Some(what) = loss(&entry.key) {
+            of_all(reader, entry, path, what);
+        } else if entry.key == partition::KEY {
+            partition::read(reader, entry);
+        } else {
+            of_service(reader, entry, path);
+        }
+    }
+}
+
+fn loss(key: &str) -> Option<Lost> {
+    let known = LOSSES.iter().find(|(known, _)| *known == key);
+    known.map(|(_, what)| *what)
+}
+
+/// What can be said of the network and of a service, and these names.
+fn allowed<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+    let losses = LOSSES.iter().map(|(key, _)| *key);
+    let keys = keys::TRAVEL.into_iter().chain(losses);
+    keys.chain(names).collect()
+}
+
+/// `[network] loss = "any"`, of every service. One budget of several services would be a rule about all
+/// of them together.
+fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: Lost) {
+    let concerned = reader.page.services.iter();
+    let concerned = concerned.filter(|service| what != Lost::Nothing || service.delay.is_some());
+    let services: Vec<String> = concerned.map(|service| service.name.clone()).collect();
+    let Some(budget) = reader.budget(&Field {
+        path,
+        node: &entry.node,
+    }) else {
+        return;
+    };
+    if what == Lost::Nothing && services.is_empty() && budget != Some(0) {
+        reader.errors.push(travel::needs_delay(entry, "network"));
+        return;
+    }
+    if budget.is_some_and(|budget| budget > 0) && services.len() > 1 {
+        let title = format!("a bound on `{}` is for one service", entry.key);
+        let error = SpecError::at(&entry.node.place, title, "of which service?");
+        let help = services
+            .first()
+            .map(|name| format!("write for example `[network.{name}]` above it"));
+        reader.errors.push(error.help(help));
+        return;
+    }
+    for service in services {
+        push(reader, entry, service, None, what, budget);
+    }
+}
+
+/// `[network.lock]`, `[network.lock.acquire]`.
+fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
+    let services = || reader.page.services.iter();
+    let Some(service) = services().find(|service| service.name == entry.key) else {
+        let names = services().map(|service| service.name.as_str());
+        let allowed = allowed([partition::KEY].into_iter().chain(names));
+        let title = format!("unknown key {} in `network`", quoted(&entry.key));
+        let label = format!("allowed here: {}", listed(&allowed, "and"));
+        let help = did_you_mean(&entry.key, allowed);
+        let error = SpecError::at(&entry.key_place, title, label).help(help);
+        reader.errors.push(error);
+        return;
+    };
+    let code = &reader.page.sources[usize::from(service.source)].code;
+    let operations: Vec<String> = program_text::operations(code)
+        .map(ToString::to_string)
+        .collect();
+    let node = &entry.node;
+    for inner in reader.entries(&Field {
+        path: path.clone(),
+        node,
+    }) {
+        let path = format!("{path}.{}", inner.key);
+        if keys::TRAVEL.contains(&inner.key.as_str()) {
+            continue; // It was read before.
+        }
+        if inner.key == partition::KEY {
+            let error = partition::not_here(inner, &entry.key);
+            reader.errors.push(error);
+        } else if let Some(what) = loss(&inner.key) {
+            if let Some(budget) = reader.budget(&Field {
+                path,
+                node: &inner.node,
+            }) {
+                push(reader, inner, entry.key.clone(), None, what, budget);
+            }
+        } else if operations.contains(&inner.key) {
+            of_operation(reader, entry, inner, &path);
+        } else {
+            let allowed = allowed(operations.iter().map(String::as_str));
+            let title = format!(
+                "unknown key {} in `network.{}`",
+                quoted(&inner.key),
+                entry.key
+            );
+            let label = format!("allowed here: {}", listed(&allowed, "and"));
+            let help = did_you_mean(&inner.key, allowed);
+            let error = SpecError::at(&inner.key_place, title, label).help(help);
+            reader.errors.push(error);
+        }
+    }
+}
+
+fn of_operation(reader: &mut Reader<'_>, service: &Entry, operation: &Entry, path: &str) {
+    let Some(fields) = reader.fields(path, &operation.node, keys::LOSSES) else {
+        return;
+    };
+    for (key, what) in LOSSES {
+        let Some(entry) = fields.entry(key) else {
+            continue;
+        };
+        let path = format!("{path}.{key}");
+        if let Some(budget) = reader.budget(&Field {
+            path,
+            node: &entry.node,
+        }) {
+            let of = Some(operation.key.clone());
+            push(reader, entry, service.key.clone(), of, what, budget);
+        }
+    }
+}
+
+fn push(
+    reader: &mut Reader<'_>,
+    entry: &Entry,
+    service: String,
+    operation: Option<String>,
+    what: Lost,
+    budget: Option<u16>,
+) {
+    if budget == Some(0) {
+        return;
+    }
+    let mut services = reader.page.services.iter();
+    let travels = services.any(|one| one.name == service && one.delay.is_some());
+    if what == Lost::Nothing && !travels {
+        let table = format!("network.{service}");
+        reader.errors.push(travel::needs_delay(entry, &table));
+        return;
+    }
+    let place = reader.place(&entry.key_place);
+    reader.page.adversary.losses.push(LossPage {
+        service,
+        operation,
+        what,
+        budget,
+        place,
+    });
+}

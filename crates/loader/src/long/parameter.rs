@@ -1,0 +1,208 @@
+//! `[parameter]`: numbers, yes or no, and choices that code and other keys use.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::keys::Key;
+use fencepost_language::document::node::{Node, Value};
+use fencepost_language::document::words::{did_you_mean, listed};
+use fencepost_language::page::{Constant, Parameter};
+
+use super::reader::{Reader, name};
+use crate::keys;
+
+/// Reads the parameters of the file.
+pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = fields.optional("parameter") else {
+        return;
+    };
+    for entry in reader.entries(&field) {
+        let name = name("a parameter", entry);
+        let field = Field {
+            path: entry.key.clone(),
+            node: &entry.node,
+        };
+        let parameter = read(reader, &field);
+        if let Some(name) = reader.errors.take(name) {
+            reader.page.parameters.push(Parameter { name, ..parameter });
+        }
+    }
+}
+
+/// One parameter; one that cannot be read is 1 until it can.
+fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
+    let place = reader.place(&field.node.place);
+    let (value, one_of) = match &field.node.value {
+        Value::Table(_) => {
+            choice(reader, field).map_or((None, None), |(value, one_of)| (Some(value), one_of))
+        }
+        _ => (reader.errors.take(constant(field)), None),
+    };
+    let lacks_words = matches!((&value, &one_of), (Some(Constant::Word(_)), None));
+    Parameter {
+        name: field.path.clone(),
+        // Whether something uses a value that is none yet is another question.
+        used: value.is_none() || lacks_words || !reader.as_written,
+        value: value.unwrap_or(Constant::Number(1)),
+        one_of,
+        place,
+    }
+}
+
+/// A number, or yes or no.
+pub(super) fn constant(field: &Field<'_>) -> Result<Constant, SpecError> {
+    match (field.node.whole(), &field.node.value) {
+        (Some(number), _) if i32::try_from(number).is_ok() => Ok(Constant::Number(number)),
+        (_, Value::Flag(flag)) => Ok(Constant::YesNo(*flag)),
+        _ => Err(field
+            .must_be("a whole number, `true`, `false`, or a choice")
+            .help(a_choice(field.node))),
+    }
+}
+
+fn a_choice(node: &Node) -> Option<String> {
+    let word = node.text().filter(|_| node.whole().is_none())?;
+    Some(format!(
+        "a word is one of a list: {{ value = \"{word}\", one-of = [\"{word}\", …] }}"
+    ))
+}
+
+/// `{ value = "off", one-of = ["off", "on"] }`.
+fn choice(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Constant, Option<Vec<String>>)> {
+    let fields = reader.fields(&field.path, field.node, keys::CHOICE)?;
+    let value = reader.errors.take(fields.required("value"))?;
+    let Some(list) = fields.optional("one-of") else {
+        let value = reader.errors.take(constant(&value))?;
+        return Some((value, None));
+    };
+    let Some(words) = reader.errors.take(words(&list)) else {
+        // What it can be is not known, and so nothing that is said of it is wrong.
+        let word = value.node.text().unwrap_or_default();
+        return Some((Constant::Word(word.to_string()), None));
+    };
+    let chosen = reader.errors.take(one_of(&value, &words));
+    let chosen = chosen.or_else(|| words.first().cloned())?;
+    Some((Constant::Word(chosen), Some(words)))
+}
+
+fn words(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
+    let nodes = field.list("words")?;
+    let mut words = Vec::new();
+    for node in nodes {
+        let path = field.path.clone();
+        let word = Field { path, node }.text()?;
+        let word = super::reader::name_at("a choice", word, &node.place)?;
+        if words.contains(&word) {
+            let title = format!("`{word}` stands twice in `{}`", field.path);
+            return Err(SpecError::at(&node.place, title, "a second time"));
+        }
+        words.push(word);
+    }
+    if words.is_empty() {
+        return Err(field.must_be("a list of at least one word"));
+    }
+    Ok(words)
+}
+
+/// The word that was chosen from this list.
+pub(super) fn one_of(field: &Field<'_>, words: &[String]) -> Result<String, SpecError> {
+    let chosen = field.node.text().unwrap_or_default();
+    if words.iter().any(|word| word == chosen) {
+        return Ok(chosen.to_string());
+    }
+    let help = did_you_mean(chosen, words).filter(|_| !chosen.is_empty());
+    Err(field.must_be(&listed(words, "or")).help(help))
+}
+
+/// The parameters that a client, a copy or a piece of the library is given as keys of its own.
+pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Option<Parameter> {
+    let place = reader.place(&field.node.place);
+    let known = reader
+        .page
+        .parameters
+        .iter()
+        .find(|known| known.name == name);
+    let words = known.and_then(|known| known.one_of.clone());
+    let value = match (&field.node.value, &words) {
+        (Value::Text(_), Some(words)) => {
+            let word = reader.errors.take(one_of(field, words));
+            Constant::Word(word.or_else(|| words.first().cloned())?)
+        }
+        (Value::Text(_), None) => {
+            Constant::Number(reader.value(field, &mut Vec::new()).unwrap_or(1))
+        }
+        _ => reader.errors.take(constant(field))?,
+    };
+    Some(Parameter {
+        name: name.to_string(),
+        value,
+        one_of: words,
+        place,
+        used: !reader.as_written,
+    })
+}
+
+/// The parameters that a piece of the library wants to be told.
+pub(super) fn of_piece(
+    reader: &mut Reader<'_>,
+    fields: &Fields<'_>,
+    piece: &crate::library::Piece,
+) -> Vec<Parameter> {
+    let wanted = piece.parameters.iter();
+    wanted
+        .map(|wanted| {
+            let Key { name, .. } = wanted.key;
+            let field = match wanted.default {
+                Some(_) => fields.optional(name),
+                None => reader.errors.take(fields.required(name)),
+            };
+            let default = wanted.default.or(wanted.one_of.first().copied());
+            let value = field
+                .as_ref()
+                .and_then(|field| told(reader, field, wanted.one_of))
+                .unwrap_or_else(|| match default {
+                    Some(word) => Constant::Word(word.to_string()),
+                    None => Constant::Number(1),
+                });
+            let place =
+                field.map_or_else(|| fields.place().clone(), |field| field.node.place.clone());
+            Parameter {
+                name: name.to_string(),
+                value,
+                one_of: (!wanted.one_of.is_empty())
+                    .then(|| wanted.one_of.iter().map(ToString::to_string).collect()),
+                place: reader.place(&place),
+                used: true,
+            }
+        })
+        .collect()
+}
+
+/// What a piece is told: a number or an expression, or one of its words, or the parameter of the file
+/// that says one.
+fn told(reader: &mut Reader<'_>, field: &Field<'_>, words: &[&str]) -> Option<Constant> {
+    if words.is_empty() {
+        let number = reader.number(field, 0..=keys::LARGEST, &mut Vec::new())?;
+        return Some(Constant::Number(i64::from(number)));
+    }
+    let said = field.node.text().unwrap_or_default();
+    let parameters = &mut reader.page.parameters;
+    let word = match parameters.iter_mut().find(|known| known.name == said) {
+        Some(Parameter {
+            value: Constant::Word(word),
+            used,
+            ..
+        }) => {
+            *used = true;
+            word.clone()
+        }
+        _ => said.to_string(),
+    };
+    let word = if word == "writes" { "on" } else { &word };
+    let known = words.iter().find(|known| **known == word);
+    if known.is_none() {
+        let help = did_you_mean(said, words).filter(|_| !said.is_empty());
+        let error = field.must_be(&listed(words, "or")).help(help);
+        reader.errors.push(error);
+    }
+    known.map(|word| Constant::Word((*word).to_string()))
+}

@@ -1,0 +1,87 @@
+//! `[network] partition`: the network falls into two sides.
+//!
+//! `partition = 1` says how often, a number or `"any"`. `partition = { between = ["worker", "redis"], times = 1,
+//! length = 5 }` says as well who can be on different sides, and for how many ticks at most: without, it is
+//! everybody, and for ever.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::{Entry, Value};
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::page::PartitionPage;
+use fencepost_language::program::Bound;
+
+use super::adversary::pausable;
+use super::reader::Reader;
+use crate::keys;
+
+/// The key, of the whole network.
+pub(super) const KEY: &str = "partition";
+
+/// Reads what may part.
+pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
+    let (path, node) = (format!("network.{KEY}"), &entry.node);
+    let field = Field { path, node };
+    let place = reader.place(&entry.key_place);
+    let rule = match &node.value {
+        Value::Table(_) => table(reader, &field),
+        _ => reader.budget(&field).map(|count| (Vec::new(), count, None)),
+    };
+    if let Some((between, count, length)) = rule.filter(|(_, count, _)| *count != Some(0)) {
+        reader.page.adversary.partition = Some(PartitionPage {
+            between,
+            count,
+            length,
+            place,
+        });
+    }
+}
+
+/// It is said of the whole network, and names who is concerned.
+pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
+    let title = format!("{} is said of the whole network", quoted(KEY));
+    SpecError::at(&entry.key_place, title, "").help(Some(format!(
+        "write in `[network]`: `partition = {{ between = [\"{service}\", …], times = 1 }}`"
+    )))
+}
+
+fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Vec<String>, Bound, Bound)> {
+    let fields = reader.fields(&field.path, field.node, keys::PARTITION)?;
+    let times = reader.errors.take(fields.required("times"))?;
+    let count = reader.budget(&times)?;
+    let length = match fields.optional("length") {
+        None => None,
+        Some(field) => reader.errors.take(field.bound(keys::PARTITION_LENGTH))?,
+    };
+    let between = match fields.optional("between") {
+        None => Vec::new(),
+        Some(field) => names(reader, &field)?,
+    };
+    Some((between, count, length))
+}
+
+fn names(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<String>> {
+    let Value::List(list) = &field.node.value else {
+        let error = field.must_be("a list of names such as `[\"worker\", \"lock\"]`");
+        reader.errors.push(error);
+        return None;
+    };
+    let mut names = Vec::new();
+    for node in list {
+        let path = field.path.clone();
+        let word = Field { path, node }.text();
+        let word = reader.errors.take(word)?;
+        let services = reader.page.services.iter();
+        let services = services.map(|service| service.name.as_str());
+        let known: Vec<&str> = services.chain(pausable(reader)).collect();
+        if !known.contains(&word) {
+            let title = format!("there is nothing called {} to separate", quoted(word));
+            let label = format!("there are {}", listed(&known, "and"));
+            let error = SpecError::at(&node.place, title, label).help(did_you_mean(word, known));
+            reader.errors.push(error);
+            return None;
+        }
+        names.push(word.to_string());
+    }
+    Some(names)
+}

@@ -1,0 +1,166 @@
+//! Where the code of a service, a client or a node comes from: `code`, `file` or `use`.
+
+use std::path::Path;
+
+use fencepost_language::ast::{Code, Item, TypeExpr};
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{SpecError, Text, read};
+use fencepost_language::page::{NodePage, SourceCode};
+
+use super::reader::Reader;
+use crate::code::Source;
+use crate::keys;
+use crate::library::{PIECES, Piece};
+
+/// Reads the nodes that share variables.
+pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = fields.optional("node") else {
+        return;
+    };
+    for entry in reader.entries(&field) {
+        let name = super::reader::name("a node", entry);
+        let name = reader.errors.take(name);
+        let path = format!("node.{}", entry.key);
+        let Some(fields) = reader.fields(&path, &entry.node, keys::NODE) else {
+            continue;
+        };
+        let source = code(reader, &fields);
+        if let (Some(name), Some(source)) = (name, source) {
+            reader.page.nodes.push(NodePage { name, source });
+        }
+    }
+}
+
+/// The library piece that the table names with `use`, before its keys are known.
+pub(super) fn piece(
+    reader: &mut Reader<'_>,
+    node: &fencepost_language::document::node::Node,
+) -> Option<&'static Piece> {
+    let used = node.entry("use")?;
+    let name = used.node.text().unwrap_or_default();
+    let piece = Piece::named(name);
+    if piece.is_none() {
+        let names = || PIECES.into_iter().map(|piece| piece.name);
+        let title = format!("the library has no {}", quoted(name));
+        let label = format!("it has {}", listed(names(), "and"));
+        reader
+            .errors
+            .push(SpecError::at(&used.node.place, title, label).help(did_you_mean(name, names())));
+    }
+    piece
+}
+
+/// The code of a table: the number of its text.
+pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> {
+    let given: Vec<Field<'_>> = ["code", "file", "use"]
+        .into_iter()
+        .filter_map(|key| fields.optional(key))
+        .collect();
+    let [field] = &given[..] else {
+        let error = match given.get(1) {
+            Some(second) => SpecError::at(
+                &second.node.place,
+                format!("{} says twice where its code is", fields.described()),
+                "one of `code`, `file` and `use` is enough",
+            ),
+            None => fields.missing("code"),
+        };
+        reader.errors.push(error);
+        reader.broken.any = true;
+        return None;
+    };
+    let source = match field.path.rsplit('.').next() {
+        Some("code") => field
+            .text()
+            .and_then(|_| Source::of_string(&field.node.place)),
+        Some("file") => beside(reader.directory.as_deref(), field),
+        _ => match field.node.text().and_then(Piece::named) {
+            Some(piece) => Ok(Source::whole(&piece.text())),
+            // That there is no such piece has been said.
+            None => {
+                reader.broken.any = true;
+                return None;
+            }
+        },
+    };
+    let source = reader.errors.take(source);
+    reader.broken.any |= source.is_none();
+    source.map(|source| number(reader, source))
+}
+
+/// The number of a code text; a text that was used before has its number already.
+fn number(reader: &mut Reader<'_>, source: Source) -> u16 {
+    if let Some(known) = reader.sources.iter().position(|known| *known == source) {
+        return u16::try_from(known).unwrap_or(u16::MAX);
+    }
+    let parsed = reader.parses.parse(source.code());
+    let mistakes = parsed.mistakes.iter().map(|found| source.mistake(found));
+    reader.errors.extend(mistakes);
+    reader.page.sources.push(SourceCode {
+        text: source.code().to_string(),
+        code: parsed.code.clone(),
+    });
+    reader.sources.push(source);
+    let number = u16::try_from(reader.sources.len() - 1).unwrap_or(u16::MAX);
+    if !parsed.mistakes.is_empty() {
+        reader.broken.any = true;
+        reader.broken.sources.push(number);
+    }
+    number
+}
+
+/// A file beside the model.
+fn beside(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecError> {
+    let name = field.text()?;
+    let Some(directory) = directory else {
+        return Err(field
+            .must_be("left out: this model is not on disk")
+            .help(["put the code here: `code = '''`"]));
+    };
+    let path = directory.join(name);
+    let content = read::text(&path, "the file with code").map_err(|error| {
+        let title = format!("{} cannot be used: {}", quoted(name), error.title());
+        SpecError::at(&field.node.place, title, path.display().to_string())
+    })?;
+    Ok(Source::whole(&Text::file(
+        path.display().to_string(),
+        content,
+    )))
+}
+
+/// Whether each server of a service with this code promises a lock by itself, so that it has to be said
+/// how many make a holder.
+pub(super) fn promises_by_server(code: &Code) -> bool {
+    use fencepost_language::ast::StateKind::Shared;
+    code.items.iter().any(|item| match &item.node {
+        Item::State { kind, fields } if *kind != Shared => fields
+            .iter()
+            .any(|field| matches!(field.ty.node, TypeExpr::Grant)),
+        _ => false,
+    })
+}
+
+/// Whether the code declares this fault.
+pub(super) fn declared_faults(code: &Code) -> impl Iterator<Item = &str> {
+    code.items.iter().filter_map(|item| match &item.node {
+        Item::Fault { name, .. } => Some(name.node.as_str()),
+        _ => None,
+    })
+}
+
+/// The names of the threads that the code declares.
+pub(super) fn threads(code: &Code) -> impl Iterator<Item = &str> {
+    code.items.iter().filter_map(|item| match &item.node {
+        Item::Thread { name, .. } => name.as_ref().map(|name| name.node.as_str()),
+        _ => None,
+    })
+}
+
+/// The names of the operations that the code declares.
+pub(super) fn operations(code: &Code) -> impl Iterator<Item = &str> {
+    code.items.iter().filter_map(|item| match &item.node {
+        Item::Operation { name, .. } => Some(name.node.as_str()),
+        _ => None,
+    })
+}

@@ -1,0 +1,201 @@
+//! What the tables are read with: it keeps the page that comes of them, and every mistake.
+
+use std::ops::RangeInclusive;
+use std::path::PathBuf;
+
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::keys::Key;
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::words::quoted;
+use fencepost_language::document::{Errors, Place, SpecError};
+use fencepost_language::page::{Page, Parameter};
+use fencepost_language::program::Bound;
+
+use crate::code::{Parses, Source};
+use crate::fencing::Fencing;
+use crate::{evaluate, keys};
+
+/// What is being read.
+pub(super) struct Reader<'a> {
+    pub(super) errors: &'a mut Errors,
+    pub(super) parses: &'a Parses,
+    /// Where files beside the model are.
+    pub(super) directory: Option<PathBuf>,
+    pub(super) page: Page,
+    pub(super) sources: Vec<Source>,
+    pub(super) places: Vec<Place>,
+    /// The fencing rules of the pieces of the library that protect a value.
+    pub(super) rules: Vec<Fencing>,
+    pub(super) broken: Broken,
+    /// Whether nothing has been set: then a parameter that nothing uses is a mistake. What is set can put
+    /// a number in the place of a parameter.
+    pub(super) as_written: bool,
+}
+
+impl Reader<'_> {
+    /// The fields of a table; every key that is not allowed is a mistake.
+    pub(super) fn fields<'n>(
+        &mut self,
+        path: &str,
+        node: &'n Node,
+        allowed: &[Key],
+    ) -> Option<Fields<'n>> {
+        self.errors.fields(path, "the model file", node, allowed)
+    }
+
+    /// The entries of a table, whatever their keys are.
+    pub(super) fn entries<'n>(&mut self, field: &Field<'n>) -> &'n [Entry] {
+        match field.node.table() {
+            Some(table) => &table.entries,
+            None => {
+                let example = format!("a table; write `[{}.NAME]`", field.path);
+                self.errors.push(field.must_be(&example));
+                &[]
+            }
+        }
+    }
+
+    /// The name of the model, and the bounds that it declares.
+    pub(super) fn front_matter(&mut self, fields: &Fields<'_>) -> Vec<String> {
+        let name = fields.required("name");
+        let name = name.and_then(|name| name.kebab_case().map(drop));
+        self.errors.take(name);
+        for key in ["summary", "source"] {
+            let words = fields.optional(key).map(|field| field.text().map(drop));
+            self.errors.take(words.transpose());
+        }
+        let declared = fields.optional("bounds").map(|field| phrases(&field));
+        self.errors
+            .take(declared.transpose())
+            .flatten()
+            .unwrap_or_default()
+    }
+
+    /// How often something may go wrong.
+    #[allow(clippy::option_option, reason = "a bound that is none is no mistake")]
+    pub(super) fn budget(&mut self, field: &Field<'_>) -> Option<Bound> {
+        let budget = field.budget(keys::BUDGET);
+        self.errors.take(budget)
+    }
+
+    /// A number of this table, or the parameter or expression that stands for it.
+    pub(super) fn number(
+        &mut self,
+        field: &Field<'_>,
+        range: RangeInclusive<u16>,
+        own: &mut Vec<Parameter>,
+    ) -> Option<u16> {
+        let value = self.value(field, own)?;
+        let number = u16::try_from(value).ok().filter(|n| range.contains(n));
+        if number.is_none() {
+            let allowed = format!("a whole number from {} to {}", range.start(), range.end());
+            let error = field.must_be(&allowed);
+            self.errors.push(match field.node.value {
+                Value::Text(_) => error.note(format!("it stands for {value}")),
+                _ => error,
+            });
+        }
+        number
+    }
+
+    /// The value of a number or an expression; own parameters come before those of the file.
+    pub(super) fn value(&mut self, field: &Field<'_>, own: &mut Vec<Parameter>) -> Option<i64> {
+        match &field.node.value {
+            Value::Whole(number) => Some(*number),
+            Value::Text(text) => {
+                let count = own.len();
+                own.append(&mut self.page.parameters);
+                let value = evaluate::number(text, own);
+                self.page.parameters = own.split_off(count);
+                match value {
+                    Ok(value) => Some(value),
+                    Err(why) => {
+                        let title = format!("{} has no value", quoted(&field.path));
+                        let error = SpecError::at(&field.node.place, title, why.what);
+                        self.errors.push(error.help(why.help));
+                        None
+                    }
+                }
+            }
+            _ => {
+                self.errors
+                    .push(field.must_be("a whole number, or a parameter in quotes"));
+                None
+            }
+        }
+    }
+
+    /// Remembers a place, and gives the number by which the page refers to it.
+    pub(super) fn place(&mut self, place: &Place) -> u32 {
+        self.places.push(place.clone());
+        u32::try_from(self.places.len() - 1).unwrap_or(u32::MAX)
+    }
+
+    /// The rule of the parameter `fencing`, or that of the only piece of the library that has one.
+    pub(super) fn fencing(&self) -> Option<Fencing> {
+        let named = |parameter: &&Parameter| parameter.name == "fencing";
+        match self.page.parameters.iter().find(named) {
+            Some(parameter) => rule(parameter),
+            None => match self.rules[..] {
+                [rule] => Some(rule),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// The fencing rule that a parameter names.
+pub(super) fn rule(parameter: &Parameter) -> Option<Fencing> {
+    match &parameter.value {
+        fencepost_language::page::Constant::Word(word) => Fencing::named(word),
+        _ => None,
+    }
+}
+
+/// A list of phrases.
+fn phrases(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
+    let list = field.list("phrases such as `\"at most 2 rounds\"`")?;
+    let phrase = |node: &Node| {
+        let path = field.path.clone();
+        Field { path, node }.text().map(ToString::to_string)
+    };
+    list.iter().map(phrase).collect()
+}
+
+/// A name that code and messages can use.
+pub(super) fn name(what: &str, entry: &Entry) -> Result<String, SpecError> {
+    name_at(what, &entry.key, &entry.key_place)
+}
+
+pub(super) fn name_at(what: &str, name: &str, place: &Place) -> Result<String, SpecError> {
+    let starts_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
+    let goes_on_well = name
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
+    let ends_well = !name.ends_with('-') && !name.contains("--");
+    let reserved = keys::RESERVED.contains(&name);
+    if starts_well && goes_on_well && ends_well && !reserved && name.len() <= keys::LONGEST_NAME {
+        return Ok(name.to_string());
+    }
+    let title = format!("{} cannot be the name of {what}", quoted(name));
+    let error = SpecError::at(place, title, "");
+    Err(if reserved {
+        error.note("the language uses this word")
+    } else {
+        error.note(format!(
+            "a name begins with a letter and has at most {} letters, digits, `_` and single hyphens",
+            keys::LONGEST_NAME
+        ))
+    })
+}
+
+/// What of the code could not be read. Names that it declares are not known then.
+#[derive(Debug, Default)]
+pub(crate) struct Broken {
+    /// Whether there is anything.
+    pub any: bool,
+    /// Whether some of it is of a service, so that clients cannot be judged.
+    pub(super) services: bool,
+    /// The texts with mistakes of their own.
+    pub(super) sources: Vec<u16>,
+}

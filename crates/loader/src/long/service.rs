@@ -1,0 +1,112 @@
+//! `[service.NAME]`: servers with the same state and operations.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::keys::range;
+use fencepost_language::document::node::Entry;
+use fencepost_language::document::words::quoted;
+use fencepost_language::page::ServicePage;
+
+use super::reader::Reader;
+use super::{parameter, program_text};
+use crate::keys;
+use crate::library::Piece;
+
+/// Reads the services.
+pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let Some(field) = reader.errors.take(fields.required("service")) else {
+        reader.broken.any = true;
+        return;
+    };
+    let entries = reader.entries(&field);
+    if let Some(entry) = entries.get(keys::MOST_SERVICES) {
+        let title = format!("a model has at most {} services", keys::MOST_SERVICES);
+        let error = SpecError::at(&entry.key_place, title, "one too many");
+        reader.errors.push(error);
+    }
+    for entry in entries.iter().take(keys::MOST_SERVICES) {
+        read(reader, entry);
+    }
+}
+
+fn read(reader: &mut Reader<'_>, entry: &Entry) {
+    let name = super::reader::name("a service", entry);
+    let name = reader.errors.take(name);
+    let piece = program_text::piece(reader, &entry.node);
+    if piece.is_none() && entry.node.entry("use").is_some() {
+        reader.broken.any = true;
+        return;
+    }
+    let path = format!("service.{}", entry.key);
+    let Some(fields) = reader.fields(&path, &entry.node, &keys::service(piece)) else {
+        reader.broken.any = true;
+        return;
+    };
+    let source = program_text::code(reader, &fields);
+    let parameters = piece.map_or_else(Vec::new, |piece| {
+        let parameters = parameter::of_piece(reader, &fields, piece);
+        reader.rules.extend(rule(piece, &parameters));
+        parameters
+    });
+    let servers = servers(reader, &fields);
+    let quorum = fields
+        .optional("quorum")
+        .and_then(|field| quorum(reader, &field, servers));
+    if let (Some(name), Some(source)) = (name, source) {
+        quorum_is_said(reader, &fields, source, servers);
+        reader.page.services.push(ServicePage {
+            name,
+            servers,
+            quorum,
+            source,
+            lenient: piece.is_some(),
+            parameters,
+            delay: None,
+        });
+    }
+}
+
+fn rule(
+    piece: &Piece,
+    parameters: &[fencepost_language::page::Parameter],
+) -> Option<crate::fencing::Fencing> {
+    let said = parameters.iter().find(|known| known.name == "fencing");
+    said.and_then(super::reader::rule).or(piece.fencing)
+}
+
+/// How many servers there are: one, if nothing is said.
+fn servers(reader: &mut Reader<'_>, fields: &Fields<'_>) -> u8 {
+    let number = fields
+        .optional("servers")
+        .and_then(|field| reader.number(&field, range::SERVERS, &mut Vec::new()));
+    number
+        .and_then(|number| u8::try_from(number).ok())
+        .unwrap_or(1)
+}
+
+/// How many servers make a holder: `None` is the majority.
+fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8> {
+    if field.node.text() == Some("majority") {
+        return None;
+    }
+    let number = reader.number(field, range::SERVERS, &mut Vec::new())?;
+    let quorum = u8::try_from(number).ok()?;
+    if quorum > servers {
+        let title = format!("{} is {quorum}, of {servers}", quoted(&field.path));
+        let error = SpecError::at(&field.node.place, title, "nobody can ever hold the lock");
+        reader.errors.push(error);
+    }
+    Some(quorum)
+}
+
+/// With several servers that each promise the lock, how many make a holder changes every verdict.
+fn quorum_is_said(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, servers: u8) {
+    let code = &reader.page.sources[usize::from(source)].code;
+    let promises = program_text::promises_by_server(code);
+    if servers > 1 && promises && fields.optional("quorum").is_none() {
+        let error = fields
+            .missing("quorum")
+            .note("each of its servers promises the lock by itself");
+        reader.errors.push(error);
+    }
+}

@@ -1,0 +1,215 @@
+//! A model with everything decided: a variant with what was set, as a program.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use fencepost_language::document::node::Node;
+use fencepost_language::document::{Errors, SpecError, Text, toml};
+use fencepost_language::page::Located;
+use fencepost_language::program::{ClientId, PauseOf, PauseRule, Program};
+use fencepost_semantics::property::{Property, PropertySet};
+
+use super::code::{Parses, Source, told};
+use super::fencing::Fencing;
+use super::file_format::FileFormat;
+use super::short::{self, Arrival, Short};
+use super::{long, setting};
+
+/// A model that is ready to be checked.
+#[derive(Clone, Debug)]
+pub struct Model {
+    /// What is executed.
+    pub program: Arc<Program>,
+    /// Where the code of the program stands: [`fencepost_language::program::Code::source`] is a position
+    /// here.
+    pub sources: Arc<[Source]>,
+    bounds: Vec<String>,
+    fencing: Option<Fencing>,
+    line: String,
+    /// What the short form says, if that is what was written.
+    pub(super) short: Option<Arc<Short>>,
+    /// The numbers that a long form sets, by their keys.
+    pub(super) set: Vec<(String, u16)>,
+    /// The format of the model file.
+    pub format: FileFormat,
+    /// The properties that its variant has an expectation for; empty if anything is overridden.
+    pub expected: PropertySet,
+    /// Likewise, those that it expects to be unknown.
+    pub expected_unknown: PropertySet,
+}
+
+impl Model {
+    /// Whether the property was asked of this model when its file format was current.
+    pub fn format_asks(&self, property: Property) -> bool {
+        self.format
+            .asks(property, &self.program, self.short.as_deref())
+    }
+
+    /// What limits a claim about this model, one phrase each; a complete search proves its claims within
+    /// these bounds. A search can find others, such as those of counters.
+    #[must_use]
+    pub fn bounds(&self) -> Vec<String> {
+        self.bounds.clone()
+    }
+
+    /// The rule by which the protected value refuses writes, if the model says one by name.
+    #[must_use]
+    pub fn fencing(&self) -> Option<Fencing> {
+        self.fencing
+    }
+
+    /// Everything about it that changes verdicts and that is no code, in one line.
+    #[must_use]
+    pub fn line(&self) -> String {
+        self.line.clone()
+    }
+
+    /// What people call a client; empty if there is none of this number.
+    #[must_use]
+    pub fn client_name(&self, client: ClientId) -> &str {
+        let client = self.program.clients.get(usize::from(client));
+        client.map_or("", |client| &client.name)
+    }
+
+    /// When a client begins to ask for the lock: when it likes, unless a short form says a tick.
+    #[must_use]
+    pub fn arrives(&self, client: ClientId) -> Arrival {
+        let setup = self
+            .short
+            .as_ref()
+            .and_then(|short| short.clients.get(usize::from(client)));
+        setup.map_or(Arrival::Any, |setup| setup.arrives)
+    }
+
+    /// Whether the adversary may pause anybody.
+    #[must_use]
+    pub fn has_pauses(&self) -> bool {
+        self.pauses().any(|rule| !rule.of.is_empty())
+    }
+
+    /// Whether the adversary may pause the client, or a thread of it.
+    #[must_use]
+    pub fn is_pausable(&self, client: ClientId) -> bool {
+        let Some(known) = self.program.clients.get(usize::from(client)) else {
+            return false;
+        };
+        let mut of = self.pauses().flat_map(|rule| &rule.of);
+        of.any(|of| match of {
+            PauseOf::Node(node) => *node == known.node,
+            PauseOf::Thread(thread) => known.threads.contains(thread),
+        })
+    }
+
+    /// The rules by which the adversary pauses at all: a budget of zero allows nothing.
+    fn pauses(&self) -> impl Iterator<Item = &PauseRule> {
+        let rules = self.program.adversary.pauses.iter();
+        rules.filter(|rule| rule.count != Some(0))
+    }
+}
+
+/// What makes models of one file.
+#[derive(Debug)]
+pub(super) struct Maker {
+    /// What messages call the file.
+    pub origin: String,
+    /// Where files beside it are; nowhere if it is not on disk.
+    pub directory: Option<PathBuf>,
+    pub parses: Parses,
+    pub format: FileFormat,
+}
+
+impl Maker {
+    /// The model of a tree, with everything that was set.
+    pub(super) fn model(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
+        self.model_or_mistakes(root, false)
+    }
+
+    /// The model of the tree of a file as it is written.
+    pub(super) fn as_written(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
+        self.model_or_mistakes(root, true)
+    }
+
+    fn model_or_mistakes(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
+        if short::is_long(root) {
+            return self.long(root, self.directory.as_deref(), as_written);
+        }
+        let short = short::read(root)?;
+        let text = short::expanded(root, &short);
+        let text = Text::file(format!("{} (in full)", self.origin), text);
+        let long = toml::parse(&text).map_err(|error| vec![error])?;
+        let model = self.long(&long, None, true)?;
+        Ok(Model {
+            fencing: Some(short.fencing),
+            line: short::line(&short),
+            short: Some(Arc::new(short)),
+            ..model
+        })
+    }
+
+    /// The text of the long form of a tree: what a short form stands for, or nothing for a long one.
+    pub(super) fn expanded(root: &Node) -> Result<Option<String>, Vec<SpecError>> {
+        if short::is_long(root) {
+            return Ok(None);
+        }
+        let short = short::read(root)?;
+        Ok(Some(short::expanded(root, &short)))
+    }
+
+    fn long(
+        &self,
+        root: &Node,
+        directory: Option<&Path>,
+        as_written: bool,
+    ) -> Result<Model, Vec<SpecError>> {
+        let mut errors = Errors::default();
+        let read = long::read(root, directory, &self.parses, as_written, &mut errors);
+        let program = fencepost_language::resolve(&read.page).map_err(|found| {
+            let found = found.iter().filter(|found| read.stands_alone(found));
+            errors.extend(found.map(|found| mistake(&read, root, found)));
+        });
+        match program {
+            Ok(program) => errors.unless(|| Model {
+                bounds: [read.bounds, program.assumptions()].concat(),
+                program: Arc::new(program),
+                sources: read.sources.into(),
+                fencing: read.fencing,
+                line: read.line,
+                short: None,
+                set: setting::numbers(root),
+                format: self.format,
+                expected: PropertySet::EMPTY,
+                expected_unknown: PropertySet::EMPTY,
+            }),
+            Err(()) => Err(errors.sorted()),
+        }
+    }
+}
+
+/// What the resolver found, in the file that a person wrote.
+fn mistake(read: &long::Read, root: &Node, found: &Located) -> SpecError {
+    let source = found
+        .source
+        .and_then(|source| read.sources.get(usize::from(source)));
+    let place = found
+        .parameter
+        .and_then(|place| read.places.get(usize::try_from(place).ok()?));
+    let diagnostic = &found.diagnostic;
+    match (source, place) {
+        (Some(source), place) => {
+            let error = source.mistake(diagnostic);
+            match (&found.beside, place) {
+                (Some((span, label)), _) => error.beside(&source.place(span), &**label),
+                (None, Some(place)) => error.beside(place, ""),
+                (None, None) => error,
+            }
+        }
+        (None, Some(place)) => {
+            let error = SpecError::at(place, &*diagnostic.title, &*diagnostic.label);
+            told(error, diagnostic)
+        }
+        (None, None) => {
+            let error = SpecError::new(&*diagnostic.title).in_file(&root.place.text().origin);
+            told(error, diagnostic)
+        }
+    }
+}

@@ -1,0 +1,294 @@
+//! A model file: read, checked, and ready to give programs.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use fencepost_language::document::node::{Entry, Node};
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{Errors, Override, Quantity, SpecError, Text, kind, read, toml};
+use fencepost_language::program::Program;
+
+use super::code::Parses;
+use super::file_format::FileFormat;
+use super::formatted::Formatted;
+use super::model::{Maker, Model};
+use super::origin::is_built_in;
+use super::settings::Settings;
+use super::variant::{self, Variant};
+use super::{form, setting, short};
+
+/// How late the changes of a schedule are: after the model, before the command line.
+const SCHEDULE: usize = 1;
+
+/// How late the first override is: after the model, and the variant or the schedule.
+const FIRST_OVERRIDE: usize = 2;
+
+/// A model file in either form that has been read and checked, its variants included.
+#[derive(Clone, Debug)]
+pub struct ModelFile {
+    /// The path it was read from, or what stands for it.
+    pub origin: String,
+    /// The name of the model.
+    pub name: String,
+    /// What it models, in one line; empty if the file does not say.
+    pub summary: String,
+    /// Where the system is described; empty if the file does not say.
+    pub source: String,
+    /// The variants, in the order of the file.
+    pub variants: Vec<Variant>,
+    document: Node,
+    maker: Arc<Maker>,
+}
+
+impl ModelFile {
+    /// Reads a model file from its text; `origin` is what messages call it.
+    ///
+    /// # Errors
+    /// All mistakes in the model and in its variants, in the order of their places.
+    pub fn parse(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
+        ModelFile::of_text(origin, text, None)
+    }
+
+    /// Reads a model file from disk, and files with code that lie beside it.
+    ///
+    /// # Errors
+    /// If the file cannot be read, is longer than 1 MiB or not UTF-8, or has mistakes in it.
+    pub fn read(path: &Path) -> Result<ModelFile, Vec<SpecError>> {
+        let text = read::text(path, "the model file").map_err(|error| vec![error])?;
+        let directory = path.parent().unwrap_or(Path::new(""));
+        ModelFile::of_text(&path.display().to_string(), &text, Some(directory))
+    }
+
+    fn of_text(
+        origin: &str,
+        text: &str,
+        directory: Option<&Path>,
+    ) -> Result<ModelFile, Vec<SpecError>> {
+        let document = toml::parse(&Text::file(origin, text)).map_err(|error| vec![error])?;
+        kind::no_schedule(&document).map_err(|error| vec![error])?;
+        let maker = Arc::new(Maker {
+            origin: origin.to_string(),
+            directory: directory.map(Path::to_path_buf),
+            parses: Parses::default(),
+            format: FileFormat::of(&document).map_err(|error| vec![error])?,
+        });
+        let mut errors = Errors::default();
+        if let Err(mistakes) = maker.as_written(&document) {
+            errors.extend(mistakes);
+        }
+        let model = |root: &Node| maker.model(root);
+        let variants = variant::read_all(&document, &model, &mut errors);
+        let words = |key| {
+            let words = document.entry(key).and_then(|entry| entry.node.text());
+            words.unwrap_or_default().to_string()
+        };
+        let (name, summary, source) = (words("name"), words("summary"), words("source"));
+        errors.unless(|| ModelFile {
+            origin: origin.to_string(),
+            name,
+            summary,
+            source,
+            variants,
+            document,
+            maker,
+        })
+    }
+
+    /// The word that names this model on the command line.
+    #[must_use]
+    pub fn argument(&self) -> &str {
+        if is_built_in(&self.origin) {
+            &self.name
+        } else {
+            &self.origin
+        }
+    }
+
+    /// The program of a variant, or of the model itself: the model first, then what the variant sets,
+    /// then the overrides in their order.
+    ///
+    /// # Errors
+    /// If there is no such variant, or if an override does not fit.
+    pub fn program(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Arc<Program>, Vec<SpecError>> {
+        let model = self.model(variant, overrides)?;
+        Ok(model.program)
+    }
+
+    /// As [`ModelFile::program`], with where its code stands, what bounds it, and its fencing rule.
+    ///
+    /// # Errors
+    /// As [`ModelFile::program`].
+    pub fn model(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Model, Vec<SpecError>> {
+        let document = self.changed(variant, overrides);
+        let model = self.maker.model(&document.map_err(|error| vec![error])?);
+        let mut model = model.map_err(|errors| self.blamed(errors, variant, overrides))?;
+        if let (Some(name), []) = (variant, overrides) {
+            let variant = self.variant(name).map_err(|error| vec![error])?;
+            model.expected = variant.expect.keys().copied().collect();
+            model.expected_unknown = variant.expect_unknown;
+        }
+        Ok(model)
+    }
+
+    /// What is set in a variant with these overrides.
+    ///
+    /// # Errors
+    /// If there is no such variant, or if the model has no such key.
+    pub fn settings(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Settings, SpecError> {
+        Ok(Settings::of(&self.changed(variant, overrides)?))
+    }
+
+    /// The file has no mistakes as it stands: what is wrong follows from the first override without which
+    /// all was well.
+    fn blamed(
+        &self,
+        errors: Vec<SpecError>,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Vec<SpecError> {
+        let is_wrong = |change: &usize| {
+            let document = self.changed(variant, &overrides[..=*change]);
+            document.is_ok_and(|document| self.maker.model(&document).is_err())
+        };
+        match (0..overrides.len()).find(is_wrong) {
+            Some(change) => {
+                let place = &overrides[change].entry().node.place;
+                let errors = errors.into_iter();
+                errors.map(|error| error.because_of(place)).collect()
+            }
+            None => errors,
+        }
+    }
+
+    /// The program of a schedule: the model first, then what the schedule sets, then the overrides in
+    /// their order.
+    ///
+    /// # Errors
+    /// If something that is set does not fit.
+    pub fn of_schedule(
+        &self,
+        set: &[Entry],
+        overrides: &[Override],
+    ) -> Result<Model, Vec<SpecError>> {
+        let mut document = self.document.clone();
+        let mut entries = set.iter();
+        let set = entries.try_for_each(|entry| form::apply(&mut document, entry, SCHEDULE));
+        let changed = set.and_then(|()| overridden(document, overrides));
+        self.maker.model(&changed.map_err(|error| vec![error])?)
+    }
+
+    /// The text of the long form of a variant with these overrides: a whole model file, laid out as it
+    /// should be. A model in the long form is its own text.
+    ///
+    /// # Errors
+    /// As [`ModelFile::program`].
+    pub fn expanded(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<String, Vec<SpecError>> {
+        let document = self
+            .changed(variant, overrides)
+            .map_err(|error| vec![error])?;
+        self.maker.model(&document)?;
+        match Maker::expanded(&document)? {
+            Some(text) => Ok(Formatted::of_text(&self.origin, text)?.after),
+            None => Ok(self.document.place.text().content.clone()),
+        }
+    }
+
+    /// Whether the file is in the short form: a shorthand for a longer text.
+    #[must_use]
+    pub fn is_short(&self) -> bool {
+        !short::is_long(&self.document)
+    }
+
+    /// The keys of this model that can be set, as `--set` takes them, in the order of the file. Those of
+    /// the short form are the same in every model.
+    #[must_use]
+    pub fn parameters(&self) -> Vec<String> {
+        if self.is_short() {
+            Vec::new()
+        } else {
+            setting::settable(&self.document)
+        }
+    }
+
+    /// What a word of a sweep stands for in this model, if it takes numbers: a whole key, a short name,
+    /// or, in the long form, a parameter.
+    pub fn quantity(&self, word: &str) -> Option<Quantity> {
+        if self.is_short() {
+            return Quantity::named(word);
+        }
+        let key = match word {
+            "pause" => "adversary.pauses.length",
+            "pauses" => "adversary.pauses.count",
+            word => word,
+        };
+        let key = key.to_string();
+        let range = setting::range(&self.document, &key)?;
+        let known = Quantity::named(&key).filter(|known| known.key == key);
+        let unnamed = Quantity {
+            short: word.to_string(),
+            what: format!("value of `{key}`"),
+            unit: "",
+            range,
+            key,
+        };
+        Some(known.unwrap_or(unnamed))
+    }
+
+    /// The variant of this name.
+    ///
+    /// # Errors
+    /// If there is none.
+    pub fn variant(&self, name: &str) -> Result<&Variant, SpecError> {
+        let found = self.variants.iter().find(|variant| variant.name == name);
+        found.ok_or_else(|| self.no_variant(name))
+    }
+
+    fn no_variant(&self, name: &str) -> SpecError {
+        let names = || self.variants.iter().map(|variant| variant.name.as_str());
+        let error = SpecError::new(format!(
+            "{} has no variant {}",
+            quoted(&self.name),
+            quoted(name)
+        ))
+        .in_file(&self.origin);
+        if self.variants.is_empty() {
+            error.note("it has no variants at all")
+        } else {
+            error
+                .note(format!("its variants are {}", listed(names(), "and")))
+                .help(did_you_mean(name, names()))
+        }
+    }
+
+    /// The tree of a variant with these overrides.
+    fn changed(&self, variant: Option<&str>, overrides: &[Override]) -> Result<Node, SpecError> {
+        let mut document = self.document.clone();
+        if let Some(name) = variant {
+            self.variant(name)?.apply(&mut document)?;
+        }
+        overridden(document, overrides)
+    }
+}
+
+fn overridden(mut document: Node, overrides: &[Override]) -> Result<Node, SpecError> {
+    for (layer, change) in (FIRST_OVERRIDE..).zip(overrides) {
+        form::apply(&mut document, change.entry(), layer)?;
+    }
+    Ok(document)
+}

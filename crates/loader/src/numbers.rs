@@ -1,0 +1,81 @@
+//! The numbers of a model, for who works with them: sweeps, schedules, the study guide.
+
+use fencepost_language::program::{Bound, ClientId, Ticks};
+
+use super::Model;
+use super::short::{Arrival, Expiry, Short};
+
+impl Model {
+    /// The clients, in order.
+    pub fn client_ids(&self) -> impl DoubleEndedIterator<Item = ClientId> + use<> {
+        (0..self.program.clients.len()).filter_map(|client| ClientId::try_from(client).ok())
+    }
+
+    /// How long a lease of the first lock lasts at most, in ticks; 0 without a lock, or if leases do not
+    /// end by themselves.
+    #[must_use]
+    pub fn ttl(&self) -> Ticks {
+        self.program
+            .locks
+            .first()
+            .and_then(|lock| lock.longest)
+            .unwrap_or(0)
+    }
+
+    /// How many servers the first lock has; none without a lock.
+    #[must_use]
+    pub fn servers(&self) -> u8 {
+        let lock = self.program.locks.first();
+        lock.map_or(0, |lock| {
+            self.program.services[usize::from(lock.service)].servers
+        })
+    }
+
+    /// How many servers of the first lock make a holder; none without a lock.
+    #[must_use]
+    pub fn quorum(&self) -> u8 {
+        self.program.locks.first().map_or(0, |lock| lock.quorum)
+    }
+
+    /// The longest pause that any rule allows, in ticks; nothing if one has no bound.
+    #[must_use]
+    pub fn longest_pause(&self) -> Option<Ticks> {
+        let lengths = self.program.adversary.pauses.iter().map(|rule| rule.length);
+        lengths.collect::<Option<Vec<_>>>()?.into_iter().max()
+    }
+
+    /// Every key of the page that takes a number, and the number; what has no bound is no number.
+    #[must_use]
+    pub fn numbers(&self) -> Vec<(String, u16)> {
+        match &self.short {
+            Some(short) => of_short(short),
+            None => self.set.clone(),
+        }
+    }
+}
+
+fn of_short(short: &Short) -> Vec<(String, u16)> {
+    let lock = &short.lock;
+    let ttl = Some(lock.ttl).filter(|_| lock.expiry == Expiry::Clock);
+    let of_the_model = [
+        ("lock.servers", Some(u16::from(lock.servers))),
+        ("lock.ttl", ttl),
+        ("adversary.pauses.count", short.pauses.count),
+        ("adversary.pauses.length", short.pauses.length),
+    ];
+    let of_the_model = of_the_model.map(|(key, value)| (key.to_string(), value));
+    let of_clients = short.clients.iter().flat_map(|client| {
+        let arrives: Bound = match client.arrives {
+            Arrival::At(tick) => Some(tick),
+            Arrival::Any => None,
+        };
+        let numbers = [
+            ("arrives", arrives),
+            ("rounds", client.rounds),
+            ("attempts", client.attempts),
+        ];
+        numbers.map(|(key, value)| (format!("client.{}.{key}", client.name), value))
+    });
+    let all = of_the_model.into_iter().chain(of_clients);
+    all.filter_map(|(key, value)| Some((key, value?))).collect()
+}

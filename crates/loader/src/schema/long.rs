@@ -1,0 +1,305 @@
+//! The long form. What names stand for, and what is in code, is beyond a schema.
+
+use fencepost_language::document::client::MOST_CLIENTS;
+use fencepost_language::document::keys::{VARIANT, range};
+use serde_json::{Value, json};
+
+use super::parts::{
+    bound, budget, client_name, described, expectations, file_format, kebab_case, list, number,
+    one_of, table, words,
+};
+use crate::keys;
+use crate::library::{PIECES, Piece, Wanted};
+
+/// A whole file in the long form.
+pub(super) fn model() -> Value {
+    table(&keys::model(), &["name", "service", "client"], of_model)
+}
+
+fn of_model(key: &str) -> Value {
+    match key {
+        "format" => file_format(true),
+        "name" => described(kebab_case(), "The name of the model."),
+        "summary" => described(words(), "What it models, in one line."),
+        "source" => described(words(), "Where the system is described."),
+        "bounds" => described(
+            json!({ "type": "array", "items": words() }),
+            "What the model leaves out, one phrase each: nothing is proved beyond it.",
+        ),
+        "parameter" => described(
+            named(parameter()),
+            "Constants of a check: numbers, yes or no, or one of several words.",
+        ),
+        "service" => described(
+            named(service()),
+            "Servers with the same state and operations.",
+        ),
+        "client" => described(named(client()), "Who can hold the lock, and what it does."),
+        "node" => described(
+            named(table(keys::NODE, &[], of_code)),
+            "Variables that all clients on a node share.",
+        ),
+        "network" => described(
+            json!({ "type": "object" }),
+            "How messages travel: `delay` and `reorder`, of all or of a service. What goes wrong: `loss`, \
+             `lost-answers` and `duplicates`, of all, of a service, or of an operation; `partition`, of all.",
+        ),
+        "clock" => described(clock(), "Clocks that differ from true time."),
+        "adversary" => described(adversary(), "The faults there may be."),
+        "variant" => described(
+            json!({ "type": "array", "items": table(VARIANT, &["name"], of_variant) }),
+            "The same model with a few values changed, and the verdicts it deserves.",
+        ),
+        _ => Value::Bool(true),
+    }
+}
+
+/// A table whose keys are names.
+fn named(items: Value) -> Value {
+    json!({ "type": "object", "additionalProperties": items })
+}
+
+fn parameter() -> Value {
+    json!({ "anyOf": [constant(), table(keys::CHOICE, &["value"], of_choice)] })
+}
+
+fn constant() -> Value {
+    json!({ "type": ["integer", "boolean"] })
+}
+
+fn of_choice(key: &str) -> Value {
+    match key {
+        "value" => described(
+            json!({ "type": ["integer", "boolean", "string"] }),
+            "The value, one of the words if there are any.",
+        ),
+        "one-of" => described(
+            json!({ "type": "array", "items": words(), "minItems": 1 }),
+            "The words that it chooses from.",
+        ),
+        _ => Value::Bool(true),
+    }
+}
+
+/// A number, or the parameter or expression that stands for it.
+fn worked_out(range: &std::ops::RangeInclusive<u16>) -> Value {
+    json!({ "anyOf": [number(range), words()] })
+}
+
+fn service() -> Value {
+    let plain = table(&keys::service(None), &[], of_service);
+    let with = |piece: &&Piece| {
+        let required: Vec<&str> = piece.parameters.iter().filter_map(must_be_told).collect();
+        let keys = keys::service(Some(piece));
+        let mut schema = table(&keys, &[&["use"], &required[..]].concat(), of_service);
+        schema["properties"]["use"] = json!({ "const": piece.name });
+        schema
+    };
+    let pieces = PIECES.iter().map(with);
+    let without = json!({ "not": { "required": ["use"] } });
+    let plain = json!({ "allOf": [plain, without] });
+    json!({ "anyOf": std::iter::once(plain).chain(pieces).collect::<Vec<_>>() })
+}
+
+fn must_be_told(wanted: &Wanted) -> Option<&'static str> {
+    wanted.default.is_none().then_some(wanted.key.name)
+}
+
+fn of_service(key: &str) -> Value {
+    match key {
+        "servers" => described(
+            worked_out(&range::SERVERS),
+            "How many servers it has; one if nothing is said.",
+        ),
+        "quorum" => described(
+            worked_out(&range::SERVERS),
+            "How many servers make a holder: `majority`, a number, or an expression.",
+        ),
+        _ => of_code(key),
+    }
+}
+
+fn client() -> Value {
+    table(&keys::client(None), &[], of_client)
+}
+
+fn of_client(key: &str) -> Value {
+    match key {
+        "copies" => described(copies(), "How many there are, or their names."),
+        "on" => described(words(), "The node that its copies share."),
+        "pace" => described(one_of(["any"]), "`any`: it may be slow, which is no fault."),
+        _ => of_code(key),
+    }
+}
+
+fn copies() -> Value {
+    let name = json!({ "type": "string", "pattern": client_name() });
+    let with_parameters = json!({
+        "type": "object",
+        "properties": { "name": name },
+        "required": ["name"],
+        "additionalProperties": { "type": ["integer", "boolean", "string"] },
+    });
+    let most = u16::try_from(MOST_CLIENTS).unwrap_or(u16::MAX);
+    json!({ "anyOf": [
+        worked_out(&(1..=most)),
+        list(json!({ "anyOf": [name, with_parameters] }), MOST_CLIENTS),
+    ] })
+}
+
+fn of_code(key: &str) -> Value {
+    match key {
+        "code" => described(words(), "What it does, between `'''` and `'''`."),
+        "file" => described(words(), "A file with the code, beside this one."),
+        "use" => described(
+            one_of(PIECES.map(|piece| piece.name)),
+            "A piece of the library.",
+        ),
+        "ttl" => described(worked_out(&(0..=keys::LARGEST)), "The length of a lease."),
+        "expiry" => described(words(), "`clock` (default) or `never`."),
+        "fencing" => described(words(), "The rule by which it refuses writes."),
+        _ => Value::Bool(true),
+    }
+}
+
+/// What is said of everybody's clocks, and of those of one name.
+fn clock() -> Value {
+    let own = table(keys::CLOCK, &[], of_clock);
+    json!({
+        "type": "object",
+        "properties": own["properties"],
+        "additionalProperties": own,
+    })
+}
+
+fn of_clock(key: &str) -> Value {
+    let rate = json!({ "type": ["string", "integer"] });
+    match key {
+        "offset" => described(
+            json!({ "anyOf": [
+                worked_out(&keys::CLOCK_TICKS),
+                { "type": "array", "items": { "type": ["integer", "string"] }, "minItems": 1 },
+            ] }),
+            "How many ticks clocks are apart at most; a list of what each may be ahead of true time; or \
+             `any`, where no code reads a clock.",
+        ),
+        "rate" => described(
+            json!({ "anyOf": [rate, { "type": "array", "items": rate, "minItems": 1 }] }),
+            "How fast clocks may run: one of these rates, such as `9/8`, from the beginning on.",
+        ),
+        "jump" => described(
+            table(keys::JUMP, &["times"], of_jump),
+            "How clocks jump. Each jump is a fault.",
+        ),
+        _ => Value::Bool(true),
+    }
+}
+
+fn of_jump(key: &str) -> Value {
+    match key {
+        "ahead" => described(
+            worked_out(&keys::CLOCK_TICKS),
+            "By how many ticks at most ahead.",
+        ),
+        "back" => described(
+            worked_out(&keys::CLOCK_TICKS),
+            "By how many ticks at most back.",
+        ),
+        "times" => described(bound(&keys::JUMPS), "How often in all."),
+        _ => Value::Bool(true),
+    }
+}
+
+fn adversary() -> Value {
+    json!({
+        "type": "object",
+        "properties": {
+            "pauses": pauses(),
+            "crash": described(
+                budget(&keys::BUDGET),
+                "How often a server or a client may crash, and come back when it likes or never.",
+            ),
+            "restart": described(
+                budget(&keys::BUDGET),
+                "How often a server or a client may stop and begin anew at once.",
+            ),
+        },
+        "additionalProperties": { "type": "object" },
+    })
+}
+
+fn pauses() -> Value {
+    let rule = table(keys::PAUSES, &["count", "length"], of_pauses);
+    json!({
+        "anyOf": [one_of(["any", "none"]), rule, { "type": "array", "items": rule }],
+        "description": "How often and how long clients may stop between two steps without noticing.",
+    })
+}
+
+fn of_pauses(key: &str) -> Value {
+    match key {
+        "count" => described(
+            bound(&(0..=*range::PAUSE_COUNT.end())),
+            "How many pauses there are at most.",
+        ),
+        "length" => described(
+            bound(&range::PAUSE_LENGTH),
+            "How many ticks a pause lasts at most.",
+        ),
+        "of" => described(
+            json!({ "anyOf": [words(), { "type": "array", "items": words() }] }),
+            "Who may be paused: kinds of clients, clients, nodes, threads.",
+        ),
+        _ => Value::Bool(true),
+    }
+}
+
+fn of_variant(key: &str) -> Value {
+    match key {
+        "name" => described(words(), "The name of the variant."),
+        "summary" => described(words(), "What is different, in one line."),
+        "set" => described(
+            json!({ "type": "object" }),
+            "The values that are different: parameters, and other keys with their whole dotted name in \
+             quotes.",
+        ),
+        "expect" => described(expectations(), "The verdict that each property deserves."),
+        _ => Value::Bool(true),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use fencepost_language::document::keys::{Key, names};
+
+    /// A key that the parser learns has to be described here too.
+    #[test]
+    fn every_key_is_described() {
+        type Of = fn(&str) -> Value;
+        let [model, service, client] = [
+            keys::model(),
+            PIECES
+                .iter()
+                .flat_map(|piece| keys::service(Some(piece)))
+                .collect(),
+            keys::client(None),
+        ];
+        let tables: [(&[Key], Of); 9] = [
+            (&model, of_model),
+            (&service, of_service),
+            (&client, of_client),
+            (keys::NODE, of_code),
+            (keys::CHOICE, of_choice),
+            (keys::PAUSES, of_pauses),
+            (keys::CLOCK, of_clock),
+            (keys::JUMP, of_jump),
+            (VARIANT, of_variant),
+        ];
+        for (keys, of) in tables {
+            for key in names(keys) {
+                assert!(of(key)["description"].is_string(), "{key}");
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! What both forms are described with.
+
+use fencepost_language::document::client;
+use fencepost_language::document::keys::{Key, names};
+use fencepost_semantics::property::Property;
+use serde_json::{Map, Value, json};
+
+use crate::expectation::{UNKNOWN, fits};
+use crate::{ExpectedVerdict, FileFormat};
+
+/// A table with these keys and no others.
+pub(super) fn table(keys: &[Key], required: &[&str], of: impl Fn(&str) -> Value) -> Value {
+    let properties: Map<_, _> = names(keys)
+        .map(|name| (name.to_string(), of(name)))
+        .collect();
+    json!({
+        "type": "object",
+        "properties": properties,
+        "required": required,
+        "additionalProperties": false,
+    })
+}
+
+/// The verdicts that can be expected of each property.
+pub(super) fn expectations() -> Value {
+    let properties: Map<_, _> = Property::ALL
+        .into_iter()
+        .map(|property| {
+            let verdicts = ExpectedVerdict::ALL
+                .into_iter()
+                .filter(|verdict| fits(*verdict, property))
+                .map(ExpectedVerdict::word)
+                .chain([UNKNOWN]);
+            let meaning = format!("Proved: {}.", property.promise());
+            (
+                property.name().to_string(),
+                described(one_of(verdicts), &meaning),
+            )
+        })
+        .collect();
+    json!({ "type": "object", "properties": properties, "additionalProperties": false })
+}
+
+pub(super) fn file_format(is_long: bool) -> Value {
+    described(
+        number(&FileFormat::range(is_long)),
+        "The file format. Properties added in later formats only produce warnings.",
+    )
+}
+
+pub(super) fn described(mut schema: Value, description: &str) -> Value {
+    schema["description"] = json!(description);
+    schema
+}
+
+pub(super) fn one_of(words: impl IntoIterator<Item = &'static str>) -> Value {
+    json!({ "enum": words.into_iter().collect::<Vec<_>>() })
+}
+
+pub(super) fn number(range: &std::ops::RangeInclusive<u16>) -> Value {
+    json!({ "type": "integer", "minimum": range.start(), "maximum": range.end() })
+}
+
+/// A number, or `any` for no bound.
+pub(super) fn bound(range: &std::ops::RangeInclusive<u16>) -> Value {
+    json!({ "anyOf": [{ "const": "any" }, number(range)] })
+}
+
+/// How often something may happen.
+pub(super) fn budget(range: &std::ops::RangeInclusive<u16>) -> Value {
+    json!({ "anyOf": [one_of(["any", "none"]), number(range)] })
+}
+
+pub(super) fn list(items: Value, most: usize) -> Value {
+    json!({ "type": "array", "items": items, "minItems": 1, "maxItems": most })
+}
+
+pub(super) fn words() -> Value {
+    json!({ "type": "string", "pattern": r"\S" })
+}
+
+pub(super) fn kebab_case() -> Value {
+    json!({ "type": "string", "pattern": "^[a-z0-9]+(-[a-z0-9]+)*$" })
+}
+
+pub(super) fn client_name() -> String {
+    format!("^[A-Za-z][A-Za-z0-9_-]{{0,{}}}$", client::LONGEST_NAME - 1)
+}

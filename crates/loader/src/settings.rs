@@ -1,0 +1,139 @@
+//! What is set in a model, key by key: it tells its variants apart.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use fencepost_language::document::node::{Node, Value};
+
+/// Tables that say what can go wrong, in contrast to what the system does.
+const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
+
+/// Tables that are said by the keys in them: `--set fence=reads`, not `--set parameter.fence.value=reads`.
+const UNSAID: [&str; 2] = ["parameter", "service"];
+
+/// The values of a model by their keys, both as `--set` takes them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Settings(BTreeMap<String, String>);
+
+/// A value that one model has, and another has not.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Change {
+    /// Its key.
+    pub key: String,
+    /// The value, as TOML; none if the key has to go.
+    pub value: Option<String>,
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.value {
+            Some(value) => write!(f, "{} = {value}", self.key),
+            None => write!(f, "no {}", self.key),
+        }
+    }
+}
+
+impl Settings {
+    pub(super) fn of(root: &Node) -> Settings {
+        let mut settings = Settings::default();
+        let entries = root.table().into_iter().flat_map(|table| &table.entries);
+        for entry in entries.filter(|entry| entry.key != "variant") {
+            settings.collect(vec![&entry.key], &entry.node);
+        }
+        settings
+    }
+
+    fn collect<'a>(&mut self, path: Vec<&'a str>, node: &'a Node) {
+        let below = |key: &'a str| [&path[..], &[key]].concat();
+        match &node.value {
+            Value::Table(table) => {
+                for entry in &table.entries {
+                    self.collect(below(&entry.key), &entry.node);
+                }
+            }
+            Value::List(list) if list.iter().any(|item| name(item).is_some()) => {
+                for item in list {
+                    self.collect(below(name(item).unwrap_or_default()), item);
+                }
+            }
+            value => {
+                self.0.insert(said(&path), value.written());
+            }
+        }
+    }
+
+    /// What can go wrong in this model: the keys, each with its value.
+    pub fn faults(&self) -> impl Iterator<Item = (&str, &str)> {
+        let all = self.0.iter();
+        all.filter(|(key, _)| is_fault(key))
+            .map(|(key, value)| (&**key, &**value))
+    }
+
+    /// What has to be changed to get from here to there.
+    #[must_use]
+    pub fn changes_to(&self, other: &Settings) -> Vec<Change> {
+        let change = |key: &String, value| Change {
+            key: key.clone(),
+            value,
+        };
+        let differs = |(key, value): &(&String, &String)| self.0.get(*key) != Some(*value);
+        let put = other.0.iter().filter(differs);
+        let put = put.map(|(key, value)| change(key, Some(value.clone())));
+        let gone = self.0.keys().filter(|key| !other.0.contains_key(*key));
+        put.chain(gone.map(|key| change(key, None))).collect()
+    }
+}
+
+impl Change {
+    /// Whether it is about what can go wrong, which nobody can choose.
+    #[must_use]
+    pub fn is_of_faults(&self) -> bool {
+        is_fault(&self.key)
+    }
+}
+
+fn is_fault(key: &str) -> bool {
+    let table = key.split('.').next().unwrap_or_default();
+    FAULTS.contains(&table)
+}
+
+/// What a table in a list is called.
+fn name(node: &Node) -> Option<&str> {
+    node.entry("name")?.node.text()
+}
+
+/// The key that stands for a path in the file.
+fn said(path: &[&str]) -> String {
+    let path = match path {
+        [table, rest @ ..] if UNSAID.contains(table) => rest,
+        path => path,
+    };
+    let path = match path {
+        [rest @ .., "value"] => rest,
+        path => path,
+    };
+    path.join(".")
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_test_support::catalogue;
+
+    fn changes(model: &str, from: &str, to: &str) -> Vec<String> {
+        let file = crate::ModelFile::parse(model, catalogue::text(model)).unwrap();
+        let settings = |variant| file.settings(Some(variant), &[]).unwrap();
+        let changes = settings(from).changes_to(&settings(to));
+        changes.iter().map(ToString::to_string).collect()
+    }
+
+    #[test]
+    fn variants_differ_in_what_they_set() {
+        assert_eq!(
+            changes("study-guide", "unfenced", "fenced"),
+            [r#"resource.fencing = "on""#]
+        );
+        let there = changes("no-expiry", "unfenced", "no-pauses");
+        let back = changes("no-expiry", "no-pauses", "unfenced");
+        assert_eq!((there.len(), back.len()), (1, 1));
+    }
+}

@@ -1,0 +1,38 @@
+//! How often clients work and ask: what limits a claim about a short form, beside the adversary's budgets.
+
+use fencepost_language::document::words::counted;
+use fencepost_language::program::Bound;
+
+use super::shape::{ClientSetup, Short};
+
+/// These bounds, one phrase each.
+pub(super) fn of(short: &Short) -> Vec<String> {
+    let rounds = per_client(short, "round", |client| client.rounds);
+    let attempts = per_client(short, "attempt a round", |client| client.attempts);
+    rounds.into_iter().chain(attempts).collect()
+}
+
+/// One phrase if the bound is the same for all clients, otherwise one for each that has one.
+fn per_client(short: &Short, what: &str, bound: impl Fn(&ClientSetup) -> Bound) -> Vec<String> {
+    let first = short.clients.first().and_then(&bound);
+    match first {
+        Some(most) if short.clients.iter().all(|client| bound(client) == first) => {
+            vec![format!("at most {} for each client", often(most, what))]
+        }
+        _ => {
+            let phrase = |client: &ClientSetup| {
+                let most = bound(client)?;
+                Some(format!("at most {} for {}", often(most, what), client.name))
+            };
+            short.clients.iter().filter_map(phrase).collect()
+        }
+    }
+}
+
+/// "1 round", "2 rounds", "2 attempts a round".
+pub(super) fn often(number: u16, what: &str) -> String {
+    let (noun, rest) = what.split_once(' ').unwrap_or((what, ""));
+    format!("{} {rest}", counted(number, noun))
+        .trim_end()
+        .to_string()
+}

@@ -1,0 +1,274 @@
+//! A client's list of steps as a program.
+
+use super::shape::{Arrival, ClientSetup, Short, Step};
+use super::steps;
+use crate::fencing::Fencing;
+
+/// The code of a client.
+pub(super) fn code(short: &Short, client: &ClientSetup) -> String {
+    let mut code = Code {
+        short,
+        client,
+        lines: Vec::new(),
+        depth: 0,
+    };
+    code.state();
+    code.arrival();
+    code.rounds();
+    let text = code.lines.join("\n") + "\n";
+    if short.fencing == Fencing::Owner {
+        // Lock and value are one service.
+        text.replace("lock.", "store.")
+    } else {
+        text
+    }
+}
+
+/// What has been written so far, and how far it is indented.
+struct Code<'a> {
+    short: &'a Short,
+    client: &'a ClientSetup,
+    lines: Vec<String>,
+    depth: usize,
+}
+
+impl Code<'_> {
+    fn line(&mut self, line: &str) {
+        let indented = format!("{}{line}", "  ".repeat(self.depth));
+        self.lines.push(indented.trim_end().to_string());
+    }
+
+    fn all(&mut self, lines: &[String]) {
+        for line in lines {
+            self.line(line);
+        }
+    }
+
+    fn state(&mut self) {
+        if self.looks_at_clock() {
+            self.line("state");
+            self.line("  deadline: timer              # when its lease is over, by its own clock");
+            self.line("");
+        }
+    }
+
+    fn looks_at_clock(&self) -> bool {
+        self.client.program.contains(&Step::CheckDeadline)
+    }
+
+    fn arrival(&mut self) {
+        match self.client.arrives {
+            Arrival::At(tick) if tick > 0 => {
+                self.line(&format!(
+                    "wait {tick}                        # it comes then"
+                ));
+            }
+            Arrival::At(_) | Arrival::Any => {}
+        }
+    }
+
+    fn rounds(&mut self) {
+        match self.client.rounds {
+            Some(1) => return self.round(),
+            Some(rounds) => self.line(&format!("repeat {rounds}")),
+            None => self.line("loop"),
+        }
+        self.depth += 1;
+        self.round();
+    }
+
+    fn round(&mut self) {
+        if self.client.arrives == Arrival::Any {
+            self.line("wait any                       # it comes when it likes");
+        }
+        if self.can_end_early() {
+            self.line("repeat 1                       # `break` ends the round");
+            self.depth += 1;
+            self.acquire();
+            self.work();
+            self.depth -= 1;
+        } else {
+            self.acquire();
+            self.work();
+        }
+        if !self.drops_in_release() {
+            self.line("drop");
+        }
+    }
+
+    fn acquire(&mut self) {
+        let heading = if self.looks_at_clock() {
+            "acquire, and look at the clock"
+        } else {
+            "acquire"
+        };
+        let mut lines = steps::lines(heading);
+        let Some(attempts) = self.client.attempts else {
+            return self.all(&lines);
+        };
+        if let Some(first) = lines.first_mut() {
+            *first = format!("repeat {attempts}");
+        }
+        self.all(&lines);
+        if self.can_end_early() {
+            self.line("if token is none               # it has asked often enough");
+            self.line("  break");
+        }
+    }
+
+    fn work(&mut self) {
+        for place in 1..self.client.program.len() {
+            let lines = self.step(place);
+            self.all(&lines);
+        }
+    }
+
+    /// One step after `acquire`.
+    fn step(&self, place: usize) -> Vec<String> {
+        let step = self.client.program[place];
+        let label = self.label(place);
+        let asks = step == Step::Write && self.short.fencing == Fencing::Ask;
+        let mut lines = Vec::new();
+        if asks {
+            let ask = steps::lines("ask");
+            let label = label.replacen("write", "ask", 1);
+            let ask = steps::relabelled(&ask, "ask", &label, self.width());
+            lines.extend(steps::giving_up(&ask, &self.way_out(place)));
+        }
+        let written = steps::lines(self.heading(place));
+        let written = steps::relabelled(&written, step.name(), &label, self.width());
+        lines.extend(self.asked_or_not(place, &written));
+        if step == Step::Release
+            && place + 1 == self.client.program.len()
+            && self.drops_in_release()
+        {
+            return dropping(&lines, &label);
+        }
+        lines
+    }
+
+    /// The step as it stands, or without a look at an answer that changes nothing.
+    fn asked_or_not(&self, place: usize, lines: &[String]) -> Vec<String> {
+        let goes_on_anyway = self.same_either_way(place) || !self.is_refused(place);
+        let checked = steps::giving_up(lines, &self.way_out(place));
+        match (steps::unasked(lines), self.refusal_condition(place)) {
+            (Some(unchecked), _) if goes_on_anyway => unchecked,
+            (Some(unchecked), Some(condition)) => {
+                steps::conditional(condition, &checked, &unchecked)
+            }
+            _ => checked,
+        }
+    }
+
+    /// The values of the `fencing` parameter under which the store can refuse this step, as code. The
+    /// client has to be right for all of them, because the expanded model lets users set the parameter.
+    fn refusal_condition(&self, place: usize) -> Option<&'static str> {
+        let fencing = self.short.fencing;
+        let has_parameter = fencing == Fencing::Off || fencing.compares_tokens();
+        match self.client.program[place] {
+            Step::Read if has_parameter => Some("fencing is reads"),
+            Step::Write | Step::Seal if has_parameter => Some("fencing is not off"),
+            _ => None,
+        }
+    }
+
+    /// Under which heading the library has the step.
+    fn heading(&self, place: usize) -> &'static str {
+        let step = self.client.program[place];
+        let writes_later = self.client.program[place..].contains(&Step::Write);
+        match (step, self.short.fencing) {
+            (Step::Read, Fencing::Cas) if writes_later => "read a version",
+            (Step::Read, Fencing::Cas | Fencing::Owner | Fencing::Ask) => "read in one store",
+            (Step::Write, Fencing::Cas) => "write over a version",
+            (Step::Write, Fencing::Owner) => "write in one store",
+            (Step::Write, Fencing::Ask) => "write with an answer",
+            (Step::Seal, Fencing::Cas | Fencing::Owner | Fencing::Ask) => "seal nothing",
+            _ => step.name(),
+        }
+    }
+
+    /// Whether there is an answer of no to this step.
+    fn is_refused(&self, place: usize) -> bool {
+        match self.client.program[place] {
+            Step::Read | Step::Seal => self.refusal_condition(place).is_some(),
+            // A store that asks has been asked a step before.
+            Step::Write => self.short.fencing != Fencing::Ask,
+            Step::Check | Step::CheckDeadline => true,
+            Step::Acquire | Step::Release => false,
+        }
+    }
+
+    /// Where a client goes on that learns in this step that it has lost the lock.
+    fn way_out(&self, place: usize) -> String {
+        match self.next_release(place) {
+            Some(release) => format!("go to {}", self.label(release)),
+            None => "break".into(),
+        }
+    }
+
+    fn next_release(&self, place: usize) -> Option<usize> {
+        let later = place + 1..self.client.program.len();
+        later
+            .into_iter()
+            .find(|later| self.client.program[*later] == Step::Release)
+    }
+
+    /// Whether the same comes next, whatever the answer to this step is.
+    fn same_either_way(&self, place: usize) -> bool {
+        let next = place + 1;
+        next == self.client.program.len() || self.next_release(place) == Some(next)
+    }
+
+    /// Whether a round can end before its last step.
+    fn can_end_early(&self) -> bool {
+        let steps = self.client.program.len();
+        let gives_up = (1..steps).any(|place| self.breaks(place));
+        gives_up || (self.client.attempts.is_some() && steps > 1)
+    }
+
+    fn breaks(&self, place: usize) -> bool {
+        let asks = self.client.program[place] == Step::Write && self.short.fencing == Fencing::Ask;
+        let looks = self.client.program[place] == Step::CheckDeadline;
+        let must_ask = asks || looks || (self.is_refused(place) && !self.same_either_way(place));
+        must_ask && self.next_release(place).is_none()
+    }
+
+    /// Whether a round ends with its last release and nowhere else.
+    fn drops_in_release(&self) -> bool {
+        self.client.program.last() == Some(&Step::Release) && !self.can_end_early()
+    }
+
+    /// The longest label after that of `acquire`, which stands in a loop of its own.
+    fn width(&self) -> usize {
+        let labels = (1..self.client.program.len()).map(|place| self.label(place).len());
+        labels.max().unwrap_or(0)
+    }
+
+    /// The label of a step: its name, and its number if it is not the first of that name.
+    fn label(&self, place: usize) -> String {
+        let step = self.client.program[place];
+        let before = self.client.program[..place].iter();
+        match before.filter(|other| **other == step).count() {
+            0 => step.name().to_string(),
+            before => format!("{}-{}", step.name(), before + 1),
+        }
+    }
+}
+
+/// The release that ends a round: the client acts as holder no more.
+fn dropping(lines: &[String], label: &str) -> Vec<String> {
+    let begin = format!("{label}:");
+    let mut dropping = Vec::new();
+    for line in lines {
+        match line.strip_prefix(&begin) {
+            Some(rest) => {
+                let code = rest.trim_start();
+                let indent = line.len() - code.len();
+                dropping.push(format!("{}drop", &line[..indent]));
+                dropping.push(format!("{:indent$}{code}", ""));
+            }
+            None => dropping.push(line.clone()),
+        }
+    }
+    dropping
+}

@@ -1,0 +1,237 @@
+//! The long form that a short one stands for, as the text of a whole model file.
+
+use fencepost_language::document::node::{Node, Value};
+
+use super::service::{self, Service};
+use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
+use super::{bounds, client};
+use crate::library::Wanted;
+
+/// A kind of client of the long form.
+struct Kind<'a> {
+    name: String,
+    copies: Vec<&'a ClientSetup>,
+    code: String,
+}
+
+/// The text of the long form; `root` is the tree of the short one.
+pub(crate) fn expanded(root: &Node, short: &Short) -> String {
+    let kinds = kinds(short);
+    let services = service::of(short);
+    let codes: Vec<String> = kinds.iter().map(|kind| kind.code.clone()).collect();
+    let mut file = File(String::new());
+    file.front_matter(root, &bounds::of(short));
+    file.parameters(short, &services);
+    let mut programs = File(String::new());
+    for service in &services {
+        programs.service(service, &codes);
+    }
+    for kind in &kinds {
+        programs.client(kind);
+    }
+    file.0 += &match short.seeded_fault {
+        Some(fault) => fault.apply(programs.0),
+        None => programs.0,
+    };
+    file.network(short, &services);
+    file.adversary(short);
+    file.0
+}
+
+/// The kinds of clients. Those that stand next to each other and are alike are copies of one kind, so
+/// that the order of the clients stays.
+fn kinds(short: &Short) -> Vec<Kind<'_>> {
+    let mut kinds: Vec<Kind<'_>> = Vec::new();
+    for client in &short.clients {
+        match kinds.last_mut() {
+            Some(kind) if kind.copies.iter().all(|other| are_alike(other, client)) => {
+                kind.copies.push(client);
+            }
+            _ => kinds.push(Kind {
+                name: String::new(),
+                copies: vec![client],
+                code: client::code(short, client),
+            }),
+        }
+    }
+    name_all(&mut kinds, short);
+    kinds
+}
+
+fn are_alike(one: &ClientSetup, other: &ClientSetup) -> bool {
+    let name = one.name.clone();
+    *one == ClientSetup {
+        name,
+        ..other.clone()
+    }
+}
+
+/// A client that is alone in its kind gives it its name.
+fn name_all(kinds: &mut [Kind<'_>], short: &Short) {
+    let mut taken: Vec<String> = short
+        .clients
+        .iter()
+        .map(|client| client.name.clone())
+        .collect();
+    for kind in kinds {
+        kind.name = match kind.copies[..] {
+            [only] => only.name.clone(),
+            _ => {
+                let numbered = (2..).map(|number| format!("worker-{number}"));
+                let mut names = std::iter::once("worker".to_string()).chain(numbered);
+                names.find(|name| !taken.contains(name)).unwrap_or_default()
+            }
+        };
+        taken.push(kind.name.clone());
+    }
+}
+
+/// The file as far as it is written.
+struct File(String);
+
+impl File {
+    fn line(&mut self, line: &str) {
+        self.0.push_str(line);
+        self.0.push('\n');
+    }
+
+    fn table(&mut self, name: &str) {
+        self.line("");
+        self.line(&format!("[{name}]"));
+    }
+
+    fn front_matter(&mut self, root: &Node, bounds: &[String]) {
+        for key in ["name", "summary", "source"] {
+            let words = root.entry(key).and_then(|entry| entry.node.text());
+            if let Some(words) = words {
+                self.line(&format!("{key:7} = {}", string(words)));
+            }
+        }
+        if !bounds.is_empty() {
+            let phrases: Vec<String> = bounds.iter().map(|phrase| string(phrase)).collect();
+            self.line(&format!("bounds  = [{}]", phrases.join(", ")));
+        }
+    }
+
+    fn parameters(&mut self, short: &Short, services: &[Service]) {
+        self.table("parameter");
+        let wanted = services.iter().flat_map(|service| service.piece.parameters);
+        for wanted in wanted {
+            let Wanted { key, one_of, .. } = wanted;
+            let name = key.name;
+            if one_of.is_empty() {
+                self.line(&format!("{name:7} = {}", short.lock.ttl));
+                continue;
+            }
+            let value = match name {
+                "expiry" => expiry(short),
+                _ => short.fencing.name(),
+            };
+            let words: Vec<String> = one_of.iter().map(|word| string(word)).collect();
+            self.line(&format!(
+                "{name:7} = {{ value = {}, one-of = [{}] }}",
+                string(value),
+                words.join(", ")
+            ));
+        }
+    }
+
+    fn service(&mut self, service: &Service, clients: &[String]) {
+        self.table(&format!("service.{}", service.name));
+        if service.servers > 1 {
+            self.line(&format!("servers = {}", service.servers));
+            self.line("quorum  = \"majority\"");
+        }
+        self.code(&service.code(clients));
+    }
+
+    fn client(&mut self, kind: &Kind<'_>) {
+        self.table(&format!("client.{}", kind.name));
+        if kind.copies.len() > 1 {
+            let names: Vec<String> = kind.copies.iter().map(|copy| string(&copy.name)).collect();
+            self.line(&format!("copies = [{}]", names.join(", ")));
+        }
+        self.code(&kind.code);
+    }
+
+    fn code(&mut self, code: &str) {
+        self.line("code = '''");
+        self.0.push_str(code);
+        self.line("'''");
+    }
+
+    /// Attempts that reach any of the servers: the requests to the others are lost.
+    fn network(&mut self, short: &Short, services: &[Service]) {
+        let lock = services.iter().find(|service| service.servers > 1);
+        if let (Reach::Any, Some(lock)) = (short.lock.reach, lock) {
+            self.table(&format!("network.{}.acquire", lock.name));
+            self.line("loss = \"any\"");
+        }
+    }
+
+    fn adversary(&mut self, short: &Short) {
+        self.table("adversary");
+        let pausable: Vec<String> = short
+            .clients
+            .iter()
+            .filter(|client| client.pausable)
+            .map(|client| string(&client.name))
+            .collect();
+        let all = pausable.len() == short.clients.len();
+        let Pauses { count, length } = short.pauses;
+        let pauses = match (count, length) {
+            (Some(0), _) => "\"none\"".to_string(),
+            _ if pausable.is_empty() => "\"none\"".to_string(),
+            (None, None) if all => "\"any\"".to_string(),
+            _ if all => format!("{{ count = {}, length = {} }}", bound(count), bound(length)),
+            _ => format!(
+                "{{ count = {}, length = {}, of = [{}] }}",
+                bound(count),
+                bound(length),
+                pausable.join(", ")
+            ),
+        };
+        self.line(&format!("pauses = {pauses}"));
+    }
+}
+
+fn expiry(short: &Short) -> &'static str {
+    match short.lock.expiry {
+        Expiry::Clock => "clock",
+        Expiry::Never => "never",
+    }
+}
+
+fn bound(bound: Option<u16>) -> String {
+    bound.map_or_else(|| "\"any\"".into(), |number| number.to_string())
+}
+
+/// A TOML string.
+fn string(words: &str) -> String {
+    Value::Text(words.to_string()).written()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fencing::Fencing;
+
+    #[test]
+    fn every_rule_has_a_piece_whose_words_name_it() {
+        let text = fencepost_test_support::catalogue::text("study-guide");
+        let text = fencepost_language::document::Text::file("study-guide", text);
+        let root = fencepost_language::document::toml::parse(&text).unwrap();
+        let guide = super::super::read::read(&root).unwrap();
+        for fencing in Fencing::ALL {
+            let short = Short {
+                fencing,
+                ..guide.clone()
+            };
+            let store = service::of(&short).pop().unwrap();
+            let named = store.piece.parameters.iter().any(|wanted| {
+                wanted.one_of.contains(&fencing.name()) && wanted.key.name == "fencing"
+            });
+            assert!(named || store.piece.fencing == Some(fencing), "{fencing:?}");
+        }
+    }
+}

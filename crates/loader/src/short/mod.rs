@@ -1,0 +1,46 @@
+//! The short form: a lock, a resource, and clients that are lists of steps.
+//!
+//! It is a shorthand. [`expanded`] writes down the long form that it stands for, as a person would: the
+//! text is made of the pieces of `models/library/`, and it is what is checked. Nothing else is known
+//! here of what a lock or a fence does.
+
+mod bounds;
+mod client;
+mod file;
+mod line;
+pub(super) mod read;
+mod seeded_fault;
+mod service;
+mod shape;
+mod steps;
+
+pub(super) use file::expanded;
+pub(super) use line::line;
+pub(super) use read::read;
+pub(super) use seeded_fault::SeededFault;
+pub use shape::Arrival;
+pub(super) use shape::Step;
+pub(super) use shape::{Expiry, Short};
+
+use fencepost_language::document::node::{Node, Value};
+use fencepost_language::program::Bound;
+
+/// Keys of the long form. A file with one of them is no short one.
+const OF_THE_LONG_FORM: [&str; 5] = ["parameter", "service", "node", "network", "clock"];
+
+/// Whether the file is in the long form: it has services, or clients by name.
+pub(super) fn is_long(root: &Node) -> bool {
+    let names_clients = root
+        .entry("client")
+        .is_some_and(|entry| matches!(entry.node.value, Value::Table(_)));
+    let is_short = ["lock", "resource"]
+        .iter()
+        .any(|key| root.entry(key).is_some());
+    let is_long = OF_THE_LONG_FORM.iter().any(|key| root.entry(key).is_some());
+    is_long || (names_clients && !is_short)
+}
+
+/// A rule about pauses, in words.
+pub(super) fn pauses(count: Bound, length: Bound) -> String {
+    line::pauses(shape::Pauses { count, length })
+}

@@ -1,0 +1,45 @@
+//! `[adversary]`: the faults there may be.
+
+use fencepost_language::document::Errors;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::keys::{self, range};
+use fencepost_language::document::node::{Node, Value};
+
+use crate::short::shape::Pauses;
+
+/// Reads what the adversary may do.
+pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Pauses> {
+    let fields = errors.fields("adversary", "", node, keys::ADVERSARY)?;
+    let field = errors.take(fields.required("pauses"))?;
+    match &field.node.value {
+        Value::Text(word) if word == "any" => Some(Pauses {
+            count: None,
+            length: None,
+        }),
+        Value::Text(word) if word == "none" => Some(Pauses {
+            count: Some(0),
+            length: None,
+        }),
+        Value::Table(_) => bounded(&field, errors),
+        _ => {
+            errors.push(
+                field.must_be("`any`, `none` or a table such as `{ count = 1, length = 14 }`"),
+            );
+            None
+        }
+    }
+}
+
+fn bounded(field: &Field<'_>, errors: &mut Errors) -> Option<Pauses> {
+    let fields = errors.fields(field.path.clone(), "", field.node, keys::PAUSES)?;
+    let mut bound = |key, range| {
+        let field = fields.required(key);
+        errors.take(field.and_then(|field| field.bound(range)))
+    };
+    let count = bound("count", range::PAUSE_COUNT);
+    let length = bound("length", range::PAUSE_LENGTH);
+    Some(Pauses {
+        count: count?,
+        length: length?,
+    })
+}

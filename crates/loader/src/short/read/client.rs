@@ -1,0 +1,68 @@
+//! `[[client]]`: who wants the lock, and what it does with it.
+
+use fencepost_language::document::client::{MOST_CLIENTS, client_name, tables};
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::keys::{self, range};
+use fencepost_language::document::{Errors, SpecError};
+
+use super::program;
+use crate::short::shape::{Arrival, ClientSetup};
+
+/// Reads all clients.
+pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<ClientSetup>> {
+    let nodes = errors.take(tables(field, "client"))?;
+    if nodes.is_empty() {
+        errors.push(field.must_be("a list of at least one client"));
+    }
+    if let Some(node) = nodes.get(MOST_CLIENTS) {
+        let title = format!("a model has at most {MOST_CLIENTS} clients");
+        errors.push(SpecError::at(&node.place, title, "one too many"));
+    }
+    let mut names: Vec<&str> = Vec::new();
+    let mut clients = Vec::new();
+    for node in nodes {
+        let Some(fields) = errors.fields("client", "", node, keys::CLIENT) else {
+            continue;
+        };
+        let field = errors.take(fields.required("name"));
+        let name =
+            field.and_then(|field| errors.take(client_name(&field)).map(|name| (name, field)));
+        if let Some((name, field)) = &name {
+            if names.contains(name) {
+                let title = format!("two clients have the name `{name}`");
+                let label = "taken by a client before";
+                errors.push(SpecError::at(&field.node.place, title, label));
+            }
+            names.push(name);
+        }
+        clients.extend(read(fields, name.map(|(name, _)| name), errors));
+    }
+    Some(clients)
+}
+
+/// Reads one client, whose name may be wrong.
+fn read(fields: Fields<'_>, name: Option<&str>, errors: &mut Errors) -> Option<ClientSetup> {
+    let fields = match name {
+        Some(name) => fields.renamed(format!("client.{name}")),
+        None => fields,
+    };
+    let program = errors.take(fields.required("program"));
+    let program = program.and_then(|field| program::read(&field, errors));
+    let pausable = fields.optional("pausable");
+    let pausable = errors.take(pausable.map_or(Ok(true), |field| field.flag()));
+    let mut bound = |key, range| {
+        let field = fields.optional(key);
+        errors.take(field.map_or(Ok(None), |field| field.bound(range)))
+    };
+    let arrives = bound("arrives", range::ARRIVES);
+    let rounds = bound("rounds", range::ROUNDS);
+    let attempts = bound("attempts", range::ATTEMPTS);
+    Some(ClientSetup {
+        name: name?.to_string(),
+        program: program?,
+        arrives: arrives?.map_or(Arrival::Any, Arrival::At),
+        rounds: rounds?,
+        attempts: attempts?,
+        pausable: pausable?,
+    })
+}

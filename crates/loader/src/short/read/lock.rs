@@ -1,0 +1,43 @@
+//! `[lock]`: the lock service.
+
+use fencepost_language::document::Errors;
+use fencepost_language::document::keys::{self, range};
+use fencepost_language::document::node::Node;
+
+use crate::short::shape::{Expiry, Lock, Reach};
+
+/// How the token of a grant comes about: it is the highest count among the servers that granted. There
+/// is no other rule yet, but a file has to say it, so that it is never a silent default.
+pub(crate) const TOKENS: [(&str, ()); 1] = [("counter", ())];
+
+/// How a lease ends when nobody releases it.
+pub(crate) const EXPIRIES: [(&str, Expiry); 2] =
+    [("clock", Expiry::Clock), ("never", Expiry::Never)];
+
+/// Which servers an attempt reaches.
+pub(crate) const REACHES: [(&str, Reach); 2] = [("all", Reach::All), ("any", Reach::Any)];
+
+/// Reads the lock service.
+pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Lock> {
+    let fields = errors.fields("lock", "", node, keys::LOCK)?;
+    let mut whole = |key, range| {
+        let field = fields.required(key);
+        errors.take(field.and_then(|field| field.whole(range)))
+    };
+    let servers = whole("servers", range::SERVERS);
+    let ttl = whole("ttl", range::TTL);
+    let token = fields.required("token");
+    errors.take(token.and_then(|field| field.choice(&TOKENS)));
+    let expiry = fields.optional("expiry");
+    let expiry = expiry.map_or(Ok(Expiry::Clock), |field| field.choice(&EXPIRIES));
+    let expiry = errors.take(expiry);
+    let reach = fields.optional("reach");
+    let reach = reach.map_or(Ok(Reach::All), |field| field.choice(&REACHES));
+    let reach = errors.take(reach);
+    Some(Lock {
+        servers: u8::try_from(servers?).ok()?,
+        ttl: ttl?,
+        expiry: expiry?,
+        reach: reach?,
+    })
+}

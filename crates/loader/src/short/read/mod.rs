@@ -1,0 +1,66 @@
+//! Reading the short form: one file a table, and `combinations` for what no single value can be blamed
+//! for.
+
+mod adversary;
+mod client;
+mod combinations;
+pub(crate) mod lock;
+pub(crate) mod program;
+mod resource;
+
+use fencepost_language::document::keys::{self, Key};
+use fencepost_language::document::node::Node;
+use fencepost_language::document::{Errors, SpecError};
+
+use super::seeded_fault::SeededFault;
+use super::shape::Short;
+
+/// Reads what a model file in the short form says, and checks all of it.
+///
+/// # Errors
+/// All mistakes. What is wrong only together with something else shows when all is right by itself.
+pub(crate) fn read(root: &Node) -> Result<Short, Vec<SpecError>> {
+    let mut errors = Errors::default();
+    let short = file(root, &mut errors);
+    if let Some(short) = short.as_ref().filter(|_| errors.is_empty()) {
+        errors.take(combinations::check(root, short));
+    }
+    match short {
+        Some(short) => errors.unless(|| short),
+        None => Err(errors.sorted()),
+    }
+}
+
+fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
+    let allowed: Vec<Key> = [keys::FORMAT, keys::MODEL, keys::TABLES].concat();
+    let fields = errors.fields("", "the model file", root, &allowed)?;
+    let is_model = allowed.iter().any(|key| fields.entry(key.name).is_some());
+    if !is_model && !errors.is_empty() {
+        return None; // Of a file that is something else nothing is missing.
+    }
+    let name = fields.required("name");
+    errors.take(name.and_then(|name| name.kebab_case().map(drop)));
+    for key in ["summary", "source"] {
+        let words = fields.optional(key).map(|field| field.text().map(drop));
+        errors.take(words.transpose());
+    }
+    let faults = SeededFault::ALL.map(|fault| (fault.name, fault));
+    let seeded_fault = fields
+        .optional("seeded-fault")
+        .and_then(|field| errors.take(field.choice(&faults)));
+    let lock = errors.take(fields.required("lock"));
+    let lock = lock.and_then(|field| lock::read(field.node, errors));
+    let clients = errors.take(fields.required("client"));
+    let clients = clients.and_then(|field| client::read_all(&field, errors));
+    let resource = errors.take(fields.required("resource"));
+    let fencing = resource.and_then(|field| resource::read(field.node, errors));
+    let adversary = errors.take(fields.required("adversary"));
+    let pauses = adversary.and_then(|field| adversary::read(field.node, errors));
+    Some(Short {
+        lock: lock?,
+        clients: clients?,
+        fencing: fencing?,
+        pauses: pauses?,
+        seeded_fault,
+    })
+}

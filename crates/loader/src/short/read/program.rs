@@ -1,0 +1,75 @@
+//! `program`: the steps of one round of a client's work, and whether they make sense.
+
+use fencepost_language::document::fields::{Field, must_be};
+use fencepost_language::document::node::Node;
+use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::{Errors, SpecError};
+
+use crate::short::shape::Step;
+
+/// The most steps of a program.
+pub(crate) const LONGEST_PROGRAM: usize = 32;
+
+/// Reads a program.
+pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> {
+    let nodes = errors.take(field.list("steps"))?;
+    if let Some(node) = nodes.get(LONGEST_PROGRAM) {
+        let title = format!("a program has at most {LONGEST_PROGRAM} steps");
+        errors.push(SpecError::at(&node.place, title, "one too many"));
+        return None;
+    }
+    let steps: Vec<_> = nodes
+        .iter()
+        .map(|node| errors.take(step(&field.path, node)))
+        .collect();
+    // Whether steps make sense together shows only if each is one.
+    let steps: Vec<_> = steps.into_iter().collect::<Option<_>>()?;
+    if steps.first() != Some(&Step::Acquire) {
+        errors.push(first_is_no_acquire(nodes.first().unwrap_or(field.node)));
+    }
+    for (position, node) in nodes.iter().enumerate().skip(1) {
+        errors.take(makes_sense(&steps[..position], steps[position], node));
+    }
+    Some(steps)
+}
+
+fn step(path: &str, node: &Node) -> Result<Step, SpecError> {
+    let words = || Step::ALL.into_iter().map(Step::name);
+    let text = node.text().unwrap_or_default();
+    Step::ALL
+        .into_iter()
+        .find(|step| step.name() == text)
+        .ok_or_else(|| {
+            let what = format!("a step of {}", quoted(path));
+            must_be(&what, &listed(words(), "or"), node).help(did_you_mean(text, words()))
+        })
+}
+
+fn first_is_no_acquire(node: &Node) -> SpecError {
+    SpecError::at(
+        &node.place,
+        "a program begins with `acquire`",
+        "`acquire` has to come first",
+    )
+    .note("every other step is taken under a lease, and there is none before `acquire`")
+}
+
+/// Whether this step can follow those.
+fn makes_sense(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError> {
+    match step {
+        Step::Acquire => Err(SpecError::at(
+            &node.place,
+            "a program acquires once",
+            "a second `acquire`",
+        )
+        .note("a program is one round; a client begins it again as often as `rounds` allows")),
+        Step::Write if !before.contains(&Step::Read) => Err(SpecError::at(
+            &node.place,
+            "a `write` without a `read` before it",
+            "there is nothing to append to",
+        )
+        .note("a write appends the client's letter to the value that it has read")
+        .help(["put a `read` before it"])),
+        _ => Ok(()),
+    }
+}

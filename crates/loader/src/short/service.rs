@@ -1,0 +1,61 @@
+//! The services behind `[lock]` and `[resource]`: pieces of the library.
+
+use super::shape::Short;
+use crate::fencing::Fencing;
+use crate::library::{ASKING_STORE, LOCK, LOCK_AND_STORE, Piece, STORE, VERSIONED_STORE};
+
+/// A service of the long form.
+pub(super) struct Service {
+    pub name: &'static str,
+    pub servers: u8,
+    pub piece: &'static Piece,
+}
+
+/// The services of a short.
+pub(super) fn of(short: &Short) -> Vec<Service> {
+    let store = |piece| Service {
+        name: "store",
+        servers: 1,
+        piece,
+    };
+    let lock = Service {
+        name: "lock",
+        servers: short.lock.servers,
+        piece: LOCK,
+    };
+    match short.fencing {
+        Fencing::Off | Fencing::On | Fencing::Reads | Fencing::Strict => vec![lock, store(STORE)],
+        Fencing::Cas => vec![lock, store(VERSIONED_STORE)],
+        Fencing::Ask => vec![lock, store(ASKING_STORE)],
+        Fencing::Owner => vec![store(LOCK_AND_STORE)],
+    }
+}
+
+impl Service {
+    /// The code of its piece, without operations that nobody calls.
+    pub(super) fn code(&self, clients: &[String]) -> String {
+        let is_called = |operation: &str| {
+            let call = format!("{}.{operation}", self.name);
+            clients.iter().any(|code| calls(code, &call))
+        };
+        let blocks = self.piece.code.split("\n\n");
+        let kept: Vec<&str> = blocks
+            .filter(|block| operation(block).is_none_or(is_called))
+            .map(|block| block.trim_end_matches('\n'))
+            .collect();
+        kept.join("\n\n") + "\n"
+    }
+}
+
+/// The operation that a block of code declares.
+fn operation(block: &str) -> Option<&str> {
+    let rest = block.strip_prefix("operation ")?;
+    rest.split(['(', ' ', '\n']).next()
+}
+
+/// Whether code has this call, and not just a longer one.
+fn calls(code: &str, call: &str) -> bool {
+    let goes_on = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    code.match_indices(call)
+        .any(|(place, _)| !code[place + call.len()..].starts_with(goes_on))
+}

@@ -1,0 +1,103 @@
+//! The steps of `models/library/steps.lock`, and what becomes of one in a client's program.
+
+use crate::library::STEPS;
+
+/// What a client does that learns that it has lost the lock.
+const GIVE_UP: &str = "give-up";
+
+/// The lines that stand below a heading.
+pub(super) fn lines(heading: &str) -> Vec<String> {
+    let is_heading = |line: &&str| line.strip_prefix("## ") == Some(heading);
+    let lines = STEPS.lines().skip_while(|line| !is_heading(line)).skip(1);
+    let lines = lines.take_while(|line| !line.starts_with("## "));
+    let mut lines: Vec<String> = lines.map(ToString::to_string).collect();
+    while lines.last().is_some_and(String::is_empty) {
+        lines.pop();
+    }
+    lines
+}
+
+/// The step under another label, a second `write` is `write-2`, with its code so far to the right that all
+/// labels of a client have room.
+pub(super) fn relabelled(lines: &[String], label: &str, new: &str, width: usize) -> Vec<String> {
+    let begin = format!("{label}: ");
+    let under = " ".repeat(begin.len());
+    lines
+        .iter()
+        .map(|line| match line.strip_prefix(&begin) {
+            Some(rest) => {
+                let new = format!("{new}:");
+                format!("{new:width$} {rest}", width = width + 1)
+            }
+            None => {
+                let rest = line.strip_prefix(&under).unwrap_or(line);
+                format!("{:width$}{rest}", "", width = width + 2)
+            }
+        })
+        .collect()
+}
+
+/// The step with something else in the place of `give-up`.
+pub(super) fn giving_up(lines: &[String], instead: &str) -> Vec<String> {
+    lines
+        .iter()
+        .map(|line| line.replace(GIVE_UP, instead))
+        .collect()
+}
+
+/// The step without a look at its answer: for a call that is not refused, or after which the same
+/// follows anyway. `None` if the step does more than call.
+pub(super) fn unasked(lines: &[String]) -> Option<Vec<String>> {
+    let first = lines.first()?;
+    if !lines.iter().any(|line| line.trim() == GIVE_UP) {
+        return Some(lines.to_vec());
+    }
+    if let Some((label, call)) = first.split_once(" if not ") {
+        return Some(vec![format!("{label} {call}")]);
+    }
+    // `seen = store.write(seen)`: whoever looks at it next asks again.
+    let is_looked_at = lines
+        .get(1)
+        .is_some_and(|line| line.trim().ends_with("is none"));
+    is_looked_at.then(|| vec![first.clone()])
+}
+
+/// Merges two versions of a labelled step into one that chooses between them.
+pub(super) fn conditional(condition: &str, then: &[String], otherwise: &[String]) -> Vec<String> {
+    let first = &then[0];
+    let statement = first.trim_start_matches(|c| c != ' ').trim_start();
+    let column = first.len() - statement.len();
+    let nested = |line: &String| format!("{:column$}  {}", "", &line[column..]);
+    let mut lines = vec![format!("{}if {condition}", &first[..column])];
+    lines.extend(then.iter().map(nested));
+    lines.push(format!("{:column$}else", ""));
+    lines.extend(otherwise.iter().map(nested));
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_can_be_renamed_and_does_what_it_is_told() {
+        let read = lines("read");
+        assert_eq!(read, ["read: if not store.read(token)", "        give-up"]);
+        let second = relabelled(&read, "read", "read-2", 7);
+        assert_eq!(second[0], "read-2:  if not store.read(token)");
+        assert_eq!(giving_up(&second, "break")[1], "           break");
+        assert_eq!(unasked(&read), Some(vec!["read: store.read(token)".into()]));
+    }
+
+    #[test]
+    fn what_asks_cannot_be_left_unasked() {
+        assert_eq!(unasked(&lines("ask")), None);
+        assert_eq!(unasked(&lines("check-deadline")), None);
+        let version = unasked(&lines("write over a version"));
+        assert_eq!(
+            version,
+            Some(vec!["write: seen = store.write(seen)".into()])
+        );
+        assert_eq!(unasked(&lines("release")), Some(lines("release")));
+    }
+}

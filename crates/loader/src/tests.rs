@@ -1,0 +1,562 @@
+//! Whole files, in both forms.
+
+use fencepost_language::document::Override;
+use fencepost_language::program::{PauseOf, Program};
+use fencepost_test_support::catalogue;
+
+use super::formatted::Formatted;
+use super::*;
+
+/// A model in the long form, with its page as given.
+fn long(page: &str) -> String {
+    format!(
+        "name = \"a\"\n{page}\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\n{LOCK}'''\n\
+         [client.worker]\ncopies = 2\ncode = '''\n{WORKER}'''\n"
+    )
+}
+
+const LOCK: &str = "state
+  owner: grant
+
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for 5
+
+fault evict
+  owner = nobody
+";
+
+const WORKER: &str = "thread work
+  loop
+    wait any
+    take: retry lock.acquire from majority
+          hold
+    done: drop
+";
+
+/// The mistakes of a file: line, column and title of each.
+fn mistakes(text: &str) -> Vec<String> {
+    let found = ModelFile::parse("a.toml", text).map(drop).unwrap_err();
+    found.iter().map(told).collect()
+}
+
+fn told(error: &fencepost_language::document::SpecError) -> String {
+    let place = error.line_and_column();
+    let place = place.map_or("?".into(), |(line, column)| format!("{line}:{column}"));
+    format!("{place} {}", error.title())
+}
+
+#[test]
+fn all_mistakes_of_a_page_are_told_in_their_order() {
+    let text = long(
+        "surmmary = \"b\"\n[parameter]\nttl = 1.5\nrule = { value = \"of\", one-of = [\"on\", \"off\"] }\n\
+         none = 1\n[adversary]\npauses = { count = 1, length = 0 }\nlock.evict = -1\nlock.evidt = 1\n\
+         worker.wrk.pauses = \"any\"\nwoker.pauses = \"any\"",
+    );
+    let found = mistakes(&text);
+    let found: Vec<&str> = found.iter().map(String::as_str).collect();
+    assert_eq!(
+        found,
+        [
+            "2:1 unknown key `surmmary` in the model file",
+            "4:7 `ttl` must be a whole number, `true`, `false`, or a choice, not `1.5`",
+            "5:8 nothing uses the parameter `rule`",
+            "5:18 `rule.value` must be `on` or `off`, not the word `of`",
+            "6:1 `none` cannot be the name of a parameter",
+            "8:32 `adversary.pauses.length` must be `any` or a whole number from 1 to 10000, not 0",
+            "9:14 `adversary.lock.evict` must be `any`, `none` or a whole number from 0 to 1000, not -1",
+            "10:6 `lock` declares no fault `evidt`",
+            "11:8 `worker` has no thread `wrk`",
+            "12:1 unknown key `woker` in `adversary`",
+        ]
+    );
+}
+
+#[test]
+fn what_is_wrong_with_partitions_and_endless_delays_says_so() {
+    let found = |network: &str| mistakes(&long(network));
+    for (network, expected) in [
+        (
+            "[network.lock]\npartition = 1",
+            "3:1 `partition` is said of the whole network",
+        ),
+        (
+            "[network]\npartition = { between = [\"lokc\"], times = 1 }",
+            "3:26 there is nothing called `lokc` to separate",
+        ),
+        (
+            "[network]\npartition = { between = [\"worker\"], times = 1 }",
+            "3:1 nothing lies between these",
+        ),
+        (
+            "[network]\ndelay = \"any\"",
+            "3:9 where messages take any time, there can be any number of them",
+        ),
+        (
+            "[network]\ndelay = [1, \"any\"]",
+            "3:13 the longest time that a message takes is a number of ticks",
+        ),
+        (
+            "[network]\nunder-way = 2",
+            "3:1 `under-way` is about messages that travel",
+        ),
+    ] {
+        assert_eq!(found(network), [expected], "{network}");
+    }
+}
+
+#[test]
+fn what_can_only_happen_to_messages_that_travel_says_so() {
+    for network in [
+        "[network]\nduplicates = 1",
+        "[network]\nreorder = true",
+        "[network.lock]\nreorder = true",
+        "[network.lock]\nduplicates = \"any\"",
+    ] {
+        let found = mistakes(&long(network));
+        let is_told = |found: &String| found.contains("is about messages that travel");
+        assert!(found.len() == 1 && found.iter().all(is_told), "{found:?}");
+    }
+}
+
+#[test]
+fn clocks_that_make_no_sense_say_so() {
+    let found = |clock: &str| mistakes(&long(&format!("[clock]\n{clock}"))).join("\n");
+    for (clock, told) in [
+        (
+            "offset = -1",
+            "3:10 `clock.offset` must be a whole number from 0 to 100, not -1",
+        ),
+        ("ofset = 1", "3:1 unknown key `ofset` in `clock`"),
+        ("lokc.offset = 1", "3:1 unknown key `lokc` in `clock`"),
+        (
+            "lock.rate = \"fast\"",
+            "3:13 `clock.lock.rate` has no value",
+        ),
+        (
+            "rate = \"0/3\"",
+            "`clock.rate` must be a rate such as `\"9/8\"`",
+        ),
+        (
+            "rate = [1.5]",
+            "3:9 `clock.rate` must be a rate such as `\"9/8\"`, with numbers from 1 to 100, not `1.5`",
+        ),
+        (
+            "rate = []",
+            "`clock.rate` must be a list of one rate or a few",
+        ),
+        ("jump = { ahead = 1 }", "3:8 `clock.jump` has no `times`"),
+        ("jump = { times = 1 }", "`clock.jump` does not say how far"),
+        (
+            "jump = { back = 1, times = \"any\" }",
+            "3:1 how often can a clock jump?",
+        ),
+    ] {
+        assert!(found(clock).contains(told), "{clock}: {}", found(clock));
+    }
+}
+
+#[test]
+fn numbers_may_be_worked_out_from_parameters() {
+    for (quorum, error) in [
+        ("\"wait-for + 1\"", None),
+        ("\"majority\"", None),
+        ("3", None),
+        ("4", Some("`service.lock.quorum` is 4, of 3")),
+        (
+            "\"wait-for / 2\"",
+            Some("`service.lock.quorum` has no value"),
+        ),
+        ("\"wait-fro\"", Some("`service.lock.quorum` has no value")),
+        (
+            "0",
+            Some("`service.lock.quorum` must be a whole number from 1 to 64, not 0"),
+        ),
+        (
+            "true",
+            Some(
+                "`service.lock.quorum` must be a whole number, or a parameter in quotes, not `true`",
+            ),
+        ),
+    ] {
+        let text =
+            long("[parameter]\nwait-for = 1").replace("quorum = 2", &format!("quorum = {quorum}"));
+        let text = text.replace("owner = caller for 5", "owner = caller for wait-for");
+        let found = ModelFile::parse("a.toml", &text).map(drop).err();
+        let found = found.and_then(|found| found.first().map(|error| error.title().to_string()));
+        assert_eq!(found.as_deref(), error, "{quorum}");
+    }
+    let text = long("").replace("quorum = 2\n", "");
+    assert_eq!(mistakes(&text), ["3:1 `service.lock` has no `quorum`"]);
+}
+
+#[test]
+fn pieces_of_the_library_say_what_they_want() {
+    let found = |service: &str| {
+        let text = long(&format!("[service.store]\n{service}"));
+        mistakes(&text).join("\n")
+    };
+    assert!(found("use = \"library/stroe\"").contains("3:7 the library has no `library/stroe`"));
+    assert!(found("use = \"library/store\"").contains("`service.store` has no `fencing`"));
+    assert!(
+        found("use = \"library/store\"\nfencing = \"onn\"")
+            .contains("4:11 `service.store.fencing` must be")
+    );
+    assert!(
+        found("use = \"library/store\"\nfile = \"x\"\nfencing = \"on\"")
+            .contains("says twice where its code is")
+    );
+    assert!(found("file = \"x.lock\"").contains("this model is not on disk"));
+    assert!(found("servers = 2").contains("`service.store` has no `code`"));
+    assert!(found("code = \"state\\n  x: id\"").contains("3:8 code has to stand in `'''`"));
+}
+
+#[test]
+fn copies_have_names() {
+    let found = |copies: &str| mistakes(&long("").replace("copies = 2", copies)).join("\n");
+    assert!(found("copies = []").contains("must be a list of at least one client"));
+    assert!(found("copies = 9").contains("must be a whole number from 1 to 8"));
+    assert!(found("copies = [\"A\", \"A\"]").contains("two clients have the name `A`"));
+    assert!(found("copies = [{ length = 3 }]").contains("has no `name`"));
+    assert!(found("copies = [\"a b\"]").contains("must be a letter and up to 11 letters"));
+}
+
+fn read(origin: &str, text: &str) -> ModelFile {
+    ModelFile::parse(origin, text).unwrap_or_else(|mistakes| {
+        let told: Vec<String> = mistakes.iter().map(ToString::to_string).collect();
+        panic!("{origin}\n{}\n{text}", told.join("\n"));
+    })
+}
+
+#[test]
+fn the_catalogue_has_no_mistakes() {
+    for (name, text) in catalogue::entries() {
+        read(name, text);
+    }
+}
+
+#[test]
+fn a_new_model_has_no_mistakes() {
+    read("new.toml", &template::text("new"));
+}
+
+/// A program without where its lines stand: comments are aligned only for people.
+fn without_spans(program: &Program) -> Program {
+    let mut program = program.clone();
+    for code in &mut program.codes {
+        code.spans.clear();
+    }
+    for service in &mut program.services {
+        service.acts.iter_mut().for_each(|act| act.span = 0..0);
+        service
+            .faults
+            .iter_mut()
+            .for_each(|fault| fault.span = 0..0);
+    }
+    program
+}
+
+/// What a person sees with `--expanded` is what is checked, and laid out as `fmt` does it.
+#[test]
+fn the_text_in_full_is_the_same_model() {
+    for (name, text) in fencepost_test_support::effort::sample(catalogue::entries()) {
+        let file = read(name, text);
+        for variant in &file.variants {
+            let short = file.model(Some(&variant.name), &[]).unwrap();
+            let text = file.expanded(Some(&variant.name), &[]).unwrap();
+            let long = read(&format!("{name} in full"), &text);
+            let long = long.model(None, &[]).unwrap();
+            let laid_out = Formatted::of_text(name, text).unwrap();
+            assert_eq!(laid_out.difference(), None, "{name} {}", variant.name);
+            if file.is_short() {
+                let [one, other] = [&short, &long].map(|model| without_spans(&model.program));
+                assert_eq!(one, other, "{name} {}", variant.name);
+                assert_eq!(short.bounds(), long.bounds(), "{name} {}", variant.name);
+            }
+        }
+    }
+}
+
+/// Any program of steps under any rule becomes code without a mistake.
+#[test]
+#[ignore = "exhaustive"]
+fn every_short_form_can_be_written_in_full() {
+    let steps = [
+        "read",
+        "write",
+        "release",
+        "check",
+        "check-deadline",
+        "seal",
+    ];
+    for rule in Fencing::ALL {
+        for seed in 0_usize..60 {
+            let mut program = vec!["acquire"];
+            let mut rest = seed * 7919 + 13;
+            for _ in 0..seed % 7 {
+                let step = steps[rest % steps.len()];
+                rest = rest / steps.len() + seed * 31;
+                if step == "write" && !program.contains(&"read") {
+                    program.push("read");
+                }
+                program.push(step);
+            }
+            let words: Vec<String> = program.iter().map(|step| format!("\"{step}\"")).collect();
+            let set = [
+                format!("client.A.program=[{}]", words.join(",")),
+                format!("resource.fencing={}", rule.name()),
+                format!("client.A.attempts={}", ["any", "1", "3"][seed % 3]),
+                format!("client.*.rounds={}", ["any", "1", "2"][seed / 3 % 3]),
+                format!("client.B.arrives={}", ["any", "0", "5"][seed / 9 % 3]),
+            ];
+            let set = set.map(|set| Override::parse(&set).unwrap());
+            let file = ModelFile::parse("study-guide", catalogue::text("study-guide")).unwrap();
+            if let Err(mistakes) = file.model(None, &set) {
+                let text = mistakes[0].to_string();
+                panic!("{program:?} {rule:?} {seed}: {text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn mistakes_in_code_are_shown_in_the_file_and_a_slip_in_the_page_hides_none() {
+    let text = long("[adversary]\npause = \"any\"")
+        .replace("owner is nobody", "owner is nobdy")
+        .replace("drop", "drpo");
+    let found = mistakes(&text);
+    let place = |word: &str| {
+        let at = text.find(word).unwrap();
+        let line = text[..at].matches('\n').count() + 1;
+        let column = at - text[..at].rfind('\n').unwrap();
+        format!("{line}:{column} ")
+    };
+    assert!(found[0].starts_with("3:1 unknown key `pause`"), "{found:?}");
+    assert!(found[1].starts_with(&place("nobdy")), "{found:?}");
+    assert!(found[2].starts_with(&place("drpo")), "{found:?}");
+    assert_eq!(found.len(), 3);
+}
+
+const PARAMETERS: &str = "[parameter]
+ttl = 5
+fencing = { value = \"off\", one-of = [\"off\", \"on\"] }
+[service.store]
+use = \"library/store\"
+fencing = \"fencing\"";
+
+fn set(file: &ModelFile, set: &str) -> Result<Model, String> {
+    let set = Override::parse(set).unwrap();
+    file.model(None, &[set])
+        .map_err(|found| found[0].to_string())
+}
+
+#[test]
+fn everything_that_is_listed_can_be_set() {
+    let text = long(PARAMETERS).replace("for 5", "for ttl");
+    let file = read("a.toml", &text);
+    let line = |key: &str| {
+        set(&file, key)
+            .unwrap_or_else(|error| panic!("{error}"))
+            .line()
+    };
+    assert!(line("ttl=7").contains("ttl 7, fencing off"));
+    assert!(line("fencing=on").contains("store (fencing on)"));
+    assert!(line("store.fencing=strict").contains("fencing off; "));
+    assert!(line("lock.servers=5").contains("lock (5 servers, quorum 2)"));
+    assert!(line("lock.quorum=majority").contains("lock (3 servers)"));
+    assert!(line("client.worker.copies=3").contains("worker (A, B, C)"));
+    assert!(line("client.*.pace=any").contains("worker (A, B)"));
+    assert!(line("adversary.pauses=any").contains("pauses of any number and length"));
+    assert!(line("adversary.lock.evict=2").contains("at most 2 lock.evicts"));
+    assert!(line("network.lock.acquire.loss=1").contains("at most 1 lost request of lock.acquire"));
+    let pausable = set(&file, "adversary.A.pauses={count=1,length=2}").unwrap();
+    assert_eq!(
+        [0, 1].map(|client| pausable.is_pausable(client)),
+        [true, false]
+    );
+    assert_eq!(
+        pausable.bounds(),
+        ["at most 1 pause of A", "no pause of A longer than 2 ticks"]
+    );
+}
+
+#[test]
+fn a_key_that_cannot_be_set_says_what_can() {
+    let text = long(PARAMETERS).replace("for 5", "for ttl");
+    let file = read("a.toml", &text);
+    for (key, told) in [
+        ("tll=7", "did you mean `ttl`?"),
+        (
+            "servers=7",
+            "did you mean `store.servers` or `lock.servers`?",
+        ),
+        ("lock.code=7", "this model has no key `lock.code` to set"),
+        ("worker.crash=1", "did you mean `adversary.worker.crash`?"),
+        (
+            "dealy=1",
+            "`network.delay`, `network.under-way`, `network.reorder`, `network.loss`",
+        ),
+        ("adversary.lock.crahs=1", "did you mean `crash`?"),
+        ("client.wroker.copies=1", "did you mean `worker`?"),
+        ("client.worker.copie=1", "did you mean `copies`?"),
+        (
+            "adversary.pauses.count=1",
+            "`adversary.pauses` has no `length`",
+        ),
+        ("adversary.lock.evct=1", "did you mean `evict`?"),
+        ("fencing=onn", "did you mean `on`?"),
+    ] {
+        let error = set(&file, key).unwrap_err();
+        assert!(error.contains(told), "{key}: {error}");
+    }
+}
+
+#[test]
+fn the_option_for_fencing_finds_the_rule() {
+    let rule = Override::new("resource.fencing", "writes");
+    let file = read("a.toml", &long(PARAMETERS).replace("for 5", "for ttl"));
+    let model = file.model(None, std::slice::from_ref(&rule)).unwrap();
+    assert_eq!(model.fencing(), Some(Fencing::On));
+    let only_store = "[service.store]\nuse = \"library/store\"\nfencing = \"reads\"";
+    let file = read("a.toml", &long(only_store));
+    assert_eq!(
+        file.model(None, &[]).unwrap().fencing(),
+        Some(Fencing::Reads)
+    );
+    let model = file.model(None, std::slice::from_ref(&rule)).unwrap();
+    assert_eq!(model.fencing(), Some(Fencing::On));
+    let file = read("a.toml", &long(""));
+    let error = file.model(None, &[rule]).unwrap_err()[0].to_string();
+    assert!(error.contains("this model has no fencing rule"), "{error}");
+}
+
+#[test]
+fn what_a_sweep_can_go_over() {
+    let file = read("a.toml", &long(PARAMETERS).replace("for 5", "for ttl"));
+    let key = |word: &str| file.quantity(word).map(|quantity| quantity.key);
+    assert_eq!(key("ttl").as_deref(), Some("ttl"));
+    assert_eq!(key("pause").as_deref(), Some("adversary.pauses.length"));
+    assert_eq!(key("lock.servers").as_deref(), Some("lock.servers"));
+    for (word, numbers) in [
+        ("network.delay", 1..=100),
+        ("network.lock.acquire.loss", 0..=1000),
+        ("adversary.worker.crash", 0..=1000),
+        ("adversary.A.pauses.length", 1..=10_000),
+        ("clock.lock.offset", 0..=100),
+        ("clock.jump.times", 0..=10),
+    ] {
+        let quantity = file.quantity(word).expect("it takes numbers");
+        assert_eq!((&quantity.key[..], quantity.range), (word, numbers));
+    }
+    for word in [
+        "fencing",
+        "store.fencing",
+        "client.worker.on",
+        "network.reorder",
+        "adversary.pauses",
+        "clock.rate",
+        "nothing",
+    ] {
+        assert_eq!(key(word), None, "{word}");
+    }
+}
+
+#[test]
+fn code_can_lie_beside_the_model() {
+    let directory = tempfile::tempdir().unwrap();
+    let code = format!("code = '''\n{LOCK}'''");
+    let text = long("").replace(&code, "file = \"cell.lock\"");
+    let path = directory.path().join("a.toml");
+    std::fs::write(&path, text).unwrap();
+    let missing = ModelFile::read(&path).map(drop).unwrap_err();
+    assert!(
+        missing[0].title().contains("cannot be read"),
+        "{}",
+        missing[0]
+    );
+    std::fs::write(directory.path().join("cell.lock"), LOCK).unwrap();
+    ModelFile::read(&path).unwrap();
+    std::fs::write(
+        directory.path().join("cell.lock"),
+        LOCK.replace("grant", "grnat"),
+    )
+    .unwrap();
+    let wrong = ModelFile::read(&path).map(drop).unwrap_err();
+    assert!(
+        wrong[0].origin().unwrap().ends_with("cell.lock"),
+        "{}",
+        wrong[0]
+    );
+    assert_eq!(wrong[0].line_and_column(), Some((2, 10)));
+}
+
+/// A word that cannot be chosen is one mistake, whatever the code makes of it.
+#[test]
+fn a_choice_that_cannot_be_is_said_once() {
+    let of_page = |word: &str| {
+        let text = long(&format!(
+            "[parameter]\nfence = {{ value = \"{word}\", one-of = [\"on\", \"{word}\"] }}"
+        ));
+        let asks = format!("owner is nobody\n  refuse if fence is {word} or fence is on\n");
+        mistakes(&text.replace("owner is nobody\n", &asks))
+    };
+    let of_code = |word: &str| {
+        let declared = format!("state\n  phase: open or {word}\n");
+        let text = long("").replacen("state\n", &declared, 1);
+        let asks = format!("owner is nobody\n  refuse if phase is {word}\n  phase = {word}\n");
+        mistakes(&text.replace("owner is nobody\n", &asks))
+    };
+    for word in ["none", "nobody"] {
+        for (found, told) in [
+            (of_page(word), "cannot be the name of a choice"),
+            (of_code(word), "is a word of the language and names nothing"),
+        ] {
+            let told = format!("`{word}` {told}");
+            assert!(found.len() == 1 && found[0].ends_with(&told), "{found:?}");
+        }
+    }
+}
+
+/// What may happen never, is said in the same word everywhere.
+#[test]
+fn a_fault_that_never_happens_is_none() {
+    let program = |rules: &str| -> std::sync::Arc<Program> {
+        let file = ModelFile::parse("a.toml", &long(rules));
+        let file = file.unwrap_or_else(|found| panic!("{rules}: {}", found[0]));
+        file.model(None, &[]).expect("it has no mistake").program
+    };
+    let none = program(
+        "[adversary]\npauses = \"none\"\ncrash = \"none\"\nrestart = \"none\"\nlock.evict = \"none\"\n[network]\nloss = \"none\"\nlost-answers = \"none\"",
+    );
+    let never = program(
+        "[adversary]\ncrash = 0\nrestart = 0\nlock.evict = 0\n[network]\nloss = 0\nlost-answers = 0",
+    );
+    assert_eq!(none.adversary, never.adversary);
+    assert!(none.adversary.machines().is_empty());
+}
+
+/// What is said of a thread by name is not covered by what is said of its client or of all: a pause of the whole node
+/// would stop it too, so that the other threads are paused one by one.
+#[test]
+fn a_thread_of_which_pauses_are_said_by_name_is_set_apart() {
+    let pauses = |rules: &str| -> Vec<Vec<PauseOf>> {
+        let text = long(&format!("[adversary]\n{rules}"));
+        let text = text.replace("thread work", "thread heart\n  wait any\n\nthread work");
+        let file = ModelFile::parse("a.toml", &text);
+        let file = file.unwrap_or_else(|found| panic!("{rules}: {}", found[0]));
+        let program = file.model(None, &[]).expect("it has no mistake").program;
+        let rules = program.adversary.pauses.iter();
+        rules.map(|rule| rule.of.clone()).collect()
+    };
+    // Threads 0 and 2 are the hearts of the two clients.
+    let (hearts, works) = ([0, 2].map(PauseOf::Thread), [1, 3].map(PauseOf::Thread));
+    for all in ["pauses = \"any\"", "worker.pauses = \"any\""] {
+        let of = |heart: &str| pauses(&format!("{all}\nworker.heart.pauses = {heart}"));
+        assert_eq!(of("\"none\""), [works.to_vec()], "{all}");
+        let both = of("{ count = 1, length = 2 }");
+        assert!(both.len() == 2 && both.contains(&hearts.to_vec()), "{all}");
+        assert!(both.contains(&works.to_vec()), "{all}");
+    }
+    let one = pauses("pauses = \"any\"\nA.heart.pauses = \"none\"");
+    assert_eq!(one, [[PauseOf::Node(1), PauseOf::Thread(1)]]);
+}

@@ -1,0 +1,140 @@
+//! `[[variant]]`: the same model with a few values changed, and the verdicts it deserves.
+
+use std::collections::BTreeMap;
+
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::{Entry, Node};
+use fencepost_language::document::words::quoted;
+use fencepost_language::document::{Errors, SpecError, client, keys};
+use fencepost_semantics::property::{Property, PropertySet};
+
+use super::expectation::{self, Bounds, Expected};
+use super::model::Model;
+use super::{form, short};
+
+/// How late a variant's changes are: after the model, before the command line.
+const LAYER: usize = 1;
+
+/// The most characters of a variant's name.
+const LONGEST_NAME: usize = 60;
+
+/// A named variant of a model.
+#[derive(Clone, Debug)]
+pub struct Variant {
+    /// Its name, unique in the file.
+    pub name: String,
+    /// What is different, in one line.
+    pub summary: Option<String>,
+    /// The expected verdicts. Properties without an expectation are missing.
+    pub expect: BTreeMap<Property, Expected>,
+    /// The properties that a bound or a guard is expected to leave unknown.
+    pub expect_unknown: PropertySet,
+    /// The line at which the model file begins to describe it, from 1.
+    pub line: usize,
+    /// The column of its first character in that line, from 1.
+    pub column: usize,
+    settings: Vec<Entry>,
+}
+
+impl Variant {
+    /// Changes the tree of the model into that of this variant.
+    pub(super) fn apply(&self, root: &mut Node) -> Result<(), SpecError> {
+        let mut settings = self.settings.iter();
+        settings.try_for_each(|entry| form::apply(root, entry, LAYER))
+    }
+}
+
+/// Reads all variants of a model, and checks each with what makes models of trees.
+pub(super) fn read_all(
+    root: &Node,
+    model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
+    errors: &mut Errors,
+) -> Vec<Variant> {
+    let Some(entry) = root.entry("variant") else {
+        return Vec::new();
+    };
+    let field = Field {
+        path: "variant".into(),
+        node: &entry.node,
+    };
+    let nodes = errors.take(client::tables(&field, "variant"));
+    let mut variants: Vec<Variant> = Vec::new();
+    for node in nodes.unwrap_or_default() {
+        let Some((variant, name)) = read(node, root, model, errors) else {
+            continue;
+        };
+        if variants.iter().any(|other| other.name == variant.name) {
+            let title = format!("two variants have the name {}", quoted(&variant.name));
+            errors.push(SpecError::at(
+                &name.place,
+                title,
+                "taken by a variant before",
+            ));
+        }
+        variants.push(variant);
+    }
+    variants
+}
+
+/// Reads one variant; the answer has the node of its name too.
+fn read<'a>(
+    node: &'a Node,
+    root: &Node,
+    model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
+    errors: &mut Errors,
+) -> Option<(Variant, &'a Node)> {
+    let fields = errors.fields("variant", "", node, keys::VARIANT)?;
+    let field = errors.take(fields.required("name"))?;
+    let name = errors.take(variant_name(&field, short::is_long(root)))?;
+    let fields = fields.renamed(format!("variant.{name}"));
+    let (line, column) = node.place.line_and_column();
+    let mut variant = Variant {
+        name,
+        summary: None,
+        expect: BTreeMap::new(),
+        expect_unknown: PropertySet::EMPTY,
+        line,
+        column,
+        settings: Vec::new(),
+    };
+    if let Some(summary) = fields.optional("summary") {
+        variant.summary = errors.take(summary.text()).map(ToString::to_string);
+    }
+    let mut is_known = true;
+    if let Some(set) = fields.optional("set") {
+        let settings = errors.take(fencepost_language::document::setting::settings(&set));
+        is_known = settings.is_some();
+        variant.settings = settings.unwrap_or_default();
+    }
+    let mut changed = root.clone();
+    let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
+    let found = model(&changed).map_err(|mistakes| errors.extend(mistakes));
+    if let Some(expect) = fields.optional("expect") {
+        // Without its changes it is another model, of which nothing is expected here.
+        let found = found.ok().filter(|_| is_applied);
+        let known = found.as_ref().map_or_else(Vec::new, Model::bounds);
+        let bounds = Bounds {
+            known: &known,
+            complete: found.is_some() && !short::is_long(&changed),
+        };
+        (variant.expect, variant.expect_unknown) =
+            expectation::read(&expect, found.as_ref(), &bounds, errors);
+    }
+    Some((variant, field.node))
+}
+
+/// A name says what is different. In a short form it is in kebab-case.
+fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {
+    if !is_long {
+        return field.kebab_case().map(ToString::to_string);
+    }
+    let name = field.text()?;
+    let fits = name.trim() == name
+        && name.chars().count() <= LONGEST_NAME
+        && !name.contains(char::is_control);
+    if fits {
+        Ok(name.to_string())
+    } else {
+        Err(field.must_be(&format!("one line of at most {LONGEST_NAME} characters")))
+    }
+}

@@ -1,0 +1,296 @@
+//! Leases as intervals in absolute time, the sequence of grants, and the properties of the lock service.
+
+use std::collections::BTreeMap;
+
+use fencepost_language::program::{ClientId, Line, LockId, ServerId, Type};
+use fencepost_semantics::world::{By, Observation};
+
+use super::history::{History, Position, What};
+
+/// One promise of one server. A renewal is another lease.
+struct Lease {
+    lock: LockId,
+    server: ServerId,
+    client: ClientId,
+    from: Position,
+    /// The first tick in which it does not run.
+    expires: u64,
+    released: Option<Position>,
+    /// Whether it only copies the promise of another server.
+    is_copy: bool,
+}
+
+pub(super) struct Grants<'a> {
+    history: &'a History<'a>,
+    leases: Vec<Lease>,
+    /// Where a client gains a quorum, in order.
+    pub(super) begun: Vec<(Position, LockId, ClientId)>,
+    /// A running lease is cleared by another client's call, or by a late one of its own.
+    pub(super) has_foreign_release: bool,
+}
+
+impl<'a> Grants<'a> {
+    pub(super) fn of(history: &'a History<'a>) -> Grants<'a> {
+        let mut grants = Grants {
+            history,
+            leases: Vec::new(),
+            begun: Vec::new(),
+            has_foreign_release: false,
+        };
+        // Whom the `grant` fields name. A server may forget a lease that still runs.
+        let mut fields: BTreeMap<(LockId, ServerId), ClientId> = BTreeMap::new();
+        for (at, seen) in history.seen() {
+            match *seen {
+                Observation::Granted {
+                    lock,
+                    server,
+                    client,
+                    lease,
+                    ..
+                } => {
+                    let is_renewal = fields.insert((lock, server), client) == Some(client);
+                    let named = fields
+                        .iter()
+                        .filter(|(key, to)| key.0 == lock && **to == client)
+                        .count();
+                    let expires =
+                        lease.map_or(u64::MAX, |ticks| history.tick(at) + u64::from(ticks));
+                    let lease = Lease {
+                        lock,
+                        server,
+                        client,
+                        from: at,
+                        expires,
+                        released: None,
+                        is_copy: false,
+                    };
+                    grants.add(lease, !is_renewal && named == grants.quorum(lock));
+                }
+                Observation::Joined {
+                    lock,
+                    server,
+                    client,
+                } => {
+                    fields.insert((lock, server), client);
+                    let expires = grants
+                        .running(lock, client, at)
+                        .map(|it| it.expires)
+                        .max()
+                        .unwrap_or(0);
+                    grants.add(
+                        Lease {
+                            lock,
+                            server,
+                            client,
+                            from: at,
+                            expires,
+                            released: None,
+                            is_copy: true,
+                        },
+                        false,
+                    );
+                }
+                Observation::Expired { lock, server, .. } => {
+                    fields.remove(&(lock, server));
+                }
+                Observation::Cleared {
+                    lock,
+                    server,
+                    client,
+                    by,
+                    ..
+                } => {
+                    fields.remove(&(lock, server));
+                    let is_own =
+                        by == By::Client(client) && !grants.is_late(lock, server, client, at);
+                    if is_own || by == By::Contract {
+                        grants.release(lock, server, client, at);
+                    } else if by != By::Nobody
+                        && grants
+                            .running(lock, client, at)
+                            .any(|it| it.server == server)
+                    {
+                        grants.has_foreign_release = true;
+                    }
+                }
+                Observation::GivenBack {
+                    lock,
+                    server,
+                    client,
+                    ..
+                } if !grants.is_late(lock, server, client, at) => {
+                    grants.release(lock, server, client, at);
+                }
+                _ => {}
+            }
+        }
+        grants
+    }
+
+    fn add(&mut self, lease: Lease, is_new: bool) {
+        let Lease {
+            lock, client, from, ..
+        } = lease;
+        if lease.expires > self.history.tick(from) {
+            self.leases.push(lease);
+            if self.holds(lock, client, from + 1) && (is_new || !self.holds(lock, client, from)) {
+                self.begun.push((from, lock, client));
+            }
+        }
+    }
+
+    fn release(&mut self, lock: LockId, server: ServerId, client: ClientId, at: Position) {
+        let everywhere = self.is_replicated(lock);
+        for lease in &mut self.leases {
+            if (lease.lock, lease.client) == (lock, client)
+                && (everywhere || lease.server == server)
+            {
+                lease.released.get_or_insert(at);
+            }
+        }
+    }
+
+    /// Whether servers copy one another's promises. A release at one of them then ends all.
+    fn is_replicated(&self, lock: LockId) -> bool {
+        let program = self.history.program;
+        let field = |lock: LockId| program.locks[usize::from(lock)].name.split('[').next();
+        program.reachable_lines().any(|line| {
+            matches!(line, Line::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
+        })
+    }
+
+    /// Whether a release was meant for an earlier lease: it precedes the acquiring request on their connection,
+    /// or it came another way and was sent while the earlier lease ran.
+    fn is_late(&self, lock: LockId, server: ServerId, client: ClientId, at: Position) -> bool {
+        let history = self.history;
+        let Some(release) = history.records[at].message else {
+            return false;
+        };
+        let everywhere = self.is_replicated(lock);
+        let is_here = |it: &Lease| {
+            (it.lock, it.client) == (lock, client) && (everywhere || it.server == server)
+        };
+        let is_leased = |at| self.running(lock, client, at).any(is_here);
+        let sent = history.issued(at);
+        let (mut means_a_lease, mut is_late) = (is_leased(sent), false);
+        for lease in self
+            .leases
+            .iter()
+            .filter(|it| is_here(it) && !it.is_copy && it.from > sent && !is_leased(it.from))
+        {
+            let mut hops = std::iter::successors(Some(release), |it| history.records[*it].message);
+            let (link, order) = history.route(hops.find(|hop| *hop < lease.from).unwrap_or(sent));
+            let request = history.records[lease.from]
+                .message
+                .map(|it| history.route(it));
+            match request.filter(|(other, _)| *other == link) {
+                Some((_, request)) => (means_a_lease, is_late) = (true, order < request),
+                None => is_late = means_a_lease,
+            }
+        }
+        is_late
+    }
+
+    fn quorum(&self, lock: LockId) -> usize {
+        self.history.program.locks[usize::from(lock)]
+            .quorum
+            .max(1)
+            .into()
+    }
+
+    /// The leases of a client that run just before a position.
+    fn running(
+        &self,
+        lock: LockId,
+        client: ClientId,
+        at: Position,
+    ) -> impl Iterator<Item = &Lease> {
+        let tick = self.history.tick(at);
+        self.leases.iter().filter(move |it| {
+            (it.lock, it.client) == (lock, client)
+                && it.from < at
+                && tick < it.expires
+                && it.released.is_none_or(|end| at <= end)
+        })
+    }
+
+    /// On how many servers a client has a lease just before a position.
+    pub(super) fn servers(&self, lock: LockId, client: ClientId, at: Position) -> usize {
+        let servers = self.running(lock, client, at).map(|it| it.server);
+        servers.collect::<std::collections::BTreeSet<_>>().len()
+    }
+
+    /// Whether a client has a live quorum just before a position.
+    pub(super) fn holds(&self, lock: LockId, client: ClientId, at: Position) -> bool {
+        self.servers(lock, client, at) >= self.quorum(lock)
+    }
+
+    /// The client's latest grant before a position, identified by where it began.
+    pub(super) fn latest(&self, lock: LockId, client: ClientId, at: Position) -> Option<Position> {
+        let latest = self
+            .begun
+            .iter()
+            .rfind(|it| it.0 < at && (it.1, it.2) == (lock, client));
+        latest.map(|it| it.0)
+    }
+
+    /// The grant under which a client acts at a position: its latest, unless it has begun a new round since.
+    pub(super) fn under(&self, lock: LockId, client: ClientId, at: Position) -> Option<Position> {
+        let grant = self.latest(lock, client, at)?;
+        let is_want = |at: &Position| matches!(self.history.records[*at].what, What::Seen(seen) if *seen == Observation::Wanted(client, lock));
+        let starts_over = (grant..at)
+            .filter(is_want)
+            .any(|want| !self.holds(lock, client, want));
+        (!(starts_over && self.history.program.has_separate_rounds(client, lock))).then_some(grant)
+    }
+
+    /// Two leases of one server overlap.
+    pub(super) fn leases_overlap(&self) -> bool {
+        self.leases.iter().filter(|new| !new.is_copy).any(|new| {
+            let others = self.history.clients().filter(|other| *other != new.client);
+            others
+                .flat_map(|other| self.running(new.lock, other, new.from))
+                .any(|old| old.server == new.server)
+        })
+    }
+
+    /// Two clients hold a live quorum at the same instant.
+    pub(super) fn quorums_overlap(&self) -> bool {
+        self.begun.iter().any(|(at, lock, _)| {
+            self.history
+                .clients()
+                .filter(|it| self.holds(*lock, *it, at + 1))
+                .count()
+                > 1
+        })
+    }
+
+    /// The first token of a grant is not higher than the first token of an earlier grant, or than any token shown
+    /// before it under an earlier grant or under none.
+    pub(super) fn tokens_out_of_order(&self) -> bool {
+        let mut shown: Vec<(LockId, Option<Position>, u16, bool)> = Vec::new();
+        for (at, seen) in self.history.seen() {
+            let Observation::Held {
+                client,
+                lock,
+                token: Some(token),
+                ..
+            } = *seen
+            else {
+                continue;
+            };
+            let grant = self.under(lock, client, at);
+            let earlier = || shown.iter().filter(|it| it.0 == lock);
+            let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
+            let conflicts = earlier().any(|&(_, other, its, was_first)| match other < grant {
+                true => token <= its,
+                false => was_first && its <= token,
+            });
+            if is_first && conflicts {
+                return true;
+            }
+            shown.push((lock, grant, token, is_first));
+        }
+        false
+    }
+}

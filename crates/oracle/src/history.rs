@@ -1,0 +1,174 @@
+//! The history of a concrete execution: its observations in order, with absolute times and message identities.
+
+use std::collections::BTreeMap;
+
+use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
+use fencepost_semantics::world::Observation;
+use fencepost_semantics::world::concrete::Execution;
+use fencepost_semantics::world::signal::Signal;
+
+/// A position in [`History::records`].
+pub(super) type Position = usize;
+
+pub(super) struct History<'a> {
+    pub(super) program: &'a Program,
+    pub(super) records: Vec<Record<'a>>,
+    /// For each step, the position after its last record.
+    pub(super) ends: Vec<Position>,
+    /// The tick at the end of the history.
+    pub(super) now: u64,
+    /// For each client and lock, where its belief begins (`true`) and ends.
+    beliefs: BTreeMap<(ClientId, LockId), BTreeMap<Position, bool>>,
+}
+
+pub(super) struct Record<'a> {
+    pub(super) tick: u64,
+    pub(super) what: What<'a>,
+    /// The message that causes it, identified by the position of its `Sent` or `Doubled`.
+    pub(super) message: Option<Position>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum What<'a> {
+    Seen(&'a Observation),
+    Signal(&'a Signal),
+}
+
+impl<'a> History<'a> {
+    pub(super) fn of(execution: &'a Execution) -> History<'a> {
+        let mut history = History {
+            program: execution.program(),
+            records: Vec::new(),
+            ends: Vec::new(),
+            now: 0,
+            beliefs: BTreeMap::new(),
+        };
+        let mut in_flight = BTreeMap::new();
+        for step in &execution.steps {
+            for at in 0..=step.seen.len() {
+                for (_, signal) in step.signals.iter().filter(|(before, _)| *before == at) {
+                    history.records.push(Record {
+                        tick: history.now,
+                        what: What::Signal(signal),
+                        message: None,
+                    });
+                }
+                if let Some(seen) = step.seen.get(at) {
+                    history.push(seen, &mut in_flight);
+                }
+            }
+            history.ends.push(history.records.len());
+        }
+        history
+    }
+
+    fn push(&mut self, seen: &'a Observation, in_flight: &mut BTreeMap<ThreadId, Position>) {
+        let at = self.records.len();
+        let message = actor(seen).and_then(|actor| in_flight.get(&actor).copied());
+        self.records.push(Record {
+            tick: self.now,
+            what: What::Seen(seen),
+            message,
+        });
+        match *seen {
+            Observation::Ticked => self.now += 1,
+            Observation::Sent { letter, .. } | Observation::Doubled { copy: letter, .. } => {
+                in_flight.insert(letter, at);
+            }
+            Observation::Renumbered { from, to } => {
+                in_flight.insert(to, in_flight[&from]);
+            }
+            Observation::Held {
+                client, lock, now, ..
+            }
+            | Observation::Believes { client, lock, now } => {
+                self.beliefs
+                    .entry((client, lock))
+                    .or_default()
+                    .insert(at, now);
+            }
+            Observation::Dropped(client, lock) => {
+                self.beliefs
+                    .entry((client, lock))
+                    .or_default()
+                    .insert(at, false);
+            }
+            _ => {}
+        }
+    }
+
+    /// All observations with their positions.
+    pub(super) fn seen(&self) -> impl DoubleEndedIterator<Item = (Position, &'a Observation)> {
+        self.records
+            .iter()
+            .enumerate()
+            .filter_map(|(at, record)| match record.what {
+                What::Seen(seen) => Some((at, seen)),
+                What::Signal(_) => None,
+            })
+    }
+
+    /// The tick just before a position.
+    pub(super) fn tick(&self, at: Position) -> u64 {
+        self.records.get(at).map_or(self.now, |record| record.tick)
+    }
+
+    /// Where the client issued the request that causes a record.
+    pub(super) fn issued(&self, at: Position) -> Position {
+        std::iter::successors(Some(at), |at| self.records[*at].message)
+            .last()
+            .unwrap_or(at)
+    }
+
+    /// The link of a message, and its place in the order of sending. A duplicate follows its original directly.
+    pub(super) fn route(&self, message: Position) -> (Option<usize>, (Position, Position)) {
+        let record = &self.records[message];
+        let (letter, sent) = match record.what {
+            What::Seen(Observation::Sent { letter, .. }) => (*letter, message),
+            What::Seen(Observation::Doubled { copy, .. }) => {
+                (*copy, record.message.unwrap_or(message))
+            }
+            _ => unreachable!("a message is identified by its `Sent` or `Doubled`"),
+        };
+        (self.program.network.link_of(letter), (sent, message))
+    }
+
+    pub(super) fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
+        (0..).take(self.program.clients.len())
+    }
+
+    /// Whether a client acts as holder just before a position.
+    pub(super) fn believes(&self, client: ClientId, lock: LockId, at: Position) -> bool {
+        let last = self
+            .beliefs
+            .get(&(client, lock))
+            .and_then(|it| it.range(..at).next_back());
+        last.is_some_and(|(_, believes)| *believes)
+    }
+
+    /// Two clients act as holders at the same instant.
+    pub(super) fn beliefs_overlap(&self) -> bool {
+        self.beliefs.iter().any(|((_, lock), changes)| {
+            changes.keys().any(|at| {
+                self.clients()
+                    .filter(|it| self.believes(*it, *lock, at + 1))
+                    .count()
+                    > 1
+            })
+        })
+    }
+}
+
+/// The thread or message on whose behalf something happens.
+fn actor(seen: &Observation) -> Option<ThreadId> {
+    match *seen {
+        Observation::Granted { thread, .. } | Observation::Cleared { thread, .. } => thread,
+        Observation::GivenBack { thread, .. }
+        | Observation::Read(thread, _)
+        | Observation::Wrote { thread, .. }
+        | Observation::WriteRefused(thread, _)
+        | Observation::Sent { thread, .. } => Some(thread),
+        Observation::Heard { letter, .. } | Observation::Doubled { letter, .. } => Some(letter),
+        _ => None,
+    }
+}

@@ -1,0 +1,106 @@
+//! The oracle: every property as a predicate over a complete concrete history.
+//!
+//! It shares no code with the monitors of [`fencepost_semantics::property`] and uses none of the search's abstractions. Every
+//! counterexample is confirmed here before it is reported, and tests look for executions that contradict a proof.
+
+mod data;
+mod grants;
+mod history;
+mod progress;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_search::{Cause, Counterexample, Failure, Outcome};
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::world::concrete::Execution;
+use fencepost_semantics::world::{Checked, Event};
+
+use grants::Grants;
+use history::History;
+use progress::Cycle;
+
+/// The properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
+fn violations(execution: &Execution, loop_from: Option<usize>) -> PropertySet {
+    let history = &History::of(execution);
+    let grants = &Grants::of(history);
+    let cycle = loop_from.and_then(|from| Cycle::fair(history, grants, &execution.steps, from));
+    let is_violated = |property: &Property| match property {
+        Property::GrantOverlap => grants.leases_overlap(),
+        Property::DoubleGrant => grants.quorums_overlap(),
+        Property::TokenOrder => grants.tokens_out_of_order(),
+        Property::ForeignRelease => grants.has_foreign_release,
+        Property::BeliefOverlap => history.beliefs_overlap(),
+        Property::StaleOverwrite => data::stale_overwrite(history, grants),
+        Property::LostUpdate => data::lost_update(history),
+        Property::StaleRead => data::stale_read(history),
+        Property::DuplicateEffect => data::duplicate_effect(history),
+        Property::FalseRejection => data::false_rejection(history, grants),
+        Property::UnlockedWrite => data::unlocked_write(history, grants),
+        Property::BeliefWithoutEnd => cycle.as_ref().is_some_and(Cycle::belief_without_end),
+        Property::StuckLock => cycle.as_ref().is_some_and(Cycle::stuck_lock),
+        Property::WorkDone => cycle.as_ref().is_some_and(Cycle::no_work_done),
+    };
+    Property::ALL.into_iter().filter(is_violated).collect()
+}
+
+/// Confirms every counterexample of an outcome.
+///
+/// # Errors
+/// If one is not confirmed, which is a defect of the checker.
+pub fn confirm_all(program: &Arc<Program>, outcome: &Outcome) -> Result<(), Failure> {
+    outcome.violations.iter().try_for_each(|(property, found)| {
+        confirm(program, *property, found).map_err(|why| Failure {
+            cause: Cause::World,
+            message: format!(
+                "concrete replay does not confirm the counterexample to `{}`: {why}",
+                property.name()
+            ),
+            choices: found.choices.clone(),
+        })
+    })
+}
+
+/// Replays a counterexample concretely and checks that it violates the property.
+fn confirm(
+    program: &Arc<Program>,
+    property: Property,
+    found: &Counterexample,
+) -> Result<(), String> {
+    let mut events = events_of(program, found)?;
+    // The loop is judged in its second round, so that it is known to be repeatable with concrete values.
+    let second_round = found.loop_from.map(|_| events.len());
+    events.extend_from_within(found.loop_from.unwrap_or(events.len())..);
+    let mut execution = Execution::new(program);
+    for (number, event) in (1..).zip(&events) {
+        if !execution.events().contains(event) {
+            return Err(format!("step {number} is not enabled"));
+        }
+        execution.push(event).map_err(|error| error.message)?;
+    }
+    match violations(&execution, second_round).contains(property) {
+        true => Ok(()),
+        false => Err("the history does not violate the property".to_owned()),
+    }
+}
+
+/// The events that the choices of a counterexample stand for.
+fn events_of(program: &Arc<Program>, found: &Counterexample) -> Result<Vec<Event>, String> {
+    let checked = Checked::new(program, PropertySet::EMPTY);
+    let (mut node, mut entry, mut events) = (checked.initial(), None, Vec::new());
+    for (at, choice) in found.choices.iter().enumerate() {
+        if found.loop_from == Some(at) {
+            entry = Some(node.state.clone());
+        }
+        let event = checked.events(&node).into_iter().nth(*choice);
+        let event = event.ok_or_else(|| format!("step {} does not exist", at + 1))?;
+        node = checked.step(&node, &event).map_err(|error| error.message)?;
+        events.push(event);
+    }
+    match entry.is_none_or(|entry| entry == node.state) {
+        true => Ok(events),
+        false => Err("the loop does not return to its first state".to_owned()),
+    }
+}

@@ -1,0 +1,244 @@
+//! The liveness properties, judged on a prefix and a loop that repeats for ever.
+
+use fencepost_language::program::{ClientId, Line, LockId, ThreadId};
+use fencepost_semantics::world::concrete::Step;
+use fencepost_semantics::world::{Event, Observation};
+
+use super::grants::Grants;
+use super::history::{History, Position};
+
+/// The repeating part of an execution.
+pub(super) struct Cycle<'a> {
+    history: &'a History<'a>,
+    grants: &'a Grants<'a>,
+    steps: &'a [Step],
+    /// The position of its first record.
+    begin: Position,
+    /// The position after each of its steps.
+    ends: &'a [Position],
+}
+
+impl<'a> Cycle<'a> {
+    /// The loop, if it is fair: time passes, no fault happens, and no slow thread stays ready without acting.
+    pub(super) fn fair(
+        history: &'a History<'a>,
+        grants: &'a Grants<'a>,
+        steps: &'a [Step],
+        from: usize,
+    ) -> Option<Cycle<'a>> {
+        let begin = from.checked_sub(1).map_or(0, |last| history.ends[last]);
+        let (steps, ends) = (&steps[from..], &history.ends[from..]);
+        let cycle = Cycle {
+            history,
+            grants,
+            steps,
+            begin,
+            ends,
+        };
+        let is_scheduled = |thread| {
+            cycle.steps_of(thread).next().is_some()
+                || steps
+                    .iter()
+                    .any(|step| step.after.has_nothing_to_do(history.program, thread))
+        };
+        let is_fair = steps.iter().any(|step| step.event == Event::Tick)
+            && steps.iter().all(|step| step.faults == 0)
+            && (0..).take(history.program.threads.len()).all(is_scheduled);
+        is_fair.then_some(cycle)
+    }
+
+    /// A running client acts as holder for ever, and no promise to it runs.
+    pub(super) fn belief_without_end(&self) -> bool {
+        self.locks().any(|lock| {
+            self.running().any(|client| {
+                self.ends.iter().all(|at| {
+                    self.history.believes(client, lock, *at)
+                        && self.grants.servers(lock, client, *at) == 0
+                })
+            })
+        })
+    }
+
+    /// A client asks for ever, nobody is granted the lock, and no live holder has it.
+    pub(super) fn stuck_lock(&self) -> bool {
+        self.locks().any(|lock| {
+            self.is_asked(lock)
+                && self.grantees(lock).next().is_none()
+                && !self.has_live_holder(lock)
+        })
+    }
+
+    /// A client asks for ever, no write is accepted, and it is not just waiting for a live holder that keeps the lock.
+    pub(super) fn no_work_done(&self) -> bool {
+        let is_excused = |lock| {
+            self.grantees(lock).next().is_none()
+                && self.has_live_holder(lock)
+                && !self
+                    .wants(lock)
+                    .any(|(at, client)| self.grants.holds(lock, client, at))
+        };
+        !self
+            .seen()
+            .any(|seen| matches!(seen, Observation::Wrote { .. }))
+            && self
+                .locks()
+                .any(|lock| self.is_asked(lock) && !is_excused(lock))
+    }
+
+    /// The lock has a holder, and every holder is live.
+    fn has_live_holder(&self, lock: LockId) -> bool {
+        let is_live = |client| {
+            let mut working = self
+                .threads(client)
+                .filter(|it| self.history.program.is_working_thread(*it));
+            !working.any(|thread| self.is_hung(thread))
+                && !self.locks().any(|other| self.starves(client, lock, other))
+        };
+        self.holders(lock).next().is_some() && self.holders(lock).all(is_live)
+    }
+
+    /// The running clients that have not ended and act as holders under a live quorum.
+    fn holders(&self, lock: LockId) -> impl Iterator<Item = ClientId> {
+        self.running().filter(move |client| {
+            self.steps.iter().zip(self.ends).any(|(step, at)| {
+                self.threads(*client)
+                    .any(|it| step.after.threads[usize::from(it)].running)
+                    && self.history.believes(*client, lock, *at)
+                    && self.grants.holds(lock, *client, *at)
+            })
+        })
+    }
+
+    fn is_hung(&self, thread: ThreadId) -> bool {
+        let is_alive = self
+            .steps
+            .iter()
+            .all(|step| step.after.threads[usize::from(thread)].running);
+        is_alive && (self.is_paused(thread) || self.stays_at_call(thread))
+    }
+
+    /// Whether a thread stays at a call for ever: it gets no answer, or retries without a positive one.
+    fn stays_at_call(&self, thread: ThreadId) -> bool {
+        let program = self.history.program;
+        let (code, own) = (
+            program.thread_code(thread),
+            program.threads[usize::from(thread)].code,
+        );
+        let at = self.steps[0].after.threads[usize::from(thread)].pc;
+        let call = code.retry_before(at).unwrap_or(at);
+        let lines = if code.is_retry(call) {
+            call..call + 4
+        } else {
+            0..0
+        };
+        let mut executed = self.steps_of(thread).flat_map(|step| &step.lines);
+        let stays = executed.all(|(code, pc)| *code != own || lines.contains(pc));
+        let succeeds = code.is_retry(call)
+            && self
+                .steps
+                .iter()
+                .any(|step| step.after.has_positive_answer(program, thread));
+        stays && !succeeds && matches!(code.lines[usize::from(call)], Line::Call(_))
+    }
+
+    fn is_asked(&self, lock: LockId) -> bool {
+        let retries = |thread| {
+            self.steps.iter().any(|step| {
+                let (program, state) = (
+                    self.history.program,
+                    &step.after.threads[usize::from(thread)],
+                );
+                let call = program.thread_code(thread).retry_before(state.pc);
+                !self.is_paused(thread)
+                    && call.is_some_and(|call| program.retries_for(thread, call, lock))
+            })
+        };
+        self.wants(lock).next().is_some()
+            || self
+                .running()
+                .any(|client| self.stays_open(client, lock) || self.threads(client).any(retries))
+    }
+
+    /// A holder of `held` asks for a lock for ever, and neither is granted it nor holds it.
+    fn starves(&self, client: ClientId, held: LockId, lock: LockId) -> bool {
+        let holds = |seen: &Observation| matches!(*seen, Observation::Held { client: c, lock: l, .. } if (c, l) == (client, lock));
+        let is_served = self.grantees(lock).any(|it| it == client) || self.seen().any(holds);
+        let wants_again = self
+            .wants(lock)
+            .any(|(at, it)| it == client && self.history.believes(client, held, at));
+        self.stays_open(client, lock) || wants_again && !is_served
+    }
+
+    /// Where in the loop, and by whom, `want` is executed for a lock.
+    fn wants(&self, lock: LockId) -> impl Iterator<Item = (Position, ClientId)> {
+        self.history
+            .seen()
+            .filter_map(move |(at, seen)| match *seen {
+                Observation::Wanted(client, it) if at >= self.begin && it == lock => {
+                    Some((at, client))
+                }
+                _ => None,
+            })
+    }
+
+    /// Whether an attempt is open after every step of the loop.
+    fn stays_open(&self, client: ClientId, lock: LockId) -> bool {
+        let changes = self.history.seen().filter_map(|(at, seen)| match *seen {
+            Observation::Wanted(c, l) => ((c, l) == (client, lock)).then_some((at, true)),
+            Observation::Held {
+                client: c, lock: l, ..
+            }
+            | Observation::Dropped(c, l) => ((c, l) == (client, lock)).then_some((at, false)),
+            Observation::Rests(c) => (c == client).then_some((at, false)),
+            _ => None,
+        });
+        let changes: std::collections::BTreeMap<Position, bool> = changes.collect();
+        self.ends.iter().all(|end| {
+            let last = changes.range(..end).next_back();
+            last.is_some_and(|(at, opens)| {
+                *opens && self.grants.latest(lock, client, *end) < Some(*at)
+            })
+        })
+    }
+
+    fn grantees(&self, lock: LockId) -> impl Iterator<Item = ClientId> {
+        self.grants
+            .begun
+            .iter()
+            .filter(move |it| it.0 >= self.begin && it.1 == lock)
+            .map(|it| it.2)
+    }
+
+    fn seen(&self) -> impl Iterator<Item = &Observation> {
+        self.steps.iter().flat_map(|step| &step.seen)
+    }
+
+    fn steps_of(&self, thread: ThreadId) -> impl Iterator<Item = &Step> {
+        self.steps
+            .iter()
+            .filter(move |step| matches!(step.event, Event::Act { thread: it, .. } if it == thread))
+    }
+
+    fn is_paused(&self, thread: ThreadId) -> bool {
+        self.steps[0]
+            .after
+            .pause_of(self.history.program, thread)
+            .is_some()
+    }
+
+    fn running(&self) -> impl Iterator<Item = ClientId> {
+        self.history
+            .clients()
+            .filter(|client| !self.threads(*client).all(|it| self.is_paused(it)))
+    }
+
+    fn threads(&self, client: ClientId) -> std::ops::Range<ThreadId> {
+        self.history.program.clients[usize::from(client)]
+            .threads
+            .clone()
+    }
+
+    fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
+        (0..).take(self.history.program.locks.len())
+    }
+}

@@ -1,0 +1,94 @@
+//! Metamorphic laws: changes to a model whose effect on the verdicts is known without knowing the verdicts.
+
+use fencepost_search::{Fast, Limits, Outcome, Verdict};
+use fencepost_semantics::property::{Level, Property};
+use fencepost_test_support::dice::{Dice, each_seed, seeds};
+
+use super::explore::asked;
+use super::protocols::Protocol;
+use super::{assert_most_were_compared, effort, model};
+
+fn outcome(text: &str) -> Result<Option<Outcome>, String> {
+    let model = model(text)?;
+    let limits = Limits {
+        states: Some(effort().states),
+        ..Limits::default()
+    };
+    match fencepost_search::explore(&Fast::default(), &model, asked(&model.program), &limits) {
+        Ok(outcome) => Ok(outcome.cut_off.is_none().then_some(outcome)),
+        Err(failure) if failure.cause == fencepost_search::Cause::Model => Ok(None),
+        Err(failure) => Err(format!("{failure}\n{text}")),
+    }
+}
+
+/// Checks a relation between the verdicts of random protocols and those of their changed texts.
+fn law(
+    change: impl Fn(Protocol, &mut Dice) -> String,
+    holds: impl Fn(Property, &Verdict, &Verdict) -> bool,
+) {
+    assert_most_were_compared(&each_seed(seeds(5, 80), |seed| {
+        let protocol = Protocol::new(seed);
+        let (old, new) = (protocol.text(), change(protocol, &mut Dice::new(!seed)));
+        assert_ne!(old, new);
+        let Some(before) = outcome(&old)? else {
+            return Ok(false);
+        };
+        let Some(after) = outcome(&new)? else {
+            return Ok(false);
+        };
+        match before
+            .asked
+            .iter()
+            .find(|it| !holds(*it, &before.verdict(*it, &[]), &after.verdict(*it, &[])))
+        {
+            Some(property) => Err(format!("{} changes\n{old}\n{new}", property.name())),
+            None => Ok(true),
+        }
+    }));
+}
+
+#[test]
+fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
+    let widen = |mut protocol: Protocol, dice: &mut Dice| {
+        if let Some(delay) = protocol.settings.iter_mut().find(|it| it.1 == "delay = 1") {
+            delay.1 = "delay = [1, 2]";
+        } else if !protocol.any_pace && dice.once_in(2) {
+            protocol.any_pace = true;
+        } else {
+            protocol.add_fault(dice);
+        }
+        protocol.text()
+    };
+    law(widen, |_, before, after| {
+        before.counterexample().is_none() || *after != Verdict::Proved
+    });
+}
+
+#[test]
+fn dead_code_renaming_and_split_constants_change_no_verdict() {
+    let rewrite = |protocol: Protocol, _: &mut Dice| {
+        let dead = "operation unused\n  refuse if stamp is not none and stamp + 1 < now\n  door = nobody\noperation leave";
+        let text = protocol.text().replace("operation leave", dead).replace(
+            "if token is none\n      stop",
+            "if token is none\n      send store.write(token)\n      stop",
+        );
+        text.replace("token", "epoch")
+            .replace("store", "archive")
+            .replace("now + 2", "now + 1 + 1")
+            .replace("for 3", "for 1 + 2")
+    };
+    law(rewrite, |_, before, after| before.word() == after.word());
+}
+
+#[test]
+fn moving_drop_changes_no_verdict_about_data() {
+    let early = |protocol: Protocol, _: &mut Dice| {
+        protocol.text().replace(
+            "    if token is none\n",
+            "    drop lock.owner\n    if token is none\n",
+        )
+    };
+    law(early, |property, before, after| {
+        property.level() != Level::Effects || before.word() == after.word()
+    });
+}

@@ -1,0 +1,173 @@
+//! The search against the oracle: on small models with known verdicts, the catalogue and random programs.
+
+mod explore;
+mod laws;
+mod protocols;
+
+use fencepost_loader::{Model, ModelFile};
+use fencepost_search::{Fast, Limits, Reference};
+use fencepost_semantics::property::Property;
+use fencepost_test_support::catalogue;
+use fencepost_test_support::dice::{each_seed, seeds};
+use fencepost_test_support::effort::{sample, scale};
+use fencepost_test_support::text::text;
+
+use explore::{Effort, compare};
+use protocols::Protocol;
+
+fn model(text: &str) -> Result<Model, String> {
+    let model = ModelFile::parse("test.toml", text).and_then(|file| file.model(None, &[]));
+    model.map_err(|errors| format!("{}\n{text}", errors[0]))
+}
+
+fn effort() -> Effort {
+    Effort {
+        states: scale(2_000, 10_000),
+        executions: scale(10, 100),
+        walks: scale(1, 10),
+        length: 100,
+    }
+}
+
+/// Each file begins with lines `# expect PROPERTY: VERDICT`, and its summary gives the reason.
+#[test]
+fn small_models_get_their_known_verdicts() {
+    let mut checked = 0;
+    for entry in std::fs::read_dir(concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../tests/soundness"
+    ))
+    .unwrap()
+    {
+        let text = std::fs::read_to_string(entry.unwrap().path()).unwrap();
+        let program = model(&text).unwrap().program;
+        for expectation in text
+            .lines()
+            .filter_map(|line| line.strip_prefix("# expect "))
+        {
+            let (name, verdict) = expectation.split_once(": ").unwrap();
+            let property = Property::from_name(name).unwrap();
+            assert_eq!(property.not_asked(&program), None, "{text}");
+            let engines: [&dyn fencepost_search::Engine; 2] = [&Fast::default(), &Reference];
+            for engine in &engines[..scale(1, 2)] {
+                let (outcome, program) = fencepost_search::explore_widened(
+                    *engine,
+                    &program,
+                    [property].into_iter().collect(),
+                    &Limits::default(),
+                )
+                .unwrap();
+                assert_eq!(outcome.verdict(property, &[]).word(), verdict, "{text}");
+                assert_eq!(super::confirm_all(&program, &outcome), Ok(()), "{text}");
+            }
+            checked += 1;
+        }
+    }
+    assert!(checked >= 45, "{checked}");
+}
+
+#[test]
+fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
+    let model = ModelFile::parse("study-guide", catalogue::text("study-guide"))
+        .unwrap()
+        .model(
+            None,
+            &["resource.fencing=off", "lock.ttl=3", "lock.servers=1"]
+                .map(|it| fencepost_loader::Override::parse(it).unwrap()),
+        )
+        .unwrap();
+    let found = explore::concrete_violations(
+        &model.program,
+        Effort {
+            walks: 20,
+            ..effort()
+        },
+    );
+    assert!(
+        found.contains_key(&Property::StaleOverwrite)
+            && !found.contains_key(&Property::GrantOverlap)
+    );
+
+    let asked = [Property::StaleOverwrite].into_iter().collect();
+    let mut outcome =
+        fencepost_search::explore(&Fast::default(), &model, asked, &Limits::default()).unwrap();
+    assert_eq!(super::confirm_all(&model.program, &outcome), Ok(()));
+    outcome
+        .violations
+        .get_mut(&Property::StaleOverwrite)
+        .unwrap()
+        .choices
+        .pop();
+    assert_eq!(
+        super::confirm_all(&model.program, &outcome)
+            .unwrap_err()
+            .cause,
+        fencepost_search::Cause::World
+    );
+}
+
+/// The catalogue's own test checks that the search gives the expected verdicts.
+#[test]
+fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
+    let mut proofs = 0;
+    for (name, _) in sample(catalogue::entries()) {
+        let file = ModelFile::parse(name, catalogue::text(name)).unwrap();
+        for variant in sample(&file.variants) {
+            let model = file.model(Some(&variant.name), &[]).unwrap();
+            let found = explore::concrete_violations(&model.program, effort());
+            for (property, _) in variant
+                .expect
+                .iter()
+                .filter(|(_, it)| it.verdict.word().starts_with("proved"))
+            {
+                assert!(
+                    !found.contains_key(property),
+                    "{name}, {}, {property:?}\n{}",
+                    variant.name,
+                    found[property]
+                );
+                proofs += 1;
+            }
+        }
+    }
+    assert!(proofs >= scale(20, 1_500), "{proofs}");
+}
+
+fn assert_most_were_compared(compared: &[bool]) {
+    let count = compared.iter().filter(|it| **it).count();
+    assert!(3 * count >= compared.len(), "{count} of {}", compared.len());
+    println!("{count} of {} programs compared", compared.len());
+}
+
+#[test]
+fn the_oracle_agrees_on_random_texts() {
+    assert_most_were_compared(&each_seed(seeds(8, 200), |seed| {
+        let text = text(seed);
+        let Ok(model) = model(&text) else {
+            return Ok(false);
+        };
+        Ok(compare(&model.program, effort())
+            .map_err(|why| format!("{why}\n{text}"))?
+            .is_some())
+    }));
+}
+
+#[test]
+fn the_oracle_agrees_on_random_protocols() {
+    assert_most_were_compared(&each_seed(seeds(8, 300), |seed| {
+        let text = Protocol::new(seed).text();
+        Ok(compare(&model(&text)?.program, effort())
+            .map_err(|why| format!("{why}\n{text}"))?
+            .is_some())
+    }));
+}
+
+#[test]
+fn all_engines_agree_on_random_protocols() {
+    use fencepost_compiler::lockstep::{all, lockstep, whole};
+    assert_most_were_compared(&each_seed(seeds(6, 150), |seed| {
+        let text = Protocol::new(seed).text();
+        let states = lockstep(&model(&text)?.program, all(), whole(), scale(100, 600));
+        Ok(states.map_err(|why| format!("{why}\n{text}"))? > 20)
+    }));
+}

@@ -1,0 +1,146 @@
+//! Cancellation inside long computations, such as a step with millions of outcomes.
+//!
+//! An engine runs its work under a [`Deadline`], and long loops call [`checkpoint`]. At a limit the checkpoint
+//! unwinds to the nearest [`catch`], so a partial list of successors is never mistaken for a complete one.
+//! Without a deadline, or in a build with `panic = "abort"`, checkpoints do nothing.
+
+use std::any::Any;
+use std::cell::RefCell;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
+
+pub(crate) use fencepost_semantics::cancel::{MEMORY_STRIDE, checkpoint, checkpoint_growing};
+use fencepost_semantics::cancel::{Poll, set_handler};
+
+use super::{Limit, Limits, memory};
+
+/// How long counterexamples may still be rebuilt after a timeout or an interrupt.
+const GRACE: Duration = Duration::from_secs(1);
+
+thread_local! {
+    static CURRENT: RefCell<Option<Deadline>> = const { RefCell::new(None) };
+}
+
+/// The unwinding payload.
+struct Cancelled(Limit);
+
+/// The limits that checkpoints enforce. Clones share one grace period.
+#[derive(Clone, Debug)]
+pub(super) struct Deadline {
+    limits: Limits,
+    begin: Instant,
+    /// If there is a grace period: when the limit was first noticed.
+    noticed: Option<Arc<OnceLock<Instant>>>,
+}
+
+/// Restores the enclosing deadline when dropped.
+pub(super) struct Scope(Option<Deadline>);
+
+impl Drop for Scope {
+    fn drop(&mut self) {
+        CURRENT.set(self.0.take());
+    }
+}
+
+impl Deadline {
+    pub(super) fn new(limits: &Limits, begin: Instant) -> Deadline {
+        Deadline {
+            limits: limits.clone(),
+            begin,
+            noticed: None,
+        }
+    }
+
+    /// The same deadline, extended by [`GRACE`].
+    pub(super) fn with_grace(self) -> Deadline {
+        Deadline {
+            noticed: Some(Arc::default()),
+            ..self
+        }
+    }
+
+    /// This thread's deadline, to hand to threads that it starts.
+    pub(super) fn current() -> Option<Deadline> {
+        CURRENT.with_borrow(Clone::clone)
+    }
+
+    /// Applies the deadline to this thread until the scope is dropped.
+    pub(super) fn enter(&self) -> Scope {
+        set_handler(cancel_at_limit);
+        Scope(CURRENT.replace(Some(self.clone())))
+    }
+
+    /// Runs `work` under this deadline.
+    pub(super) fn run<T>(&self, work: impl FnOnce() -> T) -> Result<T, Limit> {
+        let _scope = self.enter();
+        catch(work)
+    }
+
+    fn expired(&self) -> Option<Limit> {
+        let limit = self.limits.is_over(self.begin)?;
+        match &self.noticed {
+            Some(noticed) if noticed.get_or_init(Instant::now).elapsed() < GRACE => None,
+            _ => Some(limit),
+        }
+    }
+
+    fn lacks(&self, bytes: usize) -> Option<Limit> {
+        let needed = memory::resident().unwrap_or(0).saturating_add(bytes);
+        match self.limits.memory {
+            Some(most) if needed > most => Some(Limit::Memory(most)),
+            _ => (!memory::has_room_for(bytes.saturating_mul(2))).then_some(Limit::NoMemory),
+        }
+    }
+}
+
+/// Runs `work` and returns the limit that cancelled it, if one did. Panics pass through.
+#[inline]
+pub(super) fn catch<T>(work: impl FnOnce() -> T) -> Result<T, Limit> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|payload| match payload.downcast::<Cancelled>() {
+        Ok(cancelled) => cancelled.0,
+        Err(panic) => resume_unwind(panic),
+    })
+}
+
+/// For code that catches panics: returns a panic's payload, and lets a cancellation unwind further.
+pub(super) fn pass_through(payload: Box<dyn Any + Send>) -> Box<dyn Any + Send> {
+    match payload.is::<Cancelled>() {
+        true => resume_unwind(payload),
+        false => payload,
+    }
+}
+
+#[cold]
+fn cancel_at_limit(poll: Poll) {
+    let reached = |deadline: &Deadline| match poll {
+        Poll::Time => deadline.expired(),
+        Poll::Memory(bytes) => deadline.lacks(bytes),
+    };
+    if cfg!(panic = "unwind")
+        && let Some(limit) = CURRENT.with_borrow(|it| it.as_ref().and_then(reached))
+    {
+        resume_unwind(Box::new(Cancelled(limit)));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_semantics::cancel::CLOCK_STRIDE;
+
+    use super::*;
+    use crate::{plain, threads};
+
+    #[test]
+    fn cancellation_crosses_threads_and_panic_guards_and_ends_with_its_scope() {
+        let limits = Limits {
+            interrupt: Some(Arc::new(true.into())),
+            ..Limits::default()
+        };
+        let long = || (0..CLOCK_STRIDE).for_each(|_| checkpoint());
+        let work = || threads::each(0..4, |_| catch(|| plain::guarded(long, Vec::new).is_ok()));
+        let results = Deadline::new(&limits, Instant::now()).run(work);
+        assert_eq!(results, Ok(vec![Err(Limit::Interrupted); 4]));
+        assert_eq!(work(), [Ok(true); 4]);
+    }
+}

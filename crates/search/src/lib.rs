@@ -1,0 +1,207 @@
+//! How the space is walked.
+//!
+//! A space is states and transitions. The interpreter is one ([`fencepost_semantics::world`]); the compiled world
+//! is one, of slots and groups ([`rules`]), and the fast search knows nothing else. An [`Engine`] turns a
+//! program into an [`Outcome`].
+
+pub(crate) mod cancel;
+mod engine;
+pub mod fast;
+pub mod found;
+mod guards;
+pub mod lasso;
+pub mod memory;
+pub mod outcome;
+pub mod plain;
+mod reductions;
+pub mod reference;
+pub(crate) mod sets;
+pub mod stock;
+pub mod swift;
+#[cfg(test)]
+mod tests;
+mod threads;
+
+use std::sync::Arc;
+
+pub use engine::{Engine, Task};
+pub use fast::Fast;
+pub use fencepost_semantics::coverage::Coverage;
+pub use outcome::{
+    Cause, Counterexample, Extent, Failure, Limit, Limits, Outcome, Spent, Verdict, Watch,
+};
+pub use reference::Reference;
+pub use stock::Stock;
+
+use fencepost_language::program::Program;
+use fencepost_loader::Model;
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::world::cutoff::Cutoff;
+
+/// The walks that answer what is asked: one for all properties that a transition can violate, and one for
+/// each of those of infinite executions.
+///
+/// An infinite execution is a loop. Among the monitors of other properties it would be found later than
+/// need be, since their memory has to come round as well. So the walk that looks for it carries none, and
+/// what is found does not depend on what else is asked. That there is no loop is the same with all of them:
+/// the first walk rules out as many as it can ([`Engine::explore_and_rule_out`]).
+#[must_use]
+pub fn walks(asked: PropertySet) -> Vec<PropertySet> {
+    let at_once: PropertySet = asked
+        .iter()
+        .filter(|property| !property.is_about_loops())
+        .collect();
+    let endless = asked.iter().filter(|property| property.is_about_loops());
+    let endless = endless.map(|property| [property].into_iter().collect());
+    std::iter::once(at_once)
+        .chain(endless)
+        .filter(|asked: &PropertySet| !asked.is_empty())
+        .collect()
+}
+
+/// Explores with an engine, in as many [`walks`] as it takes. The counts are those of the first one,
+/// which has most to remember; the limit of time is for all together.
+///
+/// # Errors
+/// As [`Engine::explore`].
+pub fn explore(
+    engine: &(impl Engine + ?Sized),
+    model: &Model,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<Outcome, Failure> {
+    explore_program(engine, &model.program, asked, limits)
+}
+
+/// As [`explore`], of a program that need not come from a file.
+pub(crate) fn explore_program(
+    engine: &(impl Engine + ?Sized),
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<Outcome, Failure> {
+    Ok(explore_widened(engine, program, asked, limits)?.0)
+}
+
+/// As [`explore_program`], with the program that was searched in the end, in which counterexamples replay.
+pub fn explore_widened(
+    engine: &(impl Engine + ?Sized),
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<(Outcome, Arc<Program>), Failure> {
+    let limits = &limits.begun();
+    let (mut outcome, searched) = explore_values(engine, program, asked, limits)?;
+    let is_proved = |it: &Property| outcome.verdict(*it, &[]) == Verdict::Proved;
+    let proved: PropertySet = asked.iter().filter(is_proved).collect();
+    // In a cluster only the first process has an outcome.
+    if proved.is_empty() || outcome.states == 0 {
+        return Ok((outcome, searched));
+    }
+    let (Some(wider), Some(exact)) = (
+        program.with_repeated_handlers(),
+        program.without_merged_notices(),
+    ) else {
+        return Ok((outcome, searched));
+    };
+    let search = |program, asked| match engine.local() {
+        Some(local) => explore_values(&*local, &Arc::new(program), asked, limits),
+        None => explore_values(engine, &Arc::new(program), asked, limits),
+    };
+    match search(wider, proved) {
+        Ok((wider, _))
+            if wider.violations.is_empty()
+                && wider.bounds.iter().all(|it| outcome.bounds.contains(it)) =>
+        {
+            outcome.cut_off = wider.cut_off;
+            outcome.time += wider.time;
+            Ok((outcome, searched))
+        }
+        Err(failure) if failure.cause != Cause::Model => Err(failure),
+        // What the over-approximation found may be spurious.
+        _ => match search(exact, asked) {
+            // The path to this error does not replay in the caller's program.
+            Err(failure) if failure.cause == Cause::Model => {
+                Err(Failure::new(Cause::Model, failure.message))
+            }
+            result => result,
+        },
+    }
+}
+
+/// Searches until the abstractions of counters, ids and snapshots are exact or have reported a cutoff.
+fn explore_values(
+    engine: &(impl Engine + ?Sized),
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<(Outcome, Arc<Program>), Failure> {
+    let mut program = Arc::clone(program);
+    let mut bounds = guards::known_in_advance(&program, asked);
+    // The compiled model does not record which of several values a snapshot is of.
+    let mut needs_interpreter = program.has_ambiguous_snapshots();
+    loop {
+        let task = Task {
+            program: Arc::clone(&program),
+            asked,
+        };
+        let mut outcome = match needs_interpreter {
+            true => all_walks(&Reference, &task, limits)?,
+            false => all_walks(engine, &task, limits)?,
+        };
+        if outcome.has_met(Cutoff::LiveIds) {
+            needs_interpreter = true;
+            continue;
+        }
+        let Some(class) = outcome.lagged else {
+            let met = Cutoff::ALL.into_iter().filter(|it| outcome.has_met(*it));
+            bounds.extend(met.map(|it| it.reason().to_owned()));
+            outcome.bounds = bounds;
+            return Ok((outcome, program));
+        };
+        // Its numbers are no ranks: the search begins anew, and bounds them.
+        let mut bounded = Program::clone(&program);
+        let class = &mut bounded.classes[usize::from(class)];
+        class.ranks = false;
+        bounds.push(format!(
+            "{} counts up to {}",
+            class.members.join(", "),
+            class.bound
+        ));
+        program = Arc::new(bounded);
+    }
+}
+
+fn all_walks(
+    engine: &(impl Engine + ?Sized),
+    task: &Task,
+    limits: &Limits,
+) -> Result<Outcome, Failure> {
+    let mut walks = walks(task.asked).into_iter();
+    let of = |asked| Task {
+        asked,
+        ..task.clone()
+    };
+    let first = walks.next().unwrap_or(PropertySet::EMPTY);
+    let endless = walks.clone().fold(PropertySet::EMPTY, PropertySet::union);
+    let is_endless = first.iter().any(Property::is_about_loops);
+    let (mut outcome, ruled_out) = match is_endless || endless.is_empty() {
+        true => (engine.explore(&of(first), limits)?, PropertySet::EMPTY),
+        false => engine.explore_and_rule_out(&of(first), endless, limits)?,
+    };
+    for walk in walks {
+        if walk.iter().all(|property| ruled_out.contains(property)) {
+            continue;
+        }
+        // Also after the first was cut off: in a cluster all processes walk the same walks.
+        let next = engine.explore(&of(walk), limits)?;
+        outcome.violations.extend(next.violations);
+        outcome.cut_off = outcome.cut_off.or(next.cut_off);
+        outcome.bounds.extend(next.bounds);
+        outcome.cheapest &= next.cheapest;
+        outcome.time += next.time;
+        outcome.lagged = outcome.lagged.or(next.lagged);
+    }
+    outcome.asked = task.asked;
+    Ok(outcome)
+}

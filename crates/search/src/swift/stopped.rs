@@ -1,0 +1,73 @@
+//! Stopped time on packed states (see [`fencepost_semantics::trap`]).
+
+use fencepost_semantics::trap::{MESSAGE, Traps};
+
+use super::expand::Expander;
+use super::job::Job;
+use super::pack::Misfit;
+use super::successors::Successors;
+
+/// One worker's check for stopped time.
+pub(super) struct TimeCheck {
+    dues: Vec<usize>,
+    /// Without symmetry reduction.
+    successors: Successors,
+    traps: Traps<Vec<u64>>,
+}
+
+impl TimeCheck {
+    /// `None` if the rules cannot stop time.
+    pub(super) fn new(job: &Job) -> Option<TimeCheck> {
+        let dues = job.rules.recurring_dues();
+        (!dues.is_empty()).then(|| TimeCheck {
+            dues,
+            successors: Successors::new(job),
+            traps: Traps::default(),
+        })
+    }
+
+    /// Fails if `state`, which `opened` has just expanded, is in a trap.
+    pub(super) fn check(
+        &mut self,
+        job: &Job,
+        state: &[u64],
+        opened: &Expander,
+    ) -> Result<(), Misfit> {
+        let TimeCheck {
+            dues,
+            successors,
+            traps,
+        } = self;
+        let mut is_busy = |state| successors.is_any_due(&job.plan, dues, state);
+        // Nearly every state is settled here, by cached lookups.
+        if !is_busy(state)
+            || opened
+                .steps()
+                .any(|(kind, next)| kind.faults == 0 && !is_busy(next))
+        {
+            return Ok(());
+        }
+        let trap = traps.find(&state.to_vec(), |state| {
+            if !successors.is_any_due(&job.plan, dues, state) {
+                return None;
+            }
+            successors.open(state).ok()?;
+            let kinds = successors.kinds().iter().enumerate();
+            let fault_free = kinds.filter(|(_, kind)| kind.faults == 0);
+            Some(
+                fault_free
+                    .map(|(at, _)| successors.state(at).to_vec())
+                    .collect(),
+            )
+        });
+        let mut unpacked = Vec::new();
+        let is_cut = |state: &Vec<u64>| {
+            job.packing.unpack(state, &mut unpacked);
+            job.rules.is_cut(&unpacked)
+        };
+        match trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.rules.doubts() == 0 {
+            true => Err(Misfit::Model(MESSAGE.into())),
+            false => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! Model files after a slip of the pen, or three: each is read or refused, soon, and whatever can be read can
+//! be searched.
+
+use std::time::{Duration, Instant};
+
+use fencepost_loader::ModelFile;
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_test_support::catalogue;
+use fencepost_test_support::dice::{Dice, each_seed, seeds};
+use fencepost_test_support::effort::{sample, scale};
+
+use crate::{Cause, Fast, Limits, explore};
+
+/// What is mutated: the catalogue, the same in full, which has the code of the library, and the samples of the
+/// page about the language.
+fn texts() -> Vec<String> {
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/language.md");
+    let page = std::fs::read_to_string(page).expect("it is in the repository");
+    let samples = page.split("```toml").skip(1);
+    let samples = samples.filter_map(|after| after.split_once('\n')?.1.split("```").next());
+    let mut texts: Vec<String> = samples.map(str::to_owned).collect();
+    for (name, text) in sample(catalogue::entries()) {
+        let file = ModelFile::parse(name, catalogue::text(name)).expect("it is in the catalogue");
+        texts.push((*text).to_owned());
+        if file.is_short() {
+            texts.push(file.expanded(None, &[]).expect("it has no mistake"));
+        }
+    }
+    texts
+}
+
+/// The words, numbers and signs of a text, each with where it stands.
+fn words(text: &str) -> Vec<(usize, &str)> {
+    let mut words: Vec<(usize, &str)> = Vec::new();
+    for (at, letter) in text.char_indices() {
+        let end = at + letter.len_utf8();
+        match words.last_mut() {
+            Some((start, word))
+                if letter.is_alphanumeric()
+                    && *start + word.len() == at
+                    && word.ends_with(char::is_alphanumeric) =>
+            {
+                *word = &text[*start..end];
+            }
+            _ if letter.is_whitespace() => {}
+            _ => words.push((at, &text[at..end])),
+        }
+    }
+    words
+}
+
+const NUMBERS: [&str; 9] = [
+    "0",
+    "1",
+    "-1",
+    "255",
+    "256",
+    "65535",
+    "65536",
+    "30000",
+    "99999999999999999999",
+];
+const SIGNS: [&str; 12] = [
+    "", "é", "'", "\"", " ", "\t", "\0", "(", ")", "..", "[", "=",
+];
+
+/// The text with one thing changed: a line, a word, a number, or a sign.
+fn slip(text: &str, other: &str, dice: &mut Dice) -> String {
+    let mut lines: Vec<&str> = text.lines().collect();
+    let at = dice.below(lines.len().max(1));
+    let words = words(text);
+    match dice.below(8) {
+        0 if !lines.is_empty() => drop(lines.remove(at)),
+        1 if !lines.is_empty() => lines.insert(at, lines[dice.below(lines.len())]),
+        2 => {
+            let others: Vec<&str> = other.lines().collect();
+            lines.insert(at.min(lines.len()), others[dice.below(others.len())]);
+        }
+        3 if !lines.is_empty() => lines[at] = lines[at].trim_start(),
+        4 => {
+            let sign = SIGNS[dice.below(SIGNS.len())];
+            let at = dice.below(text.len() + 1);
+            let at = (0..=at)
+                .rev()
+                .find(|at| text.is_char_boundary(*at))
+                .unwrap_or(0);
+            return format!("{}{sign}{}", &text[..at], &text[at..]);
+        }
+        kind if !words.is_empty() => {
+            let is_number =
+                |word: &&(usize, &str)| word.1.starts_with(|c: char| c.is_ascii_digit());
+            let numbers: Vec<_> = words.iter().filter(is_number).collect();
+            let (at, word) = match numbers.as_slice() {
+                [_, ..] if kind == 5 => *numbers[dice.below(numbers.len())],
+                _ => words[dice.below(words.len())],
+            };
+            let others = self::words(other);
+            let new = match kind {
+                5 => NUMBERS[dice.below(NUMBERS.len())],
+                _ => others[dice.below(others.len())].1,
+            };
+            return format!("{}{new}{}", &text[..at], &text[at + word.len()..]);
+        }
+        _ => {}
+    }
+    lines.join("\n")
+}
+
+/// Reads a text, and looks at the first states if it can be read. The answer is whether it can.
+fn read_and_searched(text: &str) -> Result<bool, String> {
+    let Ok(file) = ModelFile::parse("mutated.toml", text) else {
+        return Ok(false);
+    };
+    let Ok(model) = file.model(None, &[]) else {
+        return Ok(false);
+    };
+    let limits = Limits {
+        states: Some(100),
+        time: Some(Duration::from_secs(5)),
+        ..Limits::default()
+    };
+    let asked: PropertySet = Property::ALL.into_iter().collect();
+    match explore(&Fast::default(), &model, asked, &limits) {
+        Err(failure) if failure.cause != Cause::Model => Err(failure.to_string()),
+        _ => Ok(true),
+    }
+}
+
+#[test]
+fn every_mutated_model_is_read_or_refused_and_soon() {
+    let texts = texts();
+    let read = each_seed(seeds(100, 1_500), |seed| {
+        let mut dice = Dice::new(seed);
+        let mut text = dice.one(&texts);
+        for _ in 0..=dice.below(3) {
+            text = slip(&text, &texts[dice.below(texts.len())], &mut dice);
+        }
+        let begin = Instant::now();
+        let read = std::panic::catch_unwind(|| read_and_searched(&text));
+        let read = read.unwrap_or_else(|_| Err("a panic".to_owned()));
+        let took = begin.elapsed();
+        match read {
+            Ok(_) if took > Duration::from_secs(30) => Err(format!("it took {took:?}\n{text}")),
+            Ok(read) => Ok(read),
+            Err(what) => Err(format!("{what}\n{text}")),
+        }
+    });
+    let read = read.iter().filter(|read| **read).count();
+    assert!(read > scale(6, 100), "only {read} could be read");
+}

@@ -1,0 +1,271 @@
+//! Which lines of a program were executed in a search, and which sides of branches were taken.
+
+use std::collections::{BTreeSet, HashMap};
+use std::mem::{Discriminant, discriminant};
+use std::sync::atomic::{AtomicU8, Ordering};
+
+use crate::property::Property;
+use crate::world::Event;
+use fencepost_language::program::{CodeId, Line, Pc, Program};
+
+/// The line was executed.
+const EXECUTED: u8 = 1;
+/// It is a branch, and its condition was so.
+const WAS_SO: u8 = 2;
+/// It is a branch, and its condition was not so.
+const WAS_NOT_SO: u8 = 4;
+
+/// What was taken so far. Threads that search at the same time add to the same.
+#[derive(Debug)]
+pub struct Taken {
+    lines: Vec<Vec<AtomicU8>>,
+}
+
+impl Taken {
+    /// Nothing was taken yet.
+    #[must_use]
+    pub fn of(program: &Program) -> Taken {
+        let lines = program
+            .codes
+            .iter()
+            .map(|code| code.lines.iter().map(|_| AtomicU8::new(0)).collect());
+        Taken {
+            lines: lines.collect(),
+        }
+    }
+
+    /// Notes what an event has executed.
+    pub fn note(&self, _: &Event, lines: &[(CodeId, Pc)], branches: &[(CodeId, Pc, bool)]) {
+        for (code, pc) in lines {
+            self.add(*code, *pc, EXECUTED);
+        }
+        for (code, pc, was_so) in branches {
+            self.add(*code, *pc, if *was_so { WAS_SO } else { WAS_NOT_SO });
+        }
+    }
+
+    fn add(&self, code: CodeId, pc: Pc, bit: u8) {
+        if let Some(line) = self.lines[usize::from(code)].get(usize::from(pc)) {
+            line.fetch_or(bit, Ordering::Relaxed);
+        }
+    }
+}
+
+/// What was never taken in a complete search.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Coverage {
+    /// In the order of the program.
+    pub never: Vec<Untaken>,
+    /// What properties are about, as far as it ever happened.
+    pub deeds: BTreeSet<Deed>,
+}
+
+/// Something that a property is about: where it never happens, nothing can violate the property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Deed {
+    /// A lock is promised.
+    Grant,
+    /// A lock is freed.
+    Release,
+    /// A client begins to act as holder.
+    Hold,
+    /// It does so with a token.
+    Token,
+    /// A protected value is written.
+    Write,
+    /// A snapshot is shown to the world.
+    Serve,
+    /// An act outside.
+    Effect,
+    /// A client begins an attempt.
+    Want,
+}
+
+impl Deed {
+    /// What has to happen before a property can be violated, and the words for its absence.
+    pub fn needed_by(property: Property) -> (Deed, &'static str) {
+        match property {
+            Property::GrantOverlap | Property::DoubleGrant => {
+                (Deed::Grant, "no lock is ever granted")
+            }
+            Property::TokenOrder => (Deed::Token, "no token is ever shown"),
+            Property::ForeignRelease => (Deed::Release, "no lock is ever given back"),
+            Property::BeliefOverlap | Property::BeliefWithoutEnd => {
+                (Deed::Hold, "no client ever acts as holder")
+            }
+            Property::StaleOverwrite
+            | Property::LostUpdate
+            | Property::FalseRejection
+            | Property::UnlockedWrite => (Deed::Write, "no write is ever accepted"),
+            Property::StaleRead => (Deed::Serve, "no `serve` is ever reached"),
+            Property::DuplicateEffect => (Deed::Effect, "no `effect` is ever reached"),
+            Property::StuckLock | Property::WorkDone => {
+                (Deed::Want, "no client ever wants the lock")
+            }
+        }
+    }
+}
+
+/// What happens when a line is executed.
+fn deeds(line: &Line) -> &'static [Deed] {
+    match line {
+        Line::Grant { .. } => &[Deed::Grant],
+        Line::Clear(_) => &[Deed::Release],
+        Line::Hold { with: Some(_), .. } => &[Deed::Hold, Deed::Token],
+        Line::Hold { with: None, .. } => &[Deed::Hold],
+        Line::Write(..) => &[Deed::Write],
+        Line::Serve(_) => &[Deed::Serve],
+        Line::Effect(..) => &[Deed::Effect],
+        Line::Want(_) => &[Deed::Want],
+        _ => &[],
+    }
+}
+
+/// Something that was never taken.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Untaken {
+    /// The code that it belongs to.
+    pub code: CodeId,
+    /// Its first line.
+    pub pc: Pc,
+    /// What it is.
+    pub what: What,
+}
+
+/// What was never taken.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum What {
+    /// A whole piece of code: an operation that nobody calls, an act or a fault that never happens, a
+    /// thread that never takes a step.
+    Code,
+    /// A line, and all that follow it up to the next that was taken.
+    Line,
+    /// A branch whose condition was never so.
+    NeverSo,
+    /// A branch whose condition was always so.
+    AlwaysSo,
+}
+
+impl Coverage {
+    /// What of a program was never taken, given what was: `was` says of a line whether it was executed,
+    /// and of a branch whether its condition was ever so, and ever not so.
+    #[must_use]
+    pub fn new(program: &Program, was: impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Coverage {
+        let of_this = was;
+        let written = Written::of(program, &of_this);
+        let was = |code: CodeId, pc: Pc| {
+            written
+                .was(program, code, pc)
+                .unwrap_or_else(|| of_this(code, pc))
+        };
+        let mut never = Vec::new();
+        let mut all_deeds = BTreeSet::new();
+        for (code, it) in (0..).zip(&program.codes) {
+            let lines = (0..).zip(&it.lines);
+            let is_written = |pc: Pc| {
+                it.spans
+                    .get(usize::from(pc))
+                    .is_some_and(|span| !span.is_empty())
+            };
+            if !lines.clone().any(|(pc, _)| of_this(code, pc).0) {
+                never.push(Untaken {
+                    code,
+                    pc: 0,
+                    what: What::Code,
+                });
+                continue;
+            }
+            let mut before_was_taken = true;
+            for (pc, line) in lines {
+                let (executed, so, not_so) = was(code, pc);
+                if executed {
+                    all_deeds.extend(deeds(line));
+                }
+                if !executed && before_was_taken && is_written(pc) && !is_glue(line) {
+                    never.push(Untaken {
+                        code,
+                        pc,
+                        what: What::Line,
+                    });
+                }
+                if executed && matches!(line, Line::Branch(..)) && so != not_so && is_written(pc) {
+                    let what = if so { What::AlwaysSo } else { What::NeverSo };
+                    never.push(Untaken { code, pc, what });
+                }
+                if !is_glue(line) {
+                    before_was_taken = executed;
+                }
+            }
+        }
+        // A branch that never went one way says so; that the lines behind it were not taken follows.
+        never.dedup_by(|later, earlier| later.code == earlier.code && later.pc == earlier.pc);
+        let mut told = BTreeSet::new();
+        never.retain(|untaken: &Untaken| {
+            let place = place(program, untaken.code, untaken.pc);
+            untaken.what == What::Code || place.is_none_or(|place| told.insert(place))
+        });
+        Coverage {
+            never,
+            deeds: all_deeds,
+        }
+    }
+
+    /// What was taken according to an interpreter.
+    #[must_use]
+    pub fn of(program: &Program, taken: &Taken) -> Coverage {
+        Coverage::new(program, |code, pc| {
+            let bits = taken.lines[usize::from(code)][usize::from(pc)].load(Ordering::Relaxed);
+            (
+                bits & EXECUTED != 0,
+                bits & WAS_SO != 0,
+                bits & WAS_NOT_SO != 0,
+            )
+        })
+    }
+}
+
+/// A code text, and a span of it.
+type Place = (u16, usize, usize);
+
+/// Where a line stands that somebody wrote.
+fn place(program: &Program, code: CodeId, pc: Pc) -> Option<Place> {
+    let code = &program.codes[usize::from(code)];
+    let span = code.spans.get(usize::from(pc))?;
+    (!span.is_empty()).then_some((code.source, span.start, span.end))
+}
+
+/// What was taken of each line as it was written. A procedure and the body of a `repeat` stand in a program
+/// several times, and so does the code of a client of which there are several kinds; to say of a line that it
+/// is never reached, all of these have to be looked at.
+struct Written(HashMap<(Place, Discriminant<Line>), (bool, bool, bool)>);
+
+impl Written {
+    fn of(program: &Program, was: &impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Written {
+        let mut all = HashMap::new();
+        for (code, it) in (0..).zip(&program.codes) {
+            for (pc, line) in (0..).zip(&it.lines) {
+                if let Some(place) = place(program, code, pc) {
+                    let known: &mut (bool, bool, bool) =
+                        all.entry((place, discriminant(line))).or_default();
+                    let (executed, so, not_so) = was(code, pc);
+                    *known = (known.0 | executed, known.1 | so, known.2 | not_so);
+                }
+            }
+        }
+        Written(all)
+    }
+
+    fn was(&self, program: &Program, code: CodeId, pc: Pc) -> Option<(bool, bool, bool)> {
+        let line = &program.codes[usize::from(code)].lines[usize::from(pc)];
+        let place = place(program, code, pc)?;
+        self.0.get(&(place, discriminant(line))).copied()
+    }
+}
+
+/// Lines that nobody wrote as such.
+fn is_glue(line: &Line) -> bool {
+    matches!(
+        line,
+        Line::Jump(_) | Line::End | Line::NextTick | Line::Step
+    )
+}

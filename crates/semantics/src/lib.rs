@@ -1,0 +1,11 @@
+//! What a program means: the reference interpreter, the property monitors, and the next-state
+//! interface that the compiler implements and the search consumes.
+
+pub mod cancel;
+pub mod coverage;
+pub mod naive;
+pub mod property;
+pub mod rules;
+pub mod space;
+pub mod trap;
+pub mod world;

@@ -1,0 +1,72 @@
+//! Who wants which lock: attempts that are open.
+
+use fencepost_language::program::{ClientId, LockId, Program};
+
+use super::layout::{Layout, Touched};
+use super::marked::Marked;
+use super::moment::Moment;
+use super::uses::Uses;
+use super::{Property, PropertySet};
+use crate::world::observation::Observation;
+
+/// Who wants a lock: from its `want` until it is granted, holds, drops or rests.
+#[derive(Clone, Debug)]
+pub(crate) struct Attempts(Marked);
+
+impl Attempts {
+    pub(crate) fn new(
+        layout: &mut Layout,
+        program: &Program,
+        uses: &Uses<'_>,
+        asked: PropertySet,
+    ) -> Attempts {
+        let is_read = asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone);
+        let can_be = |client, lock| is_read && uses.can_want(client, lock);
+        Attempts(Marked::new(layout, program, "wants the lock", can_be))
+    }
+
+    /// Who can ever want which lock.
+    pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
+        self.0.all()
+    }
+
+    /// Whether a client's attempt to get a lock is open.
+    pub(crate) fn wants(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
+        self.0.is_set(memory, client, lock)
+    }
+
+    /// Says that it is looked at whether a client's attempt is open.
+    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Touched) {
+        self.0.looks_at(client, lock, touched);
+    }
+
+    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
+        match *moment.seen {
+            Observation::Wanted(client, lock) => self.0.put(memory, client, lock, true),
+            Observation::Held { client, lock, .. } | Observation::Dropped(client, lock) => {
+                self.0.put(memory, client, lock, false);
+            }
+            Observation::Rests(client) => self.0.clear_all(memory, client),
+            _ => {}
+        }
+        if let Some((lock, client)) = moment.grant {
+            self.0.put(memory, client, lock, false);
+        }
+    }
+
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+        match *moment.seen {
+            Observation::Wanted(client, lock)
+            | Observation::Held { client, lock, .. }
+            | Observation::Dropped(client, lock) => {
+                self.0.puts(client, lock, touched);
+            }
+            Observation::Rests(client) => self.0.clears_all(client, touched),
+            _ => {}
+        }
+        if let Some((lock, client)) = moment.grant {
+            self.0.looks_at(client, lock, touched);
+            self.0.puts(client, lock, touched);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! `belief-overlap`: two clients act as holders at the same instant.
+
+use fencepost_language::program::{ClientId, LockId};
+
+use super::beliefs::turns;
+use super::books::Books;
+use super::layout::Touched;
+use super::moment::Moment;
+use super::{Monitor, Ruling};
+
+/// Stateless: it is known who believes when another client begins to.
+#[derive(Debug)]
+pub(super) struct BeliefOverlap;
+
+/// The client that begins to act as holder of a lock.
+fn begins(moment: &Moment<'_>) -> Option<(ClientId, LockId)> {
+    turns(moment.seen)
+        .filter(|(_, _, now)| *now)
+        .map(|(client, lock, _)| (client, lock))
+}
+
+/// Other clients that can believe they hold this lock.
+fn others(books: &Books, (client, lock): (ClientId, LockId)) -> impl Iterator<Item = ClientId> {
+    let others = books
+        .beliefs
+        .all()
+        .filter(move |other| other.0 != client && other.1 == lock);
+    others.map(|(other, _)| other)
+}
+
+impl Monitor for BeliefOverlap {
+    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+        let overlaps = begins(moment).is_some_and(|(client, lock)| {
+            others(books, (client, lock)).any(|other| books.beliefs.believes(memory, other, lock))
+        });
+        overlaps.into()
+    }
+
+    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+        if let Some((client, lock)) = begins(moment) {
+            for other in others(books, (client, lock)) {
+                books.beliefs.looks_at(other, lock, touched);
+            }
+        }
+    }
+}

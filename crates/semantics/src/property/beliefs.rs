@@ -1,0 +1,78 @@
+//! Who acts as holder of which lock.
+
+use fencepost_language::program::{ClientId, LockId, Program};
+
+use super::layout::{Layout, Touched};
+use super::marked::Marked;
+use super::moment::Moment;
+use super::uses::Uses;
+use super::{Property, PropertySet};
+use crate::world::observation::Observation;
+
+/// Who believes that it holds a lock: from its `hold` until it drops, or the timer of its belief is
+/// over.
+#[derive(Clone, Debug)]
+pub(crate) struct Beliefs(Marked);
+
+impl Beliefs {
+    pub(crate) fn new(
+        layout: &mut Layout,
+        program: &Program,
+        uses: &Uses<'_>,
+        asked: PropertySet,
+    ) -> Beliefs {
+        let readers = [
+            Property::BeliefOverlap,
+            Property::BeliefWithoutEnd,
+            Property::StuckLock,
+            Property::WorkDone,
+        ];
+        let is_read = readers.into_iter().any(|property| asked.contains(property));
+        let can_be = |client, lock| is_read && uses.can_hold(client, lock);
+        Beliefs(Marked::new(
+            layout,
+            program,
+            "believes it holds the lock",
+            can_be,
+        ))
+    }
+
+    /// Who can ever believe to hold which lock.
+    pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
+        self.0.all()
+    }
+
+    /// Whether a client believes that it holds a lock.
+    pub(crate) fn believes(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
+        self.0.is_set(memory, client, lock)
+    }
+
+    /// Says that it is looked at whether a client believes.
+    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Touched) {
+        self.0.looks_at(client, lock, touched);
+    }
+
+    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
+        if let Some((client, lock, now)) = turns(moment.seen) {
+            self.0.put(memory, client, lock, now);
+        }
+    }
+
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+        if let Some((client, lock, _)) = turns(moment.seen) {
+            self.0.puts(client, lock, touched);
+        }
+    }
+}
+
+/// What a client believes of a lock from now on, if the observation says so.
+pub(crate) fn turns(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
+    match *seen {
+        Observation::Held {
+            client, lock, now, ..
+        } => Some((client, lock, now)),
+        Observation::Believes { client, lock, now } => Some((client, lock, now)),
+        Observation::Dropped(client, lock) => Some((client, lock, false)),
+        _ => None,
+    }
+}

@@ -1,0 +1,271 @@
+//! `duplicate-effect`: an act outside happens a second time for the same job.
+
+use std::ops::Range;
+
+use fencepost_language::program::{ClientId, Program, ServerId};
+
+use super::books::Books;
+use super::count::count;
+use super::jobs::Jobs;
+use super::layout::{At, Layout, Touched, get, set};
+use super::moment::Moment;
+use super::uses::Uses;
+use super::{Monitor, Ruling};
+use crate::rules::{IDS_PER_POOL, Meaning, Owner};
+use crate::world::observation::{Observation, Shown};
+
+/// How many ids, or counters, are remembered of one effect at once.
+const MOST_NAMES: u16 = 8;
+
+/// Remembers for which jobs each effect has happened.
+///
+/// Jobs that are numbers, words, clients or servers have one bit each, for ever. Jobs that are ids stand
+/// in a short list, and are forgotten once they stand nowhere else: then nobody can do the same job
+/// again. An id is kept as the world shows it, [`IDS_PER_POOL`] times its pool and its number there, so
+/// that it can be renamed with all others ([`Meaning::WeakId`]); counters likewise. Renaming leaves zeros
+/// behind, and another order: the lists have to be sorted anew ([`super::Monitors::sort`]).
+#[derive(Debug)]
+pub(super) struct DuplicateEffect {
+    effects: Vec<Option<Done>>,
+}
+
+/// Where the jobs of one effect are remembered.
+#[derive(Debug, Default)]
+struct Done {
+    none: Option<At>,
+    /// `no`, and behind it `yes`.
+    yes_no: Option<At>,
+    /// The lowest number, and the bits from there.
+    numbers: Option<(i32, Range<At>)>,
+    words: Range<At>,
+    clients: Range<At>,
+    servers: Range<At>,
+    /// Sorted, zeros first.
+    ids: Range<At>,
+    /// Sorted, zeros first.
+    counters: Range<At>,
+    /// The highest counter. It keeps its rank alive, so that a counter that is reset and raised again lags.
+    highest: Option<At>,
+}
+
+impl DuplicateEffect {
+    pub(super) fn new(layout: &mut Layout, program: &Program, uses: &Uses<'_>) -> DuplicateEffect {
+        let effects = (0..)
+            .zip(&program.effects)
+            .map(|(effect, name)| {
+                Jobs::of(uses, effect).map(|jobs| Done::new(layout, program, name, &jobs))
+            })
+            .collect();
+        DuplicateEffect { effects }
+    }
+
+    /// The sorted lists.
+    pub(super) fn lists(&self) -> impl Iterator<Item = Range<At>> {
+        let done = self.effects.iter().flatten();
+        let lists = done.flat_map(|done| [done.ids.clone(), done.counters.clone()]);
+        lists.filter(|list| !list.is_empty())
+    }
+
+    fn of(&self, effect: u8) -> Option<&Done> {
+        self.effects.get(usize::from(effect))?.as_ref()
+    }
+}
+
+impl Done {
+    fn new(layout: &mut Layout, program: &Program, effect: &str, jobs: &Jobs) -> Done {
+        let mut bit = |of: String, owner| layout.plain(format!("{effect} done{of}"), 1, owner);
+        let none = jobs.none.then(|| bit(String::new(), Owner::World));
+        let yes_no = jobs.yes_no.then(|| {
+            let no = bit(" for no".to_owned(), Owner::World);
+            bit(" for yes".to_owned(), Owner::World);
+            no
+        });
+        let numbers = jobs.numbers.map(|(low, high)| {
+            let bits = (low..=high).map(|number| bit(format!(" for {number}"), Owner::World));
+            (low, range(bits))
+        });
+        let words =
+            range((0..jobs.words).map(|word| bit(format!(" for word {word}"), Owner::World)));
+        let clients = if jobs.clients {
+            &program.clients[..]
+        } else {
+            &[]
+        };
+        let clients = range((0..).zip(clients).map(|(client, known): (ClientId, _)| {
+            bit(format!(" for {}", known.name), Owner::Client(client))
+        }));
+        let servers = range(
+            jobs.servers
+                .into_iter()
+                .flat_map(|service| {
+                    let servers = program.services[usize::from(service)].servers;
+                    (0..servers).map(move |server| (service, server))
+                })
+                .map(|(service, server): (_, ServerId)| {
+                    let name = &program.services[usize::from(service)].name;
+                    bit(
+                        format!(" for {name}[{server}]"),
+                        Owner::Server(service, server),
+                    )
+                }),
+        );
+        let mut list = |of: &str, length, most, meaning| {
+            range((1..=length).map(|at| {
+                layout.add(
+                    format!("{effect} done for {of} {at}"),
+                    most,
+                    Owner::World,
+                    meaning,
+                )
+            }))
+        };
+        let pools =
+            u16::from(count(program.clients.len())) + u16::from(count(program.services.len()));
+        let ids = if jobs.ids {
+            list(
+                "id",
+                MOST_NAMES,
+                pools * IDS_PER_POOL - 1,
+                Meaning::WeakId(0),
+            )
+        } else {
+            0..0
+        };
+        let counters = jobs.counters.map_or(0..0, |class| {
+            let known = &program.classes[usize::from(class)];
+            match known.ranks {
+                true => list("counter", MOST_NAMES, u16::MAX, Meaning::WeakRank(class, 1)),
+                false => list("counter", known.bound, known.bound, Meaning::Plain),
+            }
+        });
+        let ranked = jobs
+            .counters
+            .filter(|class| program.classes[usize::from(*class)].ranks);
+        let highest = ranked.map(|class| {
+            layout.add(
+                format!("{effect}: highest job"),
+                u16::MAX,
+                Owner::World,
+                Meaning::Rank(class, 1),
+            )
+        });
+        Done {
+            highest,
+            none,
+            yes_no,
+            numbers,
+            words,
+            clients,
+            servers,
+            ids,
+            counters,
+        }
+    }
+
+    /// The bit of a job, if it has one.
+    fn bit(&self, job: Shown) -> Option<At> {
+        let nth = |bits: &Range<At>, at: u8| bits.clone().nth(usize::from(at));
+        match job {
+            Shown::None | Shown::Counter(0) => self.none,
+            Shown::YesNo(is_so) => self.yes_no.map(|no| no + u16::from(is_so)),
+            Shown::Number(number) => {
+                let (low, bits) = self.numbers.as_ref()?;
+                bits.clone()
+                    .nth(usize::try_from(number.checked_sub(*low)?).ok()?)
+            }
+            Shown::Choice(word) => nth(&self.words, word),
+            Shown::Client(client) => nth(&self.clients, client),
+            Shown::Server(server) => nth(&self.servers, server),
+            _ => None,
+        }
+    }
+
+    /// The list in which a job stands, if it is of that kind, and how it stands there. The counter
+    /// below all others is as good as none.
+    fn name(&self, job: Shown) -> Option<(&Range<At>, u16)> {
+        match job {
+            Shown::Id(id) => Some((&self.ids, id)),
+            Shown::Counter(counter) => Some((&self.counters, counter)),
+            _ => None,
+        }
+        .filter(|(list, name)| !list.is_empty() && *name > 0)
+    }
+
+    fn all(&self) -> impl Iterator<Item = At> {
+        let yes_no = self.yes_no.into_iter().flat_map(|no| [no, no + 1]);
+        let numbers = self.numbers.iter().flat_map(|(_, bits)| bits.clone());
+        let others = [
+            &self.words,
+            &self.clients,
+            &self.servers,
+            &self.ids,
+            &self.counters,
+        ];
+        self.none
+            .into_iter()
+            .chain(self.highest)
+            .chain(yes_no)
+            .chain(numbers)
+            .chain(others.into_iter().flat_map(Range::clone))
+    }
+}
+
+/// The range that these slots are, which are next to each other.
+fn range(slots: impl Iterator<Item = At>) -> Range<At> {
+    slots.fold(0..0, |range, at| {
+        if range.is_empty() {
+            at..at + 1
+        } else {
+            range.start..at + 1
+        }
+    })
+}
+
+/// Adds a name to a sorted list.
+fn add(memory: &mut [u16], list: &Range<At>, name: u16) -> Ruling {
+    let list = &mut memory[usize::from(list.start)..usize::from(list.end)];
+    if list.contains(&name) {
+        return Ruling::Violated;
+    }
+    if list[0] != 0 {
+        return Ruling::Full;
+    }
+    list[0] = name;
+    list.sort_unstable();
+    Ruling::Holds
+}
+
+impl Monitor for DuplicateEffect {
+    fn judge(&self, _: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+        let Observation::Effect { effect, job, .. } = *moment.seen else {
+            return Ruling::Holds;
+        };
+        let Some(done) = self.of(effect) else {
+            return Ruling::Holds;
+        };
+        if let (Some(highest), Shown::Counter(job)) = (done.highest, job) {
+            set(memory, highest, get(memory, highest).max(job));
+        }
+        if let Some((list, name)) = done.name(job) {
+            return add(memory, list, name);
+        }
+        let Some(bit) = done.bit(job) else {
+            return Ruling::Holds;
+        };
+        let is_done = get(memory, bit) == 1;
+        set(memory, bit, 1);
+        is_done.into()
+    }
+
+    fn touches(&self, _: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+        if let Observation::Effect { effect, .. } = *moment.seen
+            && let Some(done) = self.of(effect)
+        {
+            done.all().for_each(|at| touched.change(at));
+        }
+    }
+
+    fn lists(&self) -> Vec<Range<At>> {
+        DuplicateEffect::lists(self).collect()
+    }
+}

@@ -1,0 +1,121 @@
+//! The state predicates from which the liveness properties are built.
+
+use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
+
+use super::books::Books;
+use super::layout::Touched;
+use crate::world::signal::Activity;
+
+/// The most facts that monitors have: as many bits are left to others.
+pub const MOST_FACTS: usize = 44;
+
+/// A predicate over one state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Fact {
+    /// A running client has an attempt open for the lock, or is between two tries of one of these `retry`s.
+    Asked(LockId, Vec<(ThreadId, Pc)>),
+    /// The lock has no holder.
+    Unheld(LockId),
+    /// One of these threads, which run the same code, belongs to a holder and is paused or waits for an answer.
+    HolderHung(LockId, Vec<ThreadId>),
+    /// A holder of the first lock has an attempt open for the second.
+    HolderAsks(LockId, LockId),
+    /// The client is running, acts as holder of the lock, and no promise to it runs.
+    BelievesInVain(ClientId, LockId),
+}
+
+/// One state, as facts see it.
+pub(super) struct View<'a> {
+    pub(super) books: &'a Books,
+    pub(super) memory: &'a [u16],
+    pub(super) is_running: &'a dyn Fn(ClientId) -> bool,
+    pub(super) activity: &'a dyn Fn(ThreadId) -> Activity,
+}
+
+impl View<'_> {
+    /// Whether a fact is true.
+    pub(super) fn has(&self, fact: &Fact) -> bool {
+        let View {
+            books,
+            memory,
+            is_running,
+            activity,
+        } = *self;
+        match fact {
+            Fact::Asked(lock, retries) => {
+                books.attempts.all().any(|(client, it)| {
+                    it == *lock && books.attempts.wants(memory, client, it) && is_running(client)
+                }) || retries
+                    .iter()
+                    .any(|(thread, call)| activity(*thread) == Activity::Retrying(*call))
+            }
+            Fact::Unheld(lock) => !self.is_held(*lock),
+            Fact::HolderHung(lock, threads) => threads.iter().any(|thread| {
+                self.stands_for_holder(books.client(*thread), *lock)
+                    && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
+            }),
+            Fact::HolderAsks(lock, other) => candidates(books, *lock).any(|client| {
+                books.attempts.wants(memory, client, *other)
+                    && self.stands_for_holder(client, *lock)
+            }),
+            Fact::BelievesInVain(client, lock) => {
+                books.beliefs.believes(memory, *client, *lock)
+                    && is_running(*client)
+                    && books.ledger.running(memory, *lock, *client) == 0
+            }
+        }
+    }
+
+    /// Whether a client has a live quorum, is running and has not ended.
+    fn has_lock(&self, client: ClientId, lock: LockId) -> bool {
+        self.books.ledger.holds_quorum(self.memory, lock, client)
+            && (self.is_running)(client)
+            && self
+                .books
+                .threads(client)
+                .any(|thread| (self.activity)(thread) != Activity::Stopped)
+    }
+
+    fn is_held(&self, lock: LockId) -> bool {
+        candidates(self.books, lock).any(|client| {
+            self.books.beliefs.believes(self.memory, client, lock) && self.has_lock(client, lock)
+        })
+    }
+
+    /// Whether a client is a holder, or would be the only one if it believed so. A belief can come and go in a loop.
+    fn stands_for_holder(&self, client: ClientId, lock: LockId) -> bool {
+        self.has_lock(client, lock)
+            && (self.books.beliefs.believes(self.memory, client, lock) || !self.is_held(lock))
+    }
+}
+
+impl Fact {
+    /// Says which slots of the monitors are read.
+    pub(crate) fn touches(&self, books: &Books, touched: &mut Touched) {
+        if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted) = self {
+            books
+                .attempts
+                .all()
+                .for_each(|(client, _)| books.attempts.looks_at(client, *wanted, touched));
+        }
+        if let Fact::Unheld(lock)
+        | Fact::HolderHung(lock, _)
+        | Fact::HolderAsks(lock, _)
+        | Fact::BelievesInVain(_, lock) = self
+        {
+            for client in candidates(books, *lock) {
+                books.beliefs.looks_at(client, *lock, touched);
+                books.ledger.looks_at_all_of(*lock, client, touched);
+            }
+        }
+    }
+}
+
+/// The clients that can act as holders of a lock.
+pub(super) fn candidates(books: &Books, lock: LockId) -> impl Iterator<Item = ClientId> {
+    books
+        .beliefs
+        .all()
+        .filter(move |holder| holder.1 == lock)
+        .map(|holder| holder.0)
+}

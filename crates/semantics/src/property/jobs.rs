@@ -1,0 +1,168 @@
+//! For which jobs an effect can happen: the types of what stands behind its `for`.
+
+use fencepost_language::program::{ClassId, Expr, Line, Place, ServiceId, Type, Value};
+
+use super::uses::Uses;
+
+/// The kinds of jobs of one effect.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Jobs {
+    /// Whether it can be for no job in particular: `none`.
+    pub(crate) none: bool,
+    /// Whether it can be for `yes` or `no`.
+    pub(crate) yes_no: bool,
+    /// For which numbers, from the lowest to the highest.
+    pub(crate) numbers: Option<(i32, i32)>,
+    /// For how many words of choices.
+    pub(crate) words: u8,
+    /// Whether it can be for clients.
+    pub(crate) clients: bool,
+    /// For servers of which service.
+    pub(crate) servers: Option<ServiceId>,
+    /// Whether it can be for ids.
+    pub(crate) ids: bool,
+    /// For counters of which class.
+    pub(crate) counters: Option<ClassId>,
+    /// Whether it can be for something that a monitor cannot remember.
+    pub(crate) others: bool,
+}
+
+/// The most different numbers that are remembered.
+const MOST_NUMBERS: i32 = 1024;
+
+impl Jobs {
+    /// The jobs of an effect; `None` if nothing has this effect.
+    pub(crate) fn of(uses: &Uses<'_>, effect: u8) -> Option<Jobs> {
+        let mut jobs = None;
+        for line in uses.lines() {
+            if let Line::Effect(number, job) = line
+                && *number == effect
+            {
+                let jobs: &mut Jobs = jobs.get_or_insert_default();
+                match job {
+                    Some(job) => jobs.add(job),
+                    None => jobs.none = true,
+                }
+            }
+        }
+        jobs
+    }
+
+    fn add(&mut self, job: &Expr) {
+        match job {
+            Expr::Value(value) => self.add_value(value),
+            Expr::Load(place) => self.add_type(&place.ty),
+            Expr::Caller | Expr::MeClient => self.clients = true,
+            Expr::FreshId => self.ids = true,
+            Expr::Choose(_, one, other) => {
+                self.add(one);
+                self.add(other);
+            }
+            Expr::First(place, _) | Expr::Pick(place, _) => self.add_member(place),
+            Expr::LengthOf(_) => self.add_numbers(0, i32::from(u8::MAX)),
+            Expr::Not(_)
+            | Expr::And(..)
+            | Expr::Or(..)
+            | Expr::Is(..)
+            | Expr::Less(..)
+            | Expr::In(..)
+            | Expr::IsRunning(_)
+            | Expr::IsStopped(_)
+            | Expr::IsUp(_) => self.yes_no = true,
+            Expr::Plus(..) | Expr::Minus(..) => match range(job) {
+                Some((low, high)) => self.add_numbers(low, high),
+                None => self.others = true,
+            },
+            _ => self.others = true,
+        }
+    }
+
+    fn add_value(&mut self, value: &Value) {
+        match value {
+            Value::None => self.none = true,
+            Value::YesNo(_) => self.yes_no = true,
+            Value::Number(number) => self.add_numbers(*number, *number),
+            Value::Choice(word) => self.words = self.words.max(word.saturating_add(1)),
+            Value::Client(_) => self.clients = true,
+            _ => self.others = true,
+        }
+    }
+
+    fn add_type(&mut self, ty: &Type) {
+        match ty {
+            Type::YesNo => self.yes_no = true,
+            Type::Number {
+                low,
+                high,
+                optional,
+            } => {
+                self.none |= optional;
+                self.add_numbers(*low, *high);
+            }
+            Type::Choice { words, optional } => {
+                self.none |= optional;
+                self.words = self.words.max(super::count::count(words.len()));
+            }
+            Type::Client | Type::Grant(_) => {
+                self.none = true;
+                self.clients = true;
+            }
+            Type::Server(service) => {
+                self.none = true;
+                self.others |= self.servers.is_some_and(|other| other != *service);
+                self.servers = Some(*service);
+            }
+            Type::Id => {
+                self.none = true;
+                self.ids = true;
+            }
+            Type::Counter(class) => {
+                self.none = true;
+                self.others |= self.counters.is_some_and(|other| other != *class);
+                self.counters = Some(*class);
+            }
+            _ => self.others = true,
+        }
+    }
+
+    fn add_member(&mut self, place: &Place) {
+        match &place.ty {
+            Type::Queue(member, _) | Type::Set(member, _) => {
+                self.none = true;
+                self.add_type(member);
+            }
+            _ => self.others = true,
+        }
+    }
+
+    fn add_numbers(&mut self, low: i32, high: i32) {
+        let (low, high) = self
+            .numbers
+            .map_or((low, high), |(l, h)| (l.min(low), h.max(high)));
+        if high.saturating_sub(low) < MOST_NUMBERS {
+            self.numbers = Some((low, high));
+        } else {
+            self.others = true;
+        }
+    }
+}
+
+/// The lowest and the highest number that an expression can be, if its types tell.
+fn range(expr: &Expr) -> Option<(i32, i32)> {
+    match expr {
+        Expr::Value(Value::Number(number)) => Some((*number, *number)),
+        Expr::Load(Place {
+            ty: Type::Number { low, high, .. },
+            ..
+        }) => Some((*low, *high)),
+        Expr::Plus(one, other) => {
+            let ((l, h), (low, high)) = (range(one)?, range(other)?);
+            Some((l.checked_add(low)?, h.checked_add(high)?))
+        }
+        Expr::Minus(one, other) => {
+            let ((l, h), (low, high)) = (range(one)?, range(other)?);
+            Some((l.checked_sub(high)?, h.checked_sub(low)?))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,847 @@
+//! The ledger: what the lock services promised, written down from observations alone.
+
+use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
+
+use super::count::count;
+use super::late_calls::LateCalls;
+use super::layout::{
+    At, Layout, Touched, get, letter_name, of_lock, owner_of_letter, server_name, set,
+};
+use super::moment::Moment;
+use super::uses::Uses;
+use super::{Property, PropertySet};
+use crate::rules::{Owner, Part};
+use crate::world::observation::{By, Observation};
+
+/// Who was promised what, and in which order; lock by lock.
+///
+/// A promise counts until its time is over or its owner gives it back. That the server has forgotten
+/// it, or has freed it for somebody else, does not end it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Ledger {
+    /// One for each lock, or none at all if no monitor that is asked looks into the ledger.
+    locks: Vec<LockBook>,
+    clients: u8,
+    /// Whose each thread is.
+    clients_of: Vec<ClientId>,
+}
+
+/// What is written down of one lock.
+#[derive(Clone, Debug)]
+struct LockBook {
+    quorum: u8,
+    servers: u8,
+    /// Whether servers join promises of others: then what ends a promise at one ends it at all.
+    joins: bool,
+    /// Server by server and there client by client; none for clients that are never promised it.
+    promises: Vec<Option<Promise>>,
+    order: Option<Order>,
+    /// What is under way that can give the lock back.
+    late: LateCalls,
+}
+
+/// That a server promises the lock to a client.
+#[derive(Clone, Debug)]
+struct Promise {
+    /// What people call it.
+    name: String,
+    /// Whether it runs.
+    runs: At,
+    /// For how many more ticks; 0 if it has no end, or does not run. No slot if none has an end.
+    left: Option<At>,
+    /// Whether every such promise has an end, so that `left` alone tells whether it runs.
+    has_an_end: bool,
+}
+
+/// Who acts under a grant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Bearer {
+    /// A client, under its latest.
+    Client(ClientId),
+    /// A message, under that of its client when it was sent.
+    Letter(ThreadId),
+}
+
+/// The order in which clients were granted a lock.
+#[derive(Clone, Debug)]
+struct Order {
+    /// For each client, and each message that can write what the lock guards, the rank of its grant, from
+    /// 1 for the oldest; 0 without one. Not for clients that are never promised the lock.
+    ranks: Vec<(Bearer, At)>,
+    /// Whether the grant with the highest rank is the newest of all. It is not once the client of the
+    /// newest can no longer use it.
+    newest: At,
+}
+
+impl Ledger {
+    /// An empty ledger, with room for what the monitors need that are asked.
+    pub(crate) fn new(
+        layout: &mut Layout,
+        program: &Program,
+        uses: &Uses,
+        asked: PropertySet,
+    ) -> Ledger {
+        let clients_of = program.threads.iter().map(|thread| thread.client).collect();
+        if !asked.iter().any(Property::reads_ledger) {
+            return Ledger {
+                clients_of,
+                ..Ledger::default()
+            };
+        }
+        let has_order = [
+            Property::TokenOrder,
+            Property::StaleOverwrite,
+            Property::FalseRejection,
+        ]
+        .into_iter()
+        .any(|property| asked.contains(property));
+        let locks = (0..program.locks.len())
+            .filter_map(|lock| LockId::try_from(lock).ok())
+            .map(|lock| LockBook::new(layout, program, uses, lock, has_order))
+            .collect();
+        Ledger {
+            locks,
+            clients: count(program.clients.len()),
+            clients_of,
+        }
+    }
+
+    /// The lock and the client whose grant begins at this observation, if one does: its promises that
+    /// run reach the quorum, or it acquires the lock again (`is_new`) while promises run that the servers have forgotten.
+    pub(crate) fn begins(
+        &self,
+        memory: &[u16],
+        seen: &Observation,
+        is_new: bool,
+    ) -> Option<(LockId, ClientId)> {
+        let (lock, server, client) = self.may_begin(seen)?;
+        let book = self.book(lock)?;
+        let is_joined_to_nothing =
+            matches!(seen, Observation::Joined { .. }) && self.running(memory, lock, client) == 0;
+        let is_empty = matches!(seen, Observation::Granted { lease: Some(0), .. });
+        if is_new && !is_empty && self.holds_quorum(memory, lock, client) {
+            return Some((lock, client));
+        }
+        if is_joined_to_nothing || is_empty || self.runs(memory, lock, server, client) {
+            return None;
+        }
+        (self.running(memory, lock, client) + 1 == book.quorum).then_some((lock, client))
+    }
+
+    /// The lock, the server and the client of an observation at which a grant can begin.
+    fn may_begin(&self, seen: &Observation) -> Option<(LockId, ServerId, ClientId)> {
+        match *seen {
+            Observation::Granted {
+                lock,
+                server,
+                client,
+                ..
+            }
+            | Observation::Joined {
+                lock,
+                server,
+                client,
+            } => self.book(lock).map(|_| (lock, server, client)),
+            _ => None,
+        }
+    }
+
+    /// As [`Ledger::begins`], whatever is remembered.
+    pub(crate) fn could_begin(&self, seen: &Observation) -> Option<(LockId, ClientId)> {
+        self.may_begin(seen).map(|(lock, _, client)| (lock, client))
+    }
+
+    /// Whether this promise runs.
+    pub(crate) fn runs(
+        &self,
+        memory: &[u16],
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+    ) -> bool {
+        self.promise(lock, server, client)
+            .is_some_and(|promise| get(memory, promise.runs) == 1)
+    }
+
+    /// How many servers' promises to this client run.
+    pub(crate) fn running(&self, memory: &[u16], lock: LockId, client: ClientId) -> u8 {
+        count(
+            self.promises_to(lock, client)
+                .filter(|promise| get(memory, promise.runs) == 1)
+                .count(),
+        )
+    }
+
+    /// Whether a server has promised the lock to another client than this, and the promise runs.
+    pub(crate) fn is_promised_to_another(
+        &self,
+        memory: &[u16],
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+    ) -> bool {
+        self.others(client)
+            .any(|other| self.runs(memory, lock, server, other))
+    }
+
+    /// Whether a quorum of servers has promised the lock to this client, and the promises run.
+    pub(crate) fn holds_quorum(&self, memory: &[u16], lock: LockId, client: ClientId) -> bool {
+        self.book(lock)
+            .is_some_and(|book| self.running(memory, lock, client) >= book.quorum)
+    }
+
+    /// The rank of a grant, from 1 for the oldest; 0 if it is under none.
+    pub(crate) fn rank(&self, memory: &[u16], lock: LockId, bearer: Bearer) -> u16 {
+        self.order(lock)
+            .map_or(0, |order| order.rank(memory, bearer))
+    }
+
+    /// Whether this grant is the newest of all.
+    pub(crate) fn is_newest(&self, memory: &[u16], lock: LockId, bearer: Bearer) -> bool {
+        self.order(lock)
+            .is_some_and(|order| order.is_newest(memory, bearer))
+    }
+
+    /// Under whose grant a thread acts: its client's, or the one under which a message was sent.
+    pub(crate) fn bearer(&self, thread: ThreadId) -> Bearer {
+        let client = self.clients_of.get(usize::from(thread));
+        client.map_or(Bearer::Letter(thread), |client| Bearer::Client(*client))
+    }
+
+    /// Whether a call of this thread means another promise than the one that runs: its client has sent it
+    /// before it asked for that.
+    pub(crate) fn is_late(&self, memory: &[u16], lock: LockId, thread: Option<ThreadId>) -> bool {
+        let book = self.book(lock);
+        book.is_some_and(|book| book.late.is_late(memory, thread))
+    }
+
+    /// Whether a call of this thread can ever be late.
+    pub(crate) fn can_be_late(&self, lock: LockId, thread: Option<ThreadId>) -> bool {
+        let at = self.book(lock).and_then(|book| book.late.at(thread));
+        at.is_some()
+    }
+
+    /// Says that it is looked at whether a call is late.
+    pub(crate) fn looks_at_call(
+        &self,
+        lock: LockId,
+        thread: Option<ThreadId>,
+        touched: &mut Touched,
+    ) {
+        let at = self.book(lock).and_then(|book| book.late.at(thread));
+        at.into_iter().for_each(|at| touched.read(at));
+    }
+
+    /// Says that it is looked at whether this promise runs.
+    pub(crate) fn looks_at(
+        &self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+        touched: &mut Touched,
+    ) {
+        self.promise(lock, server, client)
+            .into_iter()
+            .for_each(|promise| touched.read(promise.runs));
+    }
+
+    /// Says that it is looked at whether the client holds a quorum, or is promised the lock at all.
+    pub(crate) fn looks_at_all_of(&self, lock: LockId, client: ClientId, touched: &mut Touched) {
+        self.promises_to(lock, client)
+            .for_each(|promise| touched.read(promise.runs));
+    }
+
+    /// Says that the order of grants is looked at.
+    pub(crate) fn looks_at_order(&self, lock: LockId, touched: &mut Touched) {
+        if let Some(order) = self.order(lock) {
+            order.all().for_each(|rank| touched.read(rank));
+            touched.read(order.newest);
+        }
+    }
+
+    /// All clients but this.
+    pub(crate) fn others(&self, client: ClientId) -> impl Iterator<Item = ClientId> + use<> {
+        (0..self.clients).filter(move |other| *other != client)
+    }
+
+    /// Writes down what was observed.
+    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
+        match *moment.seen {
+            Observation::Granted {
+                lock,
+                server,
+                client,
+                lease,
+                thread,
+            } => {
+                if let Some(promise) = self.promise(lock, server, client) {
+                    if lease != Some(0) && !self.is_promised(memory, lock, Some(server), client) {
+                        self.locks[usize::from(lock)]
+                            .late
+                            .begins(memory, server, client, thread);
+                    }
+                    promise.begin(memory, lease);
+                }
+            }
+            Observation::Joined {
+                lock,
+                server,
+                client,
+            } => self.join(memory, lock, server, client),
+            Observation::Idle(client, lock) => {
+                if let Some(order) = self.order(lock) {
+                    order.remove(memory, Bearer::Client(client));
+                }
+            }
+            Observation::Sent {
+                letter,
+                thread,
+                operation,
+                ..
+            } => {
+                for order in self.orders() {
+                    let rank = order.rank(memory, self.bearer(thread));
+                    order.put(memory, Bearer::Letter(letter), rank);
+                }
+                for (lock, server, client) in self.given_back_by(letter, operation) {
+                    let is_promised = self.is_promised(memory, lock, server, client);
+                    let late = &self.locks[usize::from(lock)].late;
+                    late.sent(memory, letter, thread, is_promised);
+                }
+            }
+            Observation::Gone(letter) => {
+                for order in self.orders() {
+                    order.remove(memory, Bearer::Letter(letter));
+                }
+                self.locks
+                    .iter()
+                    .for_each(|book| book.late.gone(memory, letter));
+            }
+            Observation::Doubled { letter, copy } => {
+                self.locks
+                    .iter()
+                    .for_each(|book| book.late.doubled(memory, letter, copy));
+                for order in self.orders() {
+                    let rank = order.rank(memory, Bearer::Letter(letter));
+                    order.put(memory, Bearer::Letter(copy), rank);
+                }
+            }
+            Observation::Renumbered { from, to } => {
+                self.locks
+                    .iter()
+                    .for_each(|book| book.late.renumbered(memory, from, to));
+                for order in self.orders() {
+                    let rank = order.rank(memory, Bearer::Letter(from));
+                    order.put(memory, Bearer::Letter(to), rank);
+                    order.put(memory, Bearer::Letter(from), 0);
+                }
+            }
+            Observation::Ticked => self.all_promises().for_each(|promise| promise.tick(memory)),
+            _ => {
+                if let Some((lock, server, client, thread)) = ended(moment.seen)
+                    && !self.is_late(memory, lock, thread)
+                {
+                    self.ended_by(lock, Some(server), client)
+                        .for_each(|promise| promise.end(memory));
+                }
+            }
+        }
+        if let Some((lock, client)) = moment.grant
+            && let Some(order) = self.order(lock)
+        {
+            order.append(memory, client);
+        }
+    }
+
+    /// Says what writing an observation down can touch.
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+        match *moment.seen {
+            Observation::Granted {
+                lock,
+                server,
+                client,
+                ..
+            } => {
+                if let Some(promise) = self.promise(lock, server, client) {
+                    promise.changes(touched);
+                    self.touches_calls(lock, server, client, touched);
+                }
+            }
+            Observation::Joined {
+                lock,
+                server,
+                client,
+            } => {
+                self.promises_to(lock, client)
+                    .for_each(|promise| promise.is_copied(touched));
+                self.promise(lock, server, client)
+                    .into_iter()
+                    .for_each(|promise| promise.changes(touched));
+            }
+            Observation::Idle(_, lock) => {
+                self.order(lock)
+                    .into_iter()
+                    .for_each(|order| order.changes(touched));
+            }
+            Observation::Sent {
+                letter,
+                thread,
+                operation,
+                ..
+            } => {
+                for (lock, server, client) in self.given_back_by(letter, operation) {
+                    self.ended_by(lock, server, client)
+                        .for_each(|promise| touched.read(promise.runs));
+                    let late = &self.locks[usize::from(lock)].late;
+                    let at = late.at(Some(letter));
+                    at.into_iter().for_each(|at| touched.write(at));
+                    let of_sender = late.at(Some(thread));
+                    of_sender.into_iter().for_each(|at| touched.read(at));
+                }
+                for order in self.orders() {
+                    if let Some(at) = order.at(Bearer::Letter(letter)) {
+                        order
+                            .at(self.bearer(thread))
+                            .into_iter()
+                            .for_each(|rank| touched.read(rank));
+                        touched.write(at);
+                    }
+                }
+            }
+            Observation::Gone(letter) => {
+                for order in self.orders() {
+                    if order.at(Bearer::Letter(letter)).is_some() {
+                        order.changes(touched);
+                    }
+                }
+                let all = self.locks.iter();
+                all.filter_map(|book| book.late.at(Some(letter)))
+                    .for_each(|at| touched.write(at));
+            }
+            Observation::Doubled {
+                letter: from,
+                copy: to,
+            }
+            | Observation::Renumbered { from, to } => {
+                for order in self.orders() {
+                    for letter in [from, to] {
+                        let at = order.at(Bearer::Letter(letter));
+                        at.into_iter().for_each(|at| touched.change(at));
+                    }
+                }
+                for book in &self.locks {
+                    let all = [from, to].into_iter();
+                    all.filter_map(|letter| book.late.at(Some(letter)))
+                        .for_each(|at| touched.change(at));
+                }
+            }
+            Observation::Ticked => self
+                .all_promises()
+                .for_each(|promise| promise.ticks(touched)),
+            _ => {
+                if let Some((lock, server, client, thread)) = ended(moment.seen) {
+                    self.looks_at_call(lock, thread, touched);
+                    let can_be_late = self.can_be_late(lock, thread);
+                    for promise in self.ended_by(lock, Some(server), client) {
+                        match can_be_late {
+                            true => promise.changes(touched),
+                            false => promise.is_set(touched),
+                        }
+                    }
+                }
+            }
+        }
+        if let Some((lock, client)) = moment.grant {
+            self.looks_at_all_of(lock, client, touched);
+            self.order(lock)
+                .into_iter()
+                .for_each(|order| order.changes(touched));
+        }
+    }
+
+    /// A server joins the promise of others that ends last, if there is one.
+    fn join(&self, memory: &mut [u16], lock: LockId, server: ServerId, client: ClientId) {
+        let lefts = self
+            .promises_to(lock, client)
+            .filter_map(|promise| promise.lease(memory));
+        let last = lefts.reduce(later);
+        if let (Some(lease), Some(promise)) = (last, self.promise(lock, server, client)) {
+            promise.begin(memory, lease);
+        }
+    }
+
+    /// Whether a client has a promise that this server could end.
+    fn is_promised(
+        &self,
+        memory: &[u16],
+        lock: LockId,
+        server: Option<ServerId>,
+        client: ClientId,
+    ) -> bool {
+        self.ended_by(lock, server, client)
+            .any(|promise| get(memory, promise.runs) == 1)
+    }
+
+    /// The promises that a message can end which asks for this.
+    fn given_back_by(
+        &self,
+        letter: ThreadId,
+        operation: u8,
+    ) -> impl Iterator<Item = (LockId, Option<ServerId>, ClientId)> {
+        let locks = (0..).zip(&self.locks);
+        locks.filter_map(move |(lock, book)| {
+            let (server, client) = book.late.means(letter, operation)?;
+            Some((lock, server, client))
+        })
+    }
+
+    /// Says what it changes for messages that a promise begins.
+    fn touches_calls(
+        &self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+        touched: &mut Touched,
+    ) {
+        let late = &self.locks[usize::from(lock)].late;
+        if late.touches(server, client, touched) {
+            self.ended_by(lock, Some(server), client)
+                .for_each(|promise| touched.read(promise.runs));
+        }
+    }
+
+    /// The promises that end where that of a server does, or of any.
+    fn ended_by(
+        &self,
+        lock: LockId,
+        server: Option<ServerId>,
+        client: ClientId,
+    ) -> impl Iterator<Item = &Promise> {
+        let all = self.book(lock).is_some_and(|book| book.joins);
+        let servers = self.book(lock).map_or(0, |book| book.servers);
+        (0..servers)
+            .filter(move |other| all || server.is_none_or(|server| *other == server))
+            .filter_map(move |server| self.promise(lock, server, client))
+    }
+
+    /// What time changes by itself: the promises that have an end.
+    pub(crate) fn parts(&self) -> Vec<Part> {
+        let part = |promise: &Promise| {
+            let slots = vec![promise.runs, promise.left?];
+            Some(Part {
+                label: promise.name.clone(),
+                slots,
+            })
+        };
+        self.all_promises().filter_map(part).collect()
+    }
+
+    /// The slots that say nothing new, and the slots that say it: the first is 1 if the second is not 0.
+    pub(crate) fn derived(&self) -> Vec<(At, At)> {
+        let pair =
+            |promise: &Promise| Some((promise.runs, promise.left.filter(|_| promise.has_an_end)?));
+        self.all_promises().filter_map(pair).collect()
+    }
+
+    /// Where it stands whether this promise runs, and for how long if that is written down.
+    pub(crate) fn place(
+        &self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+    ) -> Option<(At, Option<At>)> {
+        self.promise(lock, server, client)
+            .map(|promise| (promise.runs, promise.left))
+    }
+
+    fn book(&self, lock: LockId) -> Option<&LockBook> {
+        self.locks.get(usize::from(lock))
+    }
+
+    fn orders(&self) -> impl Iterator<Item = &Order> {
+        self.locks.iter().filter_map(|book| book.order.as_ref())
+    }
+
+    fn order(&self, lock: LockId) -> Option<&Order> {
+        self.book(lock)?.order.as_ref()
+    }
+
+    fn promise(&self, lock: LockId, server: ServerId, client: ClientId) -> Option<&Promise> {
+        let at = usize::from(server) * usize::from(self.clients) + usize::from(client);
+        self.book(lock)?.promises.get(at)?.as_ref()
+    }
+
+    fn promises_to(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = &Promise> {
+        let promises = self.book(lock).map_or(&[][..], |book| &book.promises);
+        promises
+            .iter()
+            .skip(usize::from(client))
+            .step_by(usize::from(self.clients).max(1))
+            .flatten()
+    }
+
+    fn all_promises(&self) -> impl Iterator<Item = &Promise> {
+        self.locks.iter().flat_map(|book| &book.promises).flatten()
+    }
+}
+
+/// The promise that an observation ends, if it ends one: its owner gave it back, by a call of this thread
+/// that is not late, or the service broke it by its contract.
+fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<ThreadId>)> {
+    match *seen {
+        Observation::GivenBack {
+            lock,
+            server,
+            client,
+            thread,
+        } => Some((lock, server, client, Some(thread))),
+        Observation::Cleared {
+            lock,
+            server,
+            client,
+            by: By::Contract,
+            ..
+        } => Some((lock, server, client, None)),
+        Observation::Cleared {
+            lock,
+            server,
+            client,
+            by: By::Client(by),
+            thread,
+        } if by == client => Some((lock, server, client, thread)),
+        _ => None,
+    }
+}
+
+impl LockBook {
+    fn new(
+        layout: &mut Layout,
+        program: &Program,
+        uses: &Uses,
+        id: LockId,
+        has_order: bool,
+    ) -> LockBook {
+        let lock = &program.locks[usize::from(id)];
+        let servers = if lock.shared {
+            1
+        } else {
+            program.services[usize::from(lock.service)].servers
+        };
+        let clients = 0..count(program.clients.len());
+        let clients: Vec<_> = clients
+            .map(|client| uses.can_be_granted(client, id).then_some(client))
+            .collect();
+        let promises = (0..servers)
+            .flat_map(|server| {
+                clients
+                    .iter()
+                    .map(move |client| Some((id, server, (*client)?)))
+            })
+            .map(|promise| Some(Promise::new(layout, program, uses, promise?)))
+            .collect();
+        let order = has_order.then(|| Order::new(layout, program, uses, id, &clients));
+        LockBook {
+            quorum: lock.quorum.max(1),
+            servers,
+            joins: uses.joins(id),
+            promises,
+            order,
+            late: LateCalls::new(layout, program, uses, id),
+        }
+    }
+}
+
+impl Promise {
+    fn new(
+        layout: &mut Layout,
+        program: &Program,
+        uses: &Uses,
+        (lock, server, client): (LockId, ServerId, ClientId),
+    ) -> Promise {
+        let of = &program.locks[usize::from(lock)];
+        let owner = if of.shared {
+            Owner::Client(client)
+        } else {
+            Owner::ServerOfClient(of.service, server, client)
+        };
+        let name = format!(
+            "promise{} {} to {}",
+            of_lock(program, lock),
+            server_name(program, lock, server),
+            program.clients[usize::from(client)].name
+        );
+        let longest = uses.longest_promise(program, lock);
+        Promise {
+            runs: layout.plain(name.clone(), 1, owner),
+            left: (longest > 0).then(|| layout.plain(format!("{name}: left"), longest, owner)),
+            has_an_end: of.longest.is_some(),
+            name,
+        }
+    }
+
+    /// Promises the lock from now on; if it is promised already, the later end counts. A promise for no
+    /// time at all is none.
+    fn begin(&self, memory: &mut [u16], lease: Option<Ticks>) {
+        if lease == Some(0) {
+            return;
+        }
+        let lease = self.lease(memory).map_or(lease, |old| later(old, lease));
+        set(memory, self.runs, 1);
+        if let Some(left) = self.left {
+            set(memory, left, lease.unwrap_or(0));
+        }
+    }
+
+    fn end(&self, memory: &mut [u16]) {
+        set(memory, self.runs, 0);
+        self.left.into_iter().for_each(|left| set(memory, left, 0));
+    }
+
+    fn tick(&self, memory: &mut [u16]) {
+        if let Some(left) = self.left {
+            tick(memory, self.runs, left);
+        }
+    }
+
+    /// For how many more ticks it runs, `Some(None)` if without end; `None` if it does not run.
+    fn lease(&self, memory: &[u16]) -> Option<Option<Ticks>> {
+        let left = self.left.map_or(0, |left| get(memory, left));
+        (get(memory, self.runs) == 1).then_some((left > 0).then_some(left))
+    }
+
+    fn changes(&self, touched: &mut Touched) {
+        touched.change(self.runs);
+        self.left.into_iter().for_each(|left| touched.change(left));
+    }
+
+    /// Says that it is set whatever it was.
+    fn is_set(&self, touched: &mut Touched) {
+        touched.write(self.runs);
+        self.left.into_iter().for_each(|left| touched.write(left));
+    }
+
+    fn is_copied(&self, touched: &mut Touched) {
+        touched.read(self.runs);
+        self.left.into_iter().for_each(|left| touched.read(left));
+    }
+
+    fn ticks(&self, touched: &mut Touched) {
+        if self.left.is_some() {
+            self.changes(touched);
+        }
+    }
+}
+
+/// Lets a promise get a tick older.
+pub(crate) fn tick(memory: &mut [u16], runs: At, left: At) {
+    match get(memory, left) {
+        0 => {}
+        1 => {
+            set(memory, runs, 0);
+            set(memory, left, 0);
+        }
+        ticks => set(memory, left, ticks - 1),
+    }
+}
+
+/// The later of two ends; `None` is without end.
+fn later(one: Option<Ticks>, other: Option<Ticks>) -> Option<Ticks> {
+    Some(one?.max(other?))
+}
+
+impl Order {
+    fn new(
+        layout: &mut Layout,
+        program: &Program,
+        uses: &Uses,
+        lock: LockId,
+        clients: &[Option<ClientId>],
+    ) -> Order {
+        let of = of_lock(program, lock);
+        let guarded = (0..count(program.data.len()))
+            .filter(|data| program.data[usize::from(*data)].guard == Some(lock));
+        let guarded: Vec<_> = guarded.collect();
+        let links = program.network.links.iter();
+        let writing: Vec<_> = links
+            .filter(|link| guarded.iter().any(|data| uses.can_touch(link, *data, true)))
+            .collect();
+        let letters = writing.iter().map(|link| usize::from(link.room));
+        let most = count(clients.iter().flatten().count() + letters.sum::<usize>());
+        let mut ranks = Vec::new();
+        for client in clients.iter().flatten() {
+            let name = &program.clients[usize::from(*client)].name;
+            let name = format!("{name}: order of its grant{of}");
+            let at = layout.plain(name, most.into(), Owner::Client(*client));
+            ranks.push((Bearer::Client(*client), at));
+        }
+        for link in writing {
+            for letter in link.letters() {
+                let name = letter_name(program, link, letter);
+                let name = format!("{name}: order of its grant{of}");
+                let at = layout.plain(name, most.into(), owner_of_letter(program, link));
+                ranks.push((Bearer::Letter(letter), at));
+            }
+        }
+        let newest = layout.plain(format!("newest grant{of} stands"), 1, Owner::World);
+        Order { ranks, newest }
+    }
+
+    /// Where the ranks are.
+    fn all(&self) -> impl Iterator<Item = At> {
+        self.ranks.iter().map(|(_, at)| *at)
+    }
+
+    fn at(&self, bearer: Bearer) -> Option<At> {
+        let known = self.ranks.iter().find(|(other, _)| *other == bearer);
+        known.map(|(_, at)| *at)
+    }
+
+    fn rank(&self, memory: &[u16], bearer: Bearer) -> u16 {
+        self.at(bearer).map_or(0, |rank| get(memory, rank))
+    }
+
+    fn put(&self, memory: &mut [u16], bearer: Bearer, rank: u16) {
+        let at = self.at(bearer);
+        at.into_iter().for_each(|at| set(memory, at, rank));
+    }
+
+    fn is_newest(&self, memory: &[u16], bearer: Bearer) -> bool {
+        let rank = self.rank(memory, bearer);
+        let is_highest = self.all().all(|other| get(memory, other) <= rank);
+        rank > 0 && is_highest && get(memory, self.newest) == 1
+    }
+
+    /// The client's grant is the newest from now on.
+    fn append(&self, memory: &mut [u16], client: ClientId) {
+        self.remove(memory, Bearer::Client(client));
+        let ranks = self.all().map(|rank| get(memory, rank));
+        let highest = ranks.max().unwrap_or(0);
+        self.put(memory, Bearer::Client(client), highest + 1);
+        set(memory, self.newest, 1);
+    }
+
+    /// Somebody is under a grant no more. If nobody else is under it, those after it move up.
+    fn remove(&self, memory: &mut [u16], bearer: Bearer) {
+        let own = self.rank(memory, bearer);
+        if own == 0 {
+            return;
+        }
+        let was_newest = self.is_newest(memory, bearer);
+        self.put(memory, bearer, 0);
+        if self.all().any(|rank| get(memory, rank) == own) {
+            return;
+        }
+        if was_newest {
+            set(memory, self.newest, 0);
+        }
+        for rank in self.all() {
+            let other = get(memory, rank);
+            set(memory, rank, other - u16::from(other > own));
+        }
+    }
+
+    fn changes(&self, touched: &mut Touched) {
+        self.all().for_each(|rank| touched.change(rank));
+        touched.change(self.newest);
+    }
+}

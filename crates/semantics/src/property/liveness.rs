@@ -1,0 +1,262 @@
+//! The liveness properties as acceptance conditions ([`Loop`]s) over state facts and transition marks.
+//!
+//! A client *asks for ever* if an attempt stays open or it executes `want` again and again. A holder is *live* unless
+//! it has ended, a working thread of it is paused or waits for an answer for ever, or it asks for ever in vain.
+//!
+//! - `stuck-lock`: a client asks for ever, nobody is granted the lock, and no live holder has it.
+//! - `work-done`: a client asks for ever and no write is accepted, unless it only waits for a live holder.
+//! - `belief-without-end`: a running client acts as holder for ever, and no promise to it runs.
+//!
+//! Marks, and the facts in [`Loop::fair`], do not depend on the names of clients, as symmetry reduction requires.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
+
+use super::books::Books;
+use super::facts::{Fact, MOST_FACTS, candidates};
+use super::layout::Touched;
+use super::moment::Moment;
+use super::{Property, PropertySet, marks};
+use crate::rules::Loop;
+use crate::world::observation::Observation;
+
+/// A predicate over one transition, about one lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Mark {
+    Granted,
+    Wanted,
+    /// It is wanted by a client that already has a quorum of it.
+    WantedByOwner,
+    /// It is wanted by a holder of this lock.
+    WantedByHolder(LockId),
+    /// It is granted to, or held by, a client that has a quorum of this lock.
+    TakenByOwner(LockId),
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Liveness {
+    pub(super) facts: Vec<Fact>,
+    pub(super) loops: Vec<Loop>,
+    /// Whether loops are missing because there were too few bits for their facts or marks.
+    pub(super) is_incomplete: bool,
+    marks: BTreeMap<(LockId, Mark), u32>,
+    used_marks: u32,
+}
+
+impl Liveness {
+    pub(super) fn new(program: &Program, books: &Books, asked: PropertySet) -> Liveness {
+        let is_slow = |thread: &ThreadId| {
+            program.kinds
+                [usize::from(program.clients[usize::from(program.client_of(*thread))].kind)]
+            .any_pace
+        };
+        let slow = (0..)
+            .take(program.threads.len())
+            .filter(is_slow)
+            .filter_map(marks::acted);
+        let granted = (0..).take(program.locks.len()).filter_map(marks::granted);
+        let used_marks = slow
+            .chain(granted)
+            .fold(marks::TICK | marks::WROTE | marks::WANTED, |all, it| {
+                all | it
+            });
+        let mut liveness = Liveness {
+            used_marks,
+            ..Liveness::default()
+        };
+        liveness.is_incomplete = liveness.add_all(program, books, asked).is_none();
+        liveness
+    }
+
+    fn add_all(&mut self, program: &Program, books: &Books, asked: PropertySet) -> Option<()> {
+        let base = |property| Loop {
+            property,
+            with: 0,
+            without: 0,
+            never: 0,
+            each: vec![marks::TICK],
+            fair: Vec::new(),
+        };
+        for (client, lock) in books
+            .beliefs
+            .all()
+            .filter(|_| asked.contains(Property::BeliefWithoutEnd))
+        {
+            let with = self.fact(Fact::BelievesInVain(client, lock))?;
+            self.loops.push(Loop {
+                with,
+                ..base(Property::BeliefWithoutEnd)
+            });
+        }
+        let wanted: BTreeSet<LockId> = books.attempts.all().map(|(_, lock)| lock).collect();
+        for &lock in &wanted {
+            let fair = vec![(
+                self.mark(lock, Mark::Wanted)?,
+                self.fact(Fact::Asked(lock, program.retries_of(lock)))?,
+            )];
+            let granted = marks::granted(lock).or_else(|| self.mark(lock, Mark::Granted))?;
+            let nested: Vec<LockId> = wanted
+                .iter()
+                .copied()
+                .filter(|it| program.may_want_as_holder(lock, *it))
+                .collect();
+            if asked.contains(Property::StuckLock) {
+                self.add_stuck(
+                    program,
+                    books,
+                    lock,
+                    &nested,
+                    &Loop {
+                        never: granted,
+                        fair: fair.clone(),
+                        ..base(Property::StuckLock)
+                    },
+                )?;
+            }
+            if asked.contains(Property::WorkDone) {
+                let idle = Loop {
+                    never: marks::WROTE,
+                    fair,
+                    ..base(Property::WorkDone)
+                };
+                let each = vec![granted | self.mark(lock, Mark::WantedByOwner)?, marks::TICK];
+                self.loops.push(Loop {
+                    each,
+                    ..idle.clone()
+                });
+                self.add_stuck(
+                    program,
+                    books,
+                    lock,
+                    &nested,
+                    &Loop {
+                        never: granted | marks::WROTE,
+                        ..idle
+                    },
+                )?;
+            }
+        }
+        Some(())
+    }
+
+    /// Adds one variant of a loop for each way in which a lock can be without a live holder. Its holders may want
+    /// the `nested` locks.
+    fn add_stuck(
+        &mut self,
+        program: &Program,
+        books: &Books,
+        lock: LockId,
+        nested: &[LockId],
+        base: &Loop,
+    ) -> Option<()> {
+        let mut by_code: BTreeMap<_, Vec<ThreadId>> = BTreeMap::new();
+        for thread in candidates(books, lock)
+            .flat_map(|it| books.threads(it))
+            .filter(|it| program.is_working_thread(*it))
+        {
+            by_code
+                .entry(program.threads[usize::from(thread)].code)
+                .or_default()
+                .push(thread);
+        }
+        let hung = by_code
+            .into_values()
+            .map(|threads| Fact::HolderHung(lock, threads));
+        let asking = nested.iter().map(|other| Fact::HolderAsks(lock, *other));
+        for fact in [Fact::Unheld(lock)].into_iter().chain(hung).chain(asking) {
+            let with = self.fact(fact)?;
+            self.loops.push(Loop {
+                with,
+                ..base.clone()
+            });
+        }
+        for &other in nested {
+            let each = vec![marks::TICK, self.mark(other, Mark::WantedByHolder(lock))?];
+            let never = base.never | self.mark(other, Mark::TakenByOwner(lock))?;
+            self.loops.push(Loop {
+                each,
+                never,
+                ..base.clone()
+            });
+        }
+        Some(())
+    }
+
+    /// The bit of a fact; `None` if none is left.
+    fn fact(&mut self, fact: Fact) -> Option<u64> {
+        if !self.facts.contains(&fact) && self.facts.len() < MOST_FACTS {
+            self.facts.push(fact.clone());
+        }
+        self.facts
+            .iter()
+            .position(|it| *it == fact)
+            .map(|at| 1 << at)
+    }
+
+    /// The bit of a mark; `None` if none is left.
+    fn mark(&mut self, lock: LockId, mark: Mark) -> Option<u32> {
+        let known = self.marks.get(&(lock, mark)).copied();
+        let bit = known.or(1_u32.checked_shl(self.used_marks.trailing_ones()))?;
+        self.used_marks |= bit;
+        self.marks.insert((lock, mark), bit);
+        Some(bit)
+    }
+
+    /// The marks that a moment can have, with its client and lock.
+    fn possible(&self, moment: &Moment<'_>) -> impl Iterator<Item = (ClientId, LockId, Mark, u32)> {
+        self.marks.iter().filter_map(|(&(lock, mark), &bit)| {
+            let (it, client) = match (mark, moment.seen) {
+                (
+                    Mark::Wanted | Mark::WantedByOwner | Mark::WantedByHolder(_),
+                    Observation::Wanted(client, lock),
+                )
+                | (Mark::TakenByOwner(_), Observation::Held { client, lock, .. }) => {
+                    (*lock, *client)
+                }
+                (Mark::Granted | Mark::TakenByOwner(_), _) => moment.grant?,
+                _ => return None,
+            };
+            (it == lock).then_some((client, lock, mark, bit))
+        })
+    }
+
+    /// The marks of a moment. The books are as they were before it.
+    pub(super) fn marks(&self, books: &Books, memory: &[u16], moment: &Moment<'_>) -> u32 {
+        let fixed = match moment.seen {
+            Observation::Ticked => marks::TICK,
+            Observation::Wrote { .. } => marks::WROTE,
+            Observation::Wanted(..) => marks::WANTED,
+            _ => moment
+                .grant
+                .and_then(|(lock, _)| marks::granted(lock))
+                .unwrap_or(0),
+        };
+        let applying = self.possible(moment).filter(|&(client, lock, mark, _)| {
+            let owns = |lock| books.ledger.holds_quorum(memory, lock, client);
+            match mark {
+                Mark::Granted | Mark::Wanted => true,
+                Mark::WantedByOwner => owns(lock),
+                Mark::WantedByHolder(held) => {
+                    owns(held) && books.beliefs.believes(memory, client, held)
+                }
+                Mark::TakenByOwner(held) => owns(held),
+            }
+        });
+        applying.fold(fixed, |all, (.., bit)| all | bit)
+    }
+
+    /// Says what [`Liveness::marks`] reads.
+    pub(super) fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+        for (client, lock, mark, _) in self.possible(moment) {
+            match mark {
+                Mark::Granted | Mark::Wanted => {}
+                Mark::WantedByOwner => books.ledger.looks_at_all_of(lock, client, touched),
+                Mark::WantedByHolder(held) | Mark::TakenByOwner(held) => {
+                    books.ledger.looks_at_all_of(held, client, touched);
+                    books.beliefs.looks_at(client, held, touched);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! Marks: what happens in a transition, one bit each, as far as infinite executions are concerned.
+
+use fencepost_language::program::{LockId, ThreadId};
+
+/// A tick ends.
+pub const TICK: u32 = 1;
+/// A write is accepted.
+pub const WROTE: u32 = 1 << 1;
+/// A client executes `want`.
+pub const WANTED: u32 = 1 << 2;
+
+/// How many locks have a mark.
+pub const LOCKS: u8 = 9;
+/// How many threads have a mark.
+pub const THREADS: u8 = 20;
+
+/// A grant of this lock begins; `None` for locks from [`LOCKS`] on.
+#[must_use]
+pub fn granted(lock: LockId) -> Option<u32> {
+    (lock < LOCKS).then(|| 1 << (3 + lock))
+}
+
+/// This thread takes a step. Only threads that are slow for free need it. `None` for threads from
+/// [`THREADS`] on.
+#[must_use]
+pub fn acted(thread: ThreadId) -> Option<u32> {
+    (thread < THREADS).then(|| 1 << (3 + LOCKS + thread))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_mark_has_a_bit_of_its_own() {
+        let locks = (0..=LOCKS).filter_map(granted);
+        let threads = (0..=THREADS).filter_map(acted);
+        let all: Vec<u32> = [TICK, WROTE, WANTED]
+            .into_iter()
+            .chain(locks)
+            .chain(threads)
+            .collect();
+        assert_eq!(all.len(), 32);
+        assert_eq!(
+            all.iter().fold(0, |sum: u32, mark| sum | mark).count_ones(),
+            32
+        );
+    }
+}

@@ -1,0 +1,195 @@
+//! `stale-overwrite`: a write is accepted under an older grant than one already applied.
+//!
+//! The study guide (5.6) compares tokens. Where tokens follow the order of grants that is the same;
+//! where they do not, the order of grants is what matters to the data, and what is judged here.
+
+use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
+
+use super::books::Books;
+use super::count::count;
+use super::layout::{At, Layout, Touched, get, letter_name, owner_of_letter, set};
+use super::ledger::Bearer;
+use super::moment::Moment;
+use super::uses::Uses;
+use super::{Monitor, Ruling};
+use crate::rules::Owner;
+use crate::world::observation::Observation;
+
+/// Remembers, for each protected value that a lock guards, the clients whose grant is older than that
+/// of an applied write.
+#[derive(Debug)]
+pub(super) struct StaleOverwrite {
+    overtaken: Vec<Overtaken>,
+}
+
+/// The clients that were overtaken in writing one value.
+#[derive(Debug)]
+struct Overtaken {
+    data: DataId,
+    guard: LockId,
+    /// One bit for each client that can ever write it and be granted the lock, and for each message that
+    /// can write it.
+    bearers: Vec<(Bearer, At)>,
+}
+
+impl StaleOverwrite {
+    pub(super) fn new(layout: &mut Layout, program: &Program, uses: &Uses<'_>) -> StaleOverwrite {
+        let mut overtaken = Vec::new();
+        for (data, field) in (0..count(program.data.len())).zip(&program.data) {
+            let Some(guard) = field.guard else { continue };
+            let can_be =
+                |client| uses.can_write(client, data) && uses.can_be_granted(client, guard);
+            let mut bearers = Vec::new();
+            for (client, known) in (0..).zip(&program.clients) {
+                if can_be(client) {
+                    let name = format!("{}: overtaken in {}", known.name, field.name);
+                    let at = layout.plain(name, 1, Owner::Client(client));
+                    bearers.push((Bearer::Client(client), at));
+                }
+            }
+            for link in &program.network.links {
+                if uses.can_touch(link, data, true) && can_be(program.client_of(link.from.thread)) {
+                    for letter in link.letters() {
+                        let name = letter_name(program, link, letter);
+                        let name = format!("{name}: overtaken in {}", field.name);
+                        let at = layout.plain(name, 1, owner_of_letter(program, link));
+                        bearers.push((Bearer::Letter(letter), at));
+                    }
+                }
+            }
+            overtaken.push(Overtaken {
+                data,
+                guard,
+                bearers,
+            });
+        }
+        StaleOverwrite { overtaken }
+    }
+
+    /// What is remembered of values that this lock guards.
+    fn guarded_by(&self, lock: LockId) -> impl Iterator<Item = &Overtaken> {
+        self.overtaken
+            .iter()
+            .filter(move |overtaken| overtaken.guard == lock)
+    }
+
+    fn of(&self, data: DataId) -> Option<&Overtaken> {
+        self.overtaken
+            .iter()
+            .find(|overtaken| overtaken.data == data)
+    }
+
+    /// Where it is remembered whether a client was overtaken in writing values that this lock guards.
+    fn bits(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = At> {
+        self.guarded_by(lock)
+            .filter_map(move |value| value.at(Bearer::Client(client)))
+    }
+
+    /// What is known of one that is known of another from now on: from where to where, and whether it is
+    /// forgotten there.
+    fn passed_on(&self, books: &Books, seen: &Observation) -> Vec<(At, At, bool)> {
+        let (from, to, moves) = match *seen {
+            Observation::Sent { letter, thread, .. } => {
+                (books.bearer(thread), Bearer::Letter(letter), false)
+            }
+            Observation::Doubled { letter, copy } => {
+                (Bearer::Letter(letter), Bearer::Letter(copy), false)
+            }
+            Observation::Renumbered { from, to } => {
+                (Bearer::Letter(from), Bearer::Letter(to), true)
+            }
+            _ => return Vec::new(),
+        };
+        let both = self
+            .overtaken
+            .iter()
+            .filter_map(|value| Some((value.at(from)?, value.at(to)?, moves)));
+        both.collect()
+    }
+
+    /// What is remembered of a message.
+    fn of_letter(&self, letter: ThreadId) -> impl Iterator<Item = At> {
+        self.overtaken
+            .iter()
+            .filter_map(move |value| value.at(Bearer::Letter(letter)))
+    }
+}
+
+impl Overtaken {
+    /// A write is applied: all whose grant is older are overtaken. Whether the writer was itself.
+    fn write(&self, books: &Books, memory: &mut [u16], bearer: Bearer) -> bool {
+        let own = books.ledger.rank(memory, self.guard, bearer);
+        for (other, at) in &self.bearers {
+            let rank = books.ledger.rank(memory, self.guard, *other);
+            if 0 < rank && rank < own {
+                set(memory, *at, 1);
+            }
+        }
+        self.at(bearer).is_some_and(|at| get(memory, at) == 1)
+    }
+
+    fn at(&self, bearer: Bearer) -> Option<At> {
+        let known = self.bearers.iter().find(|(other, _)| *other == bearer);
+        known.map(|(_, at)| *at)
+    }
+}
+
+/// The lock and the client whose grant is over, or is a new one from now on.
+fn over(moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
+    match *moment.seen {
+        Observation::Idle(client, lock) => Some((lock, client)),
+        _ => moment.grant,
+    }
+}
+
+impl Monitor for StaleOverwrite {
+    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+        if let Some((lock, client)) = over(moment) {
+            self.bits(lock, client).for_each(|at| set(memory, at, 0));
+        }
+        match *moment.seen {
+            Observation::Wrote { thread, data, .. } => {
+                let bearer = books.bearer(thread);
+                self.of(data)
+                    .is_some_and(|value| value.write(books, memory, bearer))
+                    .into()
+            }
+            Observation::Gone(letter) => {
+                self.of_letter(letter).for_each(|at| set(memory, at, 0));
+                Ruling::Holds
+            }
+            _ => {
+                for (from, to, moves) in self.passed_on(books, moment.seen) {
+                    let known = get(memory, from);
+                    set(memory, to, known);
+                    if moves {
+                        set(memory, from, 0);
+                    }
+                }
+                Ruling::Holds
+            }
+        }
+    }
+
+    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+        if let Some((lock, client)) = over(moment) {
+            self.bits(lock, client).for_each(|at| touched.change(at));
+        }
+        if let Observation::Wrote { data, .. } = *moment.seen
+            && let Some(value) = self.of(data)
+        {
+            books.ledger.looks_at_order(value.guard, touched);
+            value.bearers.iter().for_each(|(_, at)| touched.change(*at));
+        }
+        if let Observation::Gone(letter) = *moment.seen {
+            self.of_letter(letter).for_each(|at| touched.write(at));
+        }
+        for (from, to, moves) in self.passed_on(books, moment.seen) {
+            touched.read(from);
+            touched.write(to);
+            if moves {
+                touched.write(from);
+            }
+        }
+    }
+}

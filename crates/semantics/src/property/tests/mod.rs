@@ -1,0 +1,100 @@
+//! Monitors on short stories, on random ones, and where each can be asked.
+
+mod asked;
+mod endless;
+mod stories;
+mod touched;
+
+use fencepost_language::program::{ClientId, Line, Program, ThreadId, Ticks};
+
+use super::*;
+use crate::world::observation::Observation;
+
+/// Clients, and their only threads.
+const A: ClientId = 0;
+const B: ClientId = 1;
+
+/// A server promises the first lock.
+fn granted_by(server: u8, client: ClientId, lease: Option<Ticks>) -> Observation {
+    Observation::Granted {
+        lock: 0,
+        server,
+        client,
+        lease,
+        thread: Some(client),
+    }
+}
+
+/// The only server promises the lock.
+fn granted(client: ClientId, lease: Ticks) -> Observation {
+    granted_by(0, client, Some(lease))
+}
+
+/// A client begins to act as holder, with a token.
+fn held(client: ClientId, token: u16) -> Observation {
+    Observation::Held {
+        client,
+        lock: 0,
+        token: Some(token),
+        now: true,
+    }
+}
+
+/// A write is accepted that was computed from the last read.
+fn wrote(thread: ThreadId) -> Observation {
+    Observation::Wrote {
+        thread,
+        data: 0,
+        from: crate::world::observation::From::LastRead,
+    }
+}
+
+/// Monitors of all properties, and what they remember.
+struct Watched {
+    monitors: Monitors,
+    memory: Vec<u16>,
+}
+
+impl Watched {
+    fn new(program: &Program) -> Watched {
+        let monitors = Monitors::new(program, Property::ALL.into_iter().collect());
+        let memory = monitors.initial();
+        Watched { monitors, memory }
+    }
+
+    /// What each observation of a story amounts to.
+    fn watch(&mut self, story: &[Observation]) -> Vec<Judged> {
+        story
+            .iter()
+            .map(|seen| self.monitors.observe(&mut self.memory, seen))
+            .collect()
+    }
+
+    /// What is remembered under this name.
+    fn remembered(&self, name: &str) -> u16 {
+        let at = self
+            .monitors
+            .slots()
+            .iter()
+            .position(|slot| slot.name == name);
+        self.memory[at.unwrap_or_else(|| panic!("no slot `{name}` in {:?}", self.monitors.slots()))]
+    }
+}
+
+/// What a story violates, with every property asked.
+fn violated_in(program: &Program, story: &[Observation]) -> Vec<&'static str> {
+    let judged = Watched::new(program).watch(story);
+    let found = judged
+        .iter()
+        .fold(PropertySet::EMPTY, |all, judged| all.union(judged.violated));
+    found.iter().map(Property::name).collect()
+}
+
+/// Clients wait no longer than a tick for an answer.
+fn give_up(program: &mut Program) {
+    for line in program.codes.iter_mut().flat_map(|code| &mut code.lines) {
+        if let Line::Call(call) = line {
+            call.within = Some(super::small::number(1));
+        }
+    }
+}

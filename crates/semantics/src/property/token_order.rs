@@ -1,0 +1,224 @@
+//! `token-order`: a later grant carries a token that is not higher.
+
+use fencepost_language::program::{ClientId, Expr, Line, LockId, Program};
+
+use super::books::Books;
+use super::count::count;
+use super::layout::{At, Layout, Touched, get, of_lock, set};
+use super::ledger::Bearer;
+use super::moment::Moment;
+use super::uses::{Uses, highest};
+use super::{Monitor, Ruling};
+use crate::rules::{Meaning, Owner};
+use crate::world::observation::Observation;
+
+/// Remembers the highest token of all grants, lock by lock.
+///
+/// The token of a grant is the first that its client shows under it, however late. Until then the monitor keeps
+/// the range in which it has to lie. Tokens are stored plus one, so that 0 is none.
+#[derive(Debug)]
+pub(super) struct TokenOrder {
+    locks: Vec<Tokens>,
+}
+
+/// The tokens of one lock.
+#[derive(Debug)]
+struct Tokens {
+    lock: LockId,
+    /// The highest of all, 0 before the first.
+    highest: At,
+    pending: Vec<Pending>,
+}
+
+/// A client's grant whose token has not been shown yet. All slots are 0 otherwise.
+#[derive(Debug)]
+struct Pending {
+    client: ClientId,
+    is_pending: At,
+    /// The highest token of earlier grants.
+    floor: At,
+    /// The lowest token of later grants.
+    ceiling: At,
+}
+
+impl Pending {
+    fn slots(&self) -> [At; 3] {
+        [self.is_pending, self.floor, self.ceiling]
+    }
+
+    fn reset(&self, memory: &mut [u16], values: [u16; 3]) {
+        self.slots()
+            .into_iter()
+            .zip(values)
+            .for_each(|(at, value)| set(memory, at, value));
+    }
+}
+
+impl TokenOrder {
+    pub(super) fn new(layout: &mut Layout, program: &Program, uses: &Uses<'_>) -> TokenOrder {
+        let mut locks = Vec::new();
+        for lock in 0..count(program.locks.len()) {
+            let tokens: Vec<&Expr> = tokens(uses, lock).collect();
+            if tokens.is_empty() {
+                continue;
+            }
+            let of = of_lock(program, lock);
+            let (most, meaning) = kind(program, &tokens);
+            let mut pending = Vec::new();
+            for (client, known) in (0..)
+                .zip(&program.clients)
+                .filter(|(it, _)| uses.can_hold(*it, lock))
+            {
+                let (name, owner) = (&known.name, Owner::Client(client));
+                pending.push(Pending {
+                    client,
+                    is_pending: layout.plain(format!("{name}: token{of} not shown yet"), 1, owner),
+                    floor: layout.add(
+                        format!("{name}: highest earlier token{of}"),
+                        most,
+                        owner,
+                        meaning,
+                    ),
+                    ceiling: layout.add(
+                        format!("{name}: lowest later token{of}"),
+                        most,
+                        owner,
+                        meaning,
+                    ),
+                });
+            }
+            let highest = layout.add(format!("highest token{of}"), most, Owner::World, meaning);
+            locks.push(Tokens {
+                lock,
+                highest,
+                pending,
+            });
+        }
+        TokenOrder { locks }
+    }
+
+    fn of(&self, lock: LockId) -> Option<&Tokens> {
+        self.locks.iter().find(|tokens| tokens.lock == lock)
+    }
+}
+
+/// What clients can show as tokens of a lock.
+pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = &'a Expr> {
+    uses.lines().filter_map(move |line| match line {
+        Line::Hold {
+            lock: held, with, ..
+        } if *held == lock => with.as_ref(),
+        _ => None,
+    })
+}
+
+/// The highest number that a token can be, and what it means. Counters are renamed together with all of
+/// their class: then the slot takes any number, and how many there are at once is for those to say who
+/// know the whole state.
+fn kind(program: &Program, tokens: &[&Expr]) -> (u16, Meaning) {
+    let mut counters = tokens.iter().filter_map(|token| token.counter_class());
+    let Some(class) = counters.next() else {
+        let most = tokens
+            .iter()
+            .map(|token| highest(token).unwrap_or(u16::MAX))
+            .max();
+        return (most.unwrap_or(0).saturating_add(1), Meaning::Plain);
+    };
+    let known = &program.classes[usize::from(class)];
+    match known.ranks {
+        // 0 is none, 1 is a counter that was never raised: both stay.
+        true => (u16::MAX, Meaning::Rank(class, 2)),
+        false => (known.bound.saturating_add(1), Meaning::Plain),
+    }
+}
+
+impl Tokens {
+    fn of(&self, client: ClientId) -> Option<&Pending> {
+        self.pending.iter().find(|it| it.client == client)
+    }
+
+    /// Records a token, and returns whether it is the first of its grant and out of order.
+    fn show(&self, books: &Books, memory: &mut [u16], client: ClientId, token: u16) -> bool {
+        let Some(own) = self.of(client) else {
+            return false;
+        };
+        let token = token.saturating_add(1);
+        let [is_first, floor, ceiling] = own.slots().map(|at| get(memory, at));
+        own.reset(memory, [0; 3]);
+        set(memory, self.highest, get(memory, self.highest).max(token));
+        for other in &self.pending {
+            let [1, floor, ceiling] = other.slots().map(|at| get(memory, at)) else {
+                continue;
+            };
+            let rank = |client| books.ledger.rank(memory, self.lock, Bearer::Client(client));
+            if rank(other.client) > rank(client) {
+                set(memory, other.floor, floor.max(token));
+            } else if is_first == 1 && (ceiling == 0 || token < ceiling) {
+                set(memory, other.ceiling, token);
+            }
+        }
+        token <= floor || ceiling != 0 && ceiling <= token
+    }
+}
+
+impl Monitor for TokenOrder {
+    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+        if let Some((lock, client)) = moment.grant
+            && let Some(tokens) = self.of(lock)
+            && let Some(own) = tokens.of(client)
+        {
+            own.reset(memory, [1, get(memory, tokens.highest), 0]);
+        }
+        match *moment.seen {
+            Observation::Held {
+                client,
+                lock,
+                token: Some(token),
+                ..
+            } => self
+                .of(lock)
+                .is_some_and(|it| it.show(books, memory, client, token))
+                .into(),
+            Observation::Idle(client, lock) => {
+                if let Some(own) = self.of(lock).and_then(|it| it.of(client)) {
+                    own.reset(memory, [0; 3]);
+                }
+                Ruling::Holds
+            }
+            _ => Ruling::Holds,
+        }
+    }
+
+    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+        if let Some((lock, client)) = moment.grant
+            && let Some(tokens) = self.of(lock)
+        {
+            touched.read(tokens.highest);
+            tokens
+                .of(client)
+                .into_iter()
+                .flat_map(Pending::slots)
+                .for_each(|at| touched.change(at));
+        }
+        match *moment.seen {
+            Observation::Held { lock, .. } => {
+                if let Some(tokens) = self.of(lock) {
+                    books.ledger.looks_at_order(lock, touched);
+                    touched.change(tokens.highest);
+                    tokens
+                        .pending
+                        .iter()
+                        .flat_map(Pending::slots)
+                        .for_each(|at| touched.change(at));
+                }
+            }
+            Observation::Idle(client, lock) => {
+                let own = self.of(lock).and_then(|it| it.of(client));
+                own.into_iter()
+                    .flat_map(Pending::slots)
+                    .for_each(|at| touched.write(at));
+            }
+            _ => {}
+        }
+    }
+}

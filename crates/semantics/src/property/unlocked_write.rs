@@ -1,0 +1,39 @@
+//! `unlocked-write`: a write is accepted from a client that holds no live quorum.
+//!
+//! A note and not a failure: study guide, 6.6, has a run in which it happens harmlessly.
+
+use fencepost_language::program::{ClientId, LockId};
+
+use super::books::Books;
+use super::layout::Touched;
+use super::moment::Moment;
+use super::{Monitor, Ruling};
+use crate::world::observation::Observation;
+
+/// Stateless: the ledger knows whose promises are live.
+#[derive(Debug)]
+pub(super) struct UnlockedWrite;
+
+/// The lock that guards the value that was written, and whose write it was.
+fn wrote(books: &Books, moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
+    match *moment.seen {
+        Observation::Wrote { thread, data, .. } => Some((books.guard(data)?, books.client(thread))),
+        _ => None,
+    }
+}
+
+impl Monitor for UnlockedWrite {
+    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+        let ledger = &books.ledger;
+        let is_locked = |(lock, client)| ledger.holds_quorum(memory, lock, client);
+        wrote(books, moment)
+            .is_some_and(|wrote| !is_locked(wrote))
+            .into()
+    }
+
+    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+        if let Some((lock, client)) = wrote(books, moment) {
+            books.ledger.looks_at_all_of(lock, client, touched);
+        }
+    }
+}

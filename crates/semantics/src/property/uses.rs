@@ -1,0 +1,359 @@
+//! What the code of a program can do at all, as far as properties are concerned.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use fencepost_language::program::{
+    Basis, ClientId, Code, CodeId, DataId, DataPlace, Domain, Expr, Line, Link, LockId, PathStep,
+    Place, Program, ServiceId, Snapshot, Ticks, Type, Value,
+};
+
+use super::count::count;
+use super::flow;
+
+/// What the code can do that can ever be executed.
+#[derive(Debug)]
+pub(crate) struct Uses<'a> {
+    program: &'a Program,
+    /// All code that can be executed.
+    codes: BTreeSet<CodeId>,
+}
+
+impl<'a> Uses<'a> {
+    /// Looks through a program.
+    pub(crate) fn of(program: &'a Program) -> Uses<'a> {
+        Uses {
+            program,
+            codes: program.reachable_codes(),
+        }
+    }
+
+    /// Every line that can be executed.
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &'a Line> {
+        let program = self.program;
+        self.codes
+            .iter()
+            .flat_map(move |code| &program.codes[usize::from(*code)].lines)
+    }
+
+    /// The code of operations that can be called.
+    pub(crate) fn operations(&self) -> impl Iterator<Item = &'a Code> {
+        let all = self
+            .program
+            .services
+            .iter()
+            .flat_map(|service| &service.operations);
+        all.filter(|operation| self.codes.contains(&operation.code))
+            .map(|operation| self.code(operation.code))
+    }
+
+    /// The code of threads and handlers, and whether it can begin again once it has ended.
+    pub(crate) fn client_codes(&self) -> Vec<(&'a Code, bool)> {
+        let mut codes = Vec::new();
+        for kind in &self.program.kinds {
+            for (number, thread) in (0..).zip(&kind.threads) {
+                codes.push((
+                    self.code(thread.code),
+                    self.program.is_started(kind, number),
+                ));
+            }
+            codes.extend(kind.other_codes().map(|code| (self.code(code), true)));
+        }
+        codes
+    }
+
+    fn code(&self, code: CodeId) -> &'a Code {
+        &self.program.codes[usize::from(code)]
+    }
+
+    /// The lines of a client's own threads and handlers.
+    pub(crate) fn client_lines(&self, client: ClientId) -> impl Iterator<Item = &'a Line> {
+        client_codes(self.program, client)
+            .into_iter()
+            .flat_map(|code| &self.code(code).lines)
+    }
+
+    /// Whether a client can ever want a lock.
+    pub(crate) fn can_want(&self, client: ClientId, lock: LockId) -> bool {
+        self.client_lines(client)
+            .any(|line| *line == Line::Want(lock))
+    }
+
+    /// Whether a client can ever act as holder of a lock.
+    pub(crate) fn can_hold(&self, client: ClientId, lock: LockId) -> bool {
+        self.client_lines(client)
+            .any(|line| matches!(line, Line::Hold { lock: held, .. } if *held == lock))
+    }
+
+    /// Whether the lock is ever promised to anybody.
+    pub(crate) fn is_granted(&self, lock: LockId) -> bool {
+        self.lines().any(|line| match line {
+            Line::Grant {
+                place, to, joins, ..
+            } => !joins && *to != Expr::Value(Value::None) && self.locks_of(place).contains(&lock),
+            _ => false,
+        })
+    }
+
+    /// Whether the lock can be promised to a client without a call of its own.
+    pub(crate) fn is_granted_to_others(&self, lock: LockId) -> bool {
+        let is_to_caller = |line: &Line| match line {
+            Line::Grant { place, to, .. } | Line::Set(place, to)
+                if self.locks_of(place).contains(&lock) =>
+            {
+                matches!(to, Expr::Caller | Expr::Value(Value::None))
+            }
+            _ => true,
+        };
+        !self.lines().all(is_to_caller)
+    }
+
+    /// Whether a server can join a promise of others.
+    pub(crate) fn joins(&self, lock: LockId) -> bool {
+        self.lines().any(|line| match line {
+            Line::Grant { place, joins, .. } => *joins && self.locks_of(place).contains(&lock),
+            _ => false,
+        })
+    }
+
+    /// The most ticks that a promise which has an end can have left.
+    pub(crate) fn longest_promise(&self, program: &Program, lock: LockId) -> Ticks {
+        if let Some(longest) = program.locks[usize::from(lock)].longest {
+            return longest;
+        }
+        let lengths = self.lines().filter_map(|line| match line {
+            Line::Grant {
+                place,
+                length,
+                promised,
+                ..
+            } if self.locks_of(place).contains(&lock) => promised.as_ref().or(length.as_ref()),
+            _ => None,
+        });
+        lengths
+            .map(|length| highest(length).unwrap_or(Ticks::MAX))
+            .max()
+            .unwrap_or(0)
+    }
+
+    /// The locks that a `grant` field in code can be.
+    pub(crate) fn locks_of(&self, place: &Place) -> Range<LockId> {
+        let Type::Grant(first) = place.ty else {
+            return 0..0;
+        };
+        let sizes = place.path.iter().map(|step| match step {
+            PathStep::Index(_, domain) => self.size(domain),
+            PathStep::Field(_) => 1,
+        });
+        first..first.saturating_add(count(sizes.product()))
+    }
+
+    fn size(&self, domain: &Domain) -> usize {
+        match domain {
+            Domain::Client => self.program.clients.len(),
+            Domain::Server(service) => self.program.services[usize::from(*service)].servers.into(),
+            Domain::Number(low, high) => usize::try_from(high - low + 1).unwrap_or(1),
+            Domain::Choice(words) => usize::from(*words),
+            Domain::YesNo => 2,
+        }
+    }
+
+    /// The field of a lock that a line of an operation can clear because of its caller.
+    pub(crate) fn cleared(line: &Line) -> Option<Place> {
+        match line {
+            Line::Clear(place) => Some(place.clone()),
+            Line::Grant { place, to, .. } => {
+                let is_somebody = matches!(to, Expr::Caller | Expr::Value(Value::Client(_)));
+                (!is_somebody).then(|| place.clone())
+            }
+            Line::Set(place, _) if matches!(place.ty, Type::Grant(_)) => Some(place.clone()),
+            _ => None,
+        }
+    }
+
+    /// The operations of its service that can clear a lock's field because of their caller.
+    pub(crate) fn clearing(&self, lock: LockId) -> Vec<u8> {
+        let service = self.program.locks[usize::from(lock)].service;
+        let clears = |line: &Line| {
+            Uses::cleared(line).is_some_and(|place| self.locks_of(&place).contains(&lock))
+        };
+        let operations = &self.program.services[usize::from(service)].operations;
+        let clearing = (0..).zip(operations).filter(|(_, operation)| {
+            let mut lines = self.code(operation.code).lines.iter();
+            lines.any(clears)
+        });
+        clearing.map(|(operation, _)| operation).collect()
+    }
+
+    /// The operations of a service that can do so, themselves or by what they send.
+    pub(crate) fn clearing_by(&self, service: ServiceId, lock: LockId) -> Vec<u8> {
+        let of = self.program.locks[usize::from(lock)].service;
+        let known = &self.program.services[usize::from(of)].operations;
+        let clearing = self.clearing(lock).into_iter();
+        let clearing: BTreeSet<CodeId> = clearing
+            .map(|operation| known[usize::from(operation)].code)
+            .collect();
+        let clears = |code: CodeId| {
+            let codes = self.program.with_callees(BTreeSet::from([code]));
+            !codes.is_disjoint(&clearing)
+        };
+        let operations = &self.program.services[usize::from(service)].operations;
+        let clearing = (0..).zip(operations).filter(|(_, it)| clears(it.code));
+        clearing.map(|(operation, _)| operation).collect()
+    }
+
+    /// The protected values that a place in code can be.
+    pub(crate) fn data_of(&self, place: &DataPlace) -> Range<DataId> {
+        let service = self
+            .program
+            .data
+            .get(usize::from(place.first))
+            .map(|data| data.service);
+        let servers = match service {
+            Some(service) if place.of_each_server => {
+                self.program.services[usize::from(service)].servers
+            }
+            _ => 1,
+        };
+        place.first
+            ..place
+                .first
+                .saturating_add(place.count.saturating_mul(servers))
+    }
+
+    /// Whether a write of this value can be computed from the last read.
+    pub(crate) fn is_written_from_last_read(&self, data: DataId) -> bool {
+        self.lines().any(|line| match line {
+            Line::Write(place, Basis::LastRead) => self.data_of(place).contains(&data),
+            _ => false,
+        })
+    }
+
+    /// Whether the last read of this value can be shown to the world.
+    pub(crate) fn is_served_from_last_read(&self, data: DataId) -> bool {
+        let service = |data: DataId| {
+            self.program
+                .data
+                .get(usize::from(data))
+                .map(|data| data.service)
+        };
+        self.lines().any(|line| match line {
+            Line::Serve(Snapshot::LastRead(served)) => service(*served) == service(data),
+            _ => false,
+        })
+    }
+
+    /// The lines that a client can execute itself or have executed by its calls.
+    fn lines_for(&self, client: ClientId) -> impl Iterator<Item = &'a Line> {
+        let codes = self
+            .program
+            .with_callees(client_codes(self.program, client));
+        let program = self.program;
+        codes
+            .into_iter()
+            .flat_map(move |code| &program.codes[usize::from(code)].lines)
+    }
+
+    /// Whether a client can ever have a last read of this value: by a read or a write.
+    pub(crate) fn can_have_read(&self, client: ClientId, data: DataId) -> bool {
+        self.lines_for(client).any(|line| match line {
+            Line::Read(place) | Line::Write(place, _) => self.data_of(place).contains(&data),
+            _ => false,
+        })
+    }
+
+    /// Whether a message on a link can write this value when it arrives, or read it.
+    pub(crate) fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
+        let known = &self.program.data[usize::from(data)];
+        let service = &self.program.services[usize::from(link.service)];
+        let codes = service.operations.iter().map(|operation| operation.code);
+        let codes = self.program.with_callees(codes.collect());
+        let lines = || codes.iter().flat_map(|code| &self.code(*code).lines);
+        let is_elsewhere =
+            known.service == link.service && known.server.is_some_and(|of| of != link.server);
+        let goes_on_to_others =
+            || lines().any(|line| matches!(line, Line::Send(call) if call.service == link.service));
+        if is_elsewhere && !goes_on_to_others() {
+            return false;
+        }
+        lines().any(|line| match line {
+            Line::Read(place) => !writes && self.data_of(place).contains(&data),
+            Line::Write(place, _) => self.data_of(place).contains(&data),
+            _ => false,
+        })
+    }
+
+    /// Whether a client can ever write this value.
+    pub(crate) fn can_write(&self, client: ClientId, data: DataId) -> bool {
+        self.lines_for(client).any(|line| match line {
+            Line::Write(place, _) => self.data_of(place).contains(&data),
+            _ => false,
+        })
+    }
+
+    /// Whether the lock can ever be promised to a client: it has called, or whoever it is for is worked
+    /// out in another way.
+    pub(crate) fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
+        let can_be = |line: &Line, caller: bool| match line {
+            Line::Grant { place, to, .. } if self.locks_of(place).contains(&lock) => match to {
+                Expr::Caller => caller,
+                Expr::Value(Value::Client(other)) => *other == client,
+                Expr::Value(Value::None) => false,
+                _ => true,
+            },
+            _ => false,
+        };
+        self.lines_for(client).any(|line| can_be(line, true))
+            || self.lines().any(|line| can_be(line, false))
+    }
+
+    /// Whether an operation that can write a value can end without.
+    pub(crate) fn can_refuse_writes(&self) -> bool {
+        let can_refuse = |code: &Code, place: &DataPlace| {
+            let values = self.data_of(place);
+            let writes = |line: &Line| match line {
+                Line::Write(other, _) => self.data_of(other) == values,
+                _ => false,
+            };
+            place.index.is_some() || flow::can_end_without(code, writes)
+        };
+        self.operations().any(|code| {
+            code.lines.iter().any(|line| match line {
+                Line::Write(place, _) => can_refuse(code, place),
+                _ => false,
+            })
+        })
+    }
+}
+
+/// The code of a client's threads and handlers.
+fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
+    let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+    let threads = program
+        .threads
+        .iter()
+        .filter(|thread| thread.client == client);
+    threads
+        .map(|thread| thread.code)
+        .chain(kind.other_codes())
+        .collect()
+}
+
+/// The highest number that an expression can be, if its types tell.
+pub(crate) fn highest(expr: &Expr) -> Option<u16> {
+    let number = match expr {
+        Expr::Value(Value::Number(number)) => *number,
+        Expr::Load(Place {
+            ty: Type::Number { high, .. },
+            ..
+        }) => *high,
+        Expr::LeftOf(Place {
+            ty: Type::Timer(longest),
+            ..
+        }) => i32::from(*longest),
+        Expr::Plus(one, other) => i32::from(highest(one)?) + i32::from(highest(other)?),
+        Expr::Choose(_, one, other) => i32::from(highest(one)?.max(highest(other)?)),
+        _ => return None,
+    };
+    u16::try_from(number.max(0)).ok()
+}

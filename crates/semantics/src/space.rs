@@ -1,0 +1,200 @@
+//! A space as the plain search walks it: states, and transitions out of them.
+//!
+//! The interpreter is one ([`crate::world::Checked`]), and so is every world of slots and groups.
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use fencepost_language::program::ClassId;
+
+use super::rules::{Kind, Loop, Rules};
+use super::trap::{self, Traps};
+use super::{cancel, naive};
+use crate::property::{Property, PropertySet, marks};
+use crate::world::{Checked, Event, Node, may_stop_time};
+
+/// A transition: what it is and where it leads; or the mistake that the model makes in it.
+pub type Transition<S> = Result<(Kind, S), String>;
+
+/// States and transitions.
+pub trait Space {
+    /// A state.
+    type State: Clone + Eq + Hash;
+
+    /// The state before anything has happened.
+    fn initial(&self) -> Self::State;
+    /// The transitions out of a state, in their order: the position of one is its *choice*.
+    fn transitions(&self, state: &Self::State) -> Vec<Transition<Self::State>>;
+    /// The properties that the last transition into a state has violated.
+    fn violated(&self, state: &Self::State) -> PropertySet;
+    /// Facts of a state, as far as infinite executions are concerned.
+    fn facts(&self, state: &Self::State) -> u64;
+    /// The infinite executions that are looked for.
+    fn loops(&self) -> Vec<Loop>;
+    /// A class of counters whose numbers turned out not to be ranks: then nothing that was found means
+    /// anything.
+    fn lagged(&self) -> Option<ClassId>;
+    /// The model error, if a state with these transitions lies on a cycle in which time can never pass.
+    fn stops_time(&self, _: &Self::State, _: &[Transition<Self::State>]) -> Option<String> {
+        None
+    }
+}
+
+/// The interpreter as a space; it notes what it has executed.
+#[derive(Debug)]
+pub struct Interpreted {
+    /// What is interpreted.
+    pub checked: Checked,
+    lagged: std::sync::OnceLock<ClassId>,
+    taken: Arc<crate::coverage::Taken>,
+    /// `None` if the program cannot stop time.
+    traps: Option<Traps<Node>>,
+}
+
+impl Interpreted {
+    /// A space of what is interpreted here.
+    #[must_use]
+    pub fn new(checked: Checked) -> Interpreted {
+        let taken = Arc::new(crate::coverage::Taken::of(&checked.world.program));
+        Interpreted {
+            traps: may_stop_time(&checked.world.program).then(Traps::default),
+            checked,
+            lagged: std::sync::OnceLock::new(),
+            taken,
+        }
+    }
+
+    /// What was executed so far.
+    #[must_use]
+    pub fn taken(&self) -> &crate::coverage::Taken {
+        &self.taken
+    }
+
+    fn transition(&self, node: &Node, event: &Event) -> Transition<Node> {
+        let told = self
+            .checked
+            .told(node, event)
+            .map_err(|error| error.to_string())?;
+        if let Some(class) = told.lagged {
+            let _ = self.lagged.set(class); // The first one counts.
+        }
+        self.taken.note(event, &told.lines, &told.branches);
+        let faults = u8::try_from(told.faults).unwrap_or(u8::MAX);
+        Ok((
+            Kind {
+                faults,
+                marks: told.marks,
+            },
+            told.node,
+        ))
+    }
+}
+
+impl Space for Interpreted {
+    type State = Node;
+
+    fn initial(&self) -> Node {
+        self.checked.initial()
+    }
+
+    fn transitions(&self, node: &Node) -> Vec<Transition<Node>> {
+        let mut transitions = Vec::new();
+        for event in self.checked.events(node) {
+            cancel::checkpoint_growing(transitions.len(), size_of::<Transition<Node>>());
+            transitions.push(self.transition(node, &event));
+        }
+        transitions
+    }
+
+    fn violated(&self, node: &Node) -> PropertySet {
+        node.violated
+    }
+
+    fn facts(&self, node: &Node) -> u64 {
+        self.checked.facts(node)
+    }
+
+    fn loops(&self) -> Vec<Loop> {
+        self.checked.loops()
+    }
+
+    fn lagged(&self) -> Option<ClassId> {
+        self.lagged.get().copied()
+    }
+
+    fn stops_time(&self, node: &Node, transitions: &[Transition<Node>]) -> Option<String> {
+        let traps = self.traps.as_ref().filter(|_| self.lagged().is_none())?;
+        // Most states have a tick or a thread step, and need no search.
+        let progress = (0..marks::THREADS)
+            .filter_map(marks::acted)
+            .fold(marks::TICK, |all, it| all | it);
+        let has_progress = transitions
+            .iter()
+            .flatten()
+            .any(|(kind, _)| kind.marks & progress != 0);
+        if has_progress || !self.checked.is_trapped(node, traps) {
+            return None;
+        }
+        let stopped = self.checked.stopped_time(node);
+        Some(stopped.map_or(trap::MESSAGE.into(), |it| it.error.message))
+    }
+}
+
+/// A world of slots and groups as a space.
+#[derive(Clone, Copy, Debug)]
+pub struct Laid<'a> {
+    /// The world.
+    pub rules: &'a dyn Rules,
+}
+
+impl Space for Laid<'_> {
+    type State = Vec<u16>;
+
+    fn initial(&self) -> Vec<u16> {
+        let mut initial = self.rules.initial();
+        naive::rename(self.rules, &mut initial);
+        self.rules.derive(&mut initial);
+        initial
+    }
+
+    fn transitions(&self, state: &Vec<u16>) -> Vec<Transition<Vec<u16>>> {
+        naive::each_transition(self.rules, state)
+    }
+
+    fn violated(&self, state: &Vec<u16>) -> PropertySet {
+        let Some((slot, properties)) = self.rules.violated() else {
+            return PropertySet::EMPTY;
+        };
+        let bits = state[usize::from(slot)];
+        let is_set = |at: &usize| bits >> at & 1 == 1;
+        let set = (0..properties.len())
+            .filter(is_set)
+            .map(|at| properties[at]);
+        set.collect::<Vec<Property>>().into_iter().collect()
+    }
+
+    fn facts(&self, state: &Vec<u16>) -> u64 {
+        self.rules.facts(state)
+    }
+
+    fn loops(&self) -> Vec<Loop> {
+        self.rules.loops().to_vec()
+    }
+
+    fn lagged(&self) -> Option<ClassId> {
+        None // Whoever compiled it knows.
+    }
+
+    fn stops_time(&self, state: &Vec<u16>, _: &[Transition<Vec<u16>>]) -> Option<String> {
+        let rules = self.rules;
+        let dues = rules.recurring_dues();
+        let trap = Traps::default().find(state, |state| {
+            if !dues.iter().any(|due| rules.is_due(*due, state)) || rules.is_cut(state) {
+                return None;
+            }
+            let all = naive::transitions(rules, state).ok()?.into_iter();
+            Some(all.filter(|it| it.0.faults == 0).map(|it| it.1).collect())
+        });
+        (trap.is_some() && rules.doubts() == 0).then(|| trap::MESSAGE.into())
+    }
+}

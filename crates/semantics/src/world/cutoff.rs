@@ -1,0 +1,112 @@
+//! Run-time guards: the ways in which a search can find that it does not cover every execution exactly.
+//!
+//! Counterexamples stay valid after a cutoff. Proofs of the properties that it affects become *unknown*.
+
+use std::sync::atomic::{AtomicU16, Ordering};
+
+/// Why some executions were not explored, or not judged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cutoff {
+    /// A counter reached its bound.
+    CounterBound,
+    /// Too many messages were in flight.
+    InFlightBound,
+    /// An instant left the exactly tracked range.
+    InstantRange,
+    /// A notification queue overflowed.
+    NoticeQueue,
+    /// Outdated snapshots could not be distinguished.
+    Snapshots,
+    /// Two pause rules cover one client.
+    PauseRules,
+    /// The jobs of an effect cannot all be tracked.
+    Jobs,
+    /// Too many locks and clients for the liveness check.
+    Progress,
+    /// A client can change state while its write is blocked.
+    WaitingWrite,
+    /// A limit of the compiled model only. The search is repeated with the interpreter.
+    LiveIds,
+}
+
+impl Cutoff {
+    /// Every cutoff.
+    pub const ALL: [Cutoff; 10] = [
+        Cutoff::CounterBound,
+        Cutoff::InFlightBound,
+        Cutoff::InstantRange,
+        Cutoff::NoticeQueue,
+        Cutoff::Snapshots,
+        Cutoff::PauseRules,
+        Cutoff::Jobs,
+        Cutoff::Progress,
+        Cutoff::WaitingWrite,
+        Cutoff::LiveIds,
+    ];
+
+    /// What happened, and the way out.
+    pub fn reason(self) -> &'static str {
+        match self {
+            Cutoff::CounterBound => {
+                "the bound on a counter cuts infinite executions off; bound the clients' attempts"
+            }
+            Cutoff::InFlightBound => {
+                "`under-way` cuts executions off; raise it, or send fewer messages"
+            }
+            Cutoff::InstantRange => {
+                "an instant leaves the range that is tracked exactly; compute it from `now`, with smaller offsets"
+            }
+            Cutoff::NoticeQueue => {
+                "more than 4 notices of one name wait at a client; send fewer, or take them sooner"
+            }
+            Cutoff::Snapshots => {
+                "outdated snapshots cannot be told apart in records and collections; compare `version of` instead"
+            }
+            Cutoff::PauseRules => {
+                "two pause rules cover the same client, and are only tried in the order written; give each client one rule"
+            }
+            Cutoff::Jobs => {
+                "an effect has more jobs than can be tracked (1,024 numbers, 8 live ids or counters), or jobs of a type that cannot; use fewer, all of one type: numbers, words, clients, servers, ids or values of one counter"
+            }
+            Cutoff::Progress => {
+                "there are more locks and clients than the liveness check supports; use fewer"
+            }
+            Cutoff::WaitingWrite => {
+                "while a write waits on the instant network, its client can stop the thread, get a new grant or read again; give the service a `delay`"
+            }
+            Cutoff::LiveIds => "a client has more than 7 live ids; use `--engine plain`",
+        }
+    }
+}
+
+/// The cutoffs that a search has met, in any of its threads.
+#[derive(Debug, Default)]
+pub struct Cutoffs(AtomicU16);
+
+impl Cutoffs {
+    /// Records a cutoff.
+    pub fn note(&self, cutoff: Cutoff) {
+        self.merge(1 << cutoff as u16);
+    }
+
+    /// Whether the cutoff was recorded.
+    pub fn contains(&self, cutoff: Cutoff) -> bool {
+        self.bits() >> cutoff as u16 & 1 == 1
+    }
+
+    /// The set as it is sent to other processes.
+    pub fn bits(&self) -> u16 {
+        self.0.load(Ordering::Relaxed)
+    }
+
+    /// Adds the cutoffs that another process recorded.
+    pub fn merge(&self, bits: u16) {
+        self.0.fetch_or(bits, Ordering::Relaxed);
+    }
+
+    /// The set as it is stored in [`Outcome::bounds`](fencepost_search::Outcome::bounds).
+    pub fn reasons(&self) -> Vec<String> {
+        let met = Cutoff::ALL.into_iter().filter(|it| self.contains(*it));
+        met.map(|it| it.reason().to_owned()).collect()
+    }
+}

@@ -1,0 +1,25 @@
+//! Test sizes for the quick and the exhaustive run; see `docs/testing.md`.
+
+use proptest::test_runner::{Config, RngSeed};
+
+/// Returns `exhaustive` if ignored tests were requested, and `quick` otherwise.
+pub fn scale<T>(quick: T, exhaustive: T) -> T {
+    if std::env::args_os().any(|flag| flag == "--include-ignored" || flag == "--ignored") {
+        exhaustive
+    } else {
+        quick
+    }
+}
+
+/// A proptest configuration with a fixed seed. `PROPTEST_CASES` and `PROPTEST_RNG_SEED` override it.
+pub fn cases(quick: u32, exhaustive: u32) -> Config {
+    Config {
+        rng_seed: RngSeed::Fixed(1),
+        ..Config::with_cases(scale(quick, exhaustive))
+    }
+}
+
+/// Every eighth item in the quick run, and all items in the exhaustive run.
+pub fn sample<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+    items.into_iter().step_by(scale(8, 1))
+}

@@ -1,0 +1,123 @@
+//! What is told of clocks that differ from true time: how far they are off, how fast they run, and when
+//! they jump.
+
+use fencepost_language::clocks::{ClockOf, Rate};
+use fencepost_language::program::{ClientId, Program, ServiceId};
+use fencepost_semantics::world::Observation;
+
+use super::timeline::cell::Look;
+use super::timeline::row::Row;
+use super::{Moment, Step, Trace, phrase};
+
+/// Whose clock it is, as people say it: "A's clock", "the clock of lock 2".
+pub(super) fn clock(program: &Program, number: u8) -> String {
+    let clock = &program.adversary.clocks.all[usize::from(number)];
+    match clock.of {
+        ClockOf::Node(_) => format!("{}'s clock", clock.name),
+        ClockOf::Server(..) | ClockOf::Shared(_) => format!("the clock of {}", clock.name),
+    }
+}
+
+/// What each clock shows that can differ from true time.
+pub(super) fn shown(program: &Program, now: &Moment) -> Vec<(String, String)> {
+    let clocks = (0..).zip(&now.clocks);
+    clocks
+        .map(|(number, shown)| (clock(program, number), shown.to_string()))
+        .collect()
+}
+
+/// The clocks that differ from true time somewhere in a trace.
+pub(super) fn that_differ(trace: &Trace) -> Vec<usize> {
+    let differs = |clock: &usize| {
+        let mut steps = trace.steps.iter();
+        steps.any(|step| i128::from(step.after.clocks[*clock]) != i128::from(step.seen_at()))
+    };
+    let clocks = 0..trace.program().adversary.clocks.all.len();
+    clocks.filter(differs).collect()
+}
+
+/// Whether the clock of a server of this service jumps in a step.
+pub(super) fn jumps_at(program: &Program, step: &Step, service: ServiceId) -> bool {
+    step.seen.iter().any(|seen| match seen {
+        Observation::Jumped { clock, .. } => {
+            match program.adversary.clocks.all[usize::from(*clock)].of {
+                ClockOf::Server(of, _) | ClockOf::Shared(of) => of == service,
+                ClockOf::Node(_) => false,
+            }
+        }
+        _ => false,
+    })
+}
+
+/// What happened to which clocks: "is 3 ahead", "jumps 2 back".
+fn told(seen: &[Observation]) -> Vec<(u8, String)> {
+    let mut told = Vec::new();
+    for observation in seen {
+        match observation {
+            Observation::ClockSet { clock, rate, ahead } => {
+                let runs = (*rate != Rate::TRUE).then(|| format!("runs at {rate}"));
+                let is_off = (*ahead != 0).then(|| format!("is {}", off(*ahead)));
+                told.extend(is_off.into_iter().chain(runs).map(|text| (*clock, text)));
+            }
+            Observation::Jumped { clock, by } => told.push((*clock, format!("jumps {}", off(*by)))),
+            _ => {}
+        }
+    }
+    told
+}
+
+fn off(by: i32) -> String {
+    match by {
+        0.. => format!("{by} ahead"),
+        _ => format!("{} back", -by),
+    }
+}
+
+/// What happens to clocks in one event, in words.
+pub(super) fn in_words(program: &Program, seen: &[Observation]) -> String {
+    if are_right(seen) {
+        return "all clocks show true time".to_string();
+    }
+    let clocks = told(seen).into_iter();
+    let clocks = clocks.map(|(number, text)| format!("{} {text}", clock(program, number)));
+    clocks.collect::<Vec<_>>().join(", ")
+}
+
+/// Whether there is nothing to tell of clocks.
+pub(super) fn are_right(seen: &[Observation]) -> bool {
+    told(seen).is_empty()
+}
+
+/// The row of an event that happens to clocks: a jump is a fault, and how they run is none.
+pub(super) fn row(program: &Program, step: &Step) -> Row {
+    let mut row = Row::of(program);
+    let look = match step.faults {
+        0 => Look::Plain,
+        _ => Look::Refused,
+    };
+    let mut service = |service: ServiceId, text: String| {
+        row.services[usize::from(service)].push(text, look);
+    };
+    let mut deeds: Vec<(ClientId, String, Look)> = Vec::new();
+    for (number, text) in told(&step.seen) {
+        let clock = &program.adversary.clocks.all[usize::from(number)];
+        match clock.of {
+            ClockOf::Node(node) => {
+                let clients = (0..).zip(&program.clients);
+                let here = clients.filter(|(_, client)| client.node == node);
+                deeds.extend(here.map(|(id, _)| (id, format!("its clock {text}"), look)));
+            }
+            ClockOf::Server(of, _) if program.services[usize::from(of)].servers == 1 => {
+                service(of, format!("its clock {text}"));
+            }
+            ClockOf::Server(of, _) | ClockOf::Shared(of) => {
+                service(
+                    of,
+                    format!("the clock of {} {text}", phrase::plain(&clock.name)),
+                );
+            }
+        }
+    }
+    row.deeds = deeds;
+    row
+}

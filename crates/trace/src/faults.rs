@@ -1,0 +1,136 @@
+//! What the adversary spent on a trace.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Display, Formatter};
+
+use fencepost_language::document::words::counted;
+use fencepost_semantics::world::{Event, Observation};
+
+use super::harmless::printable;
+use super::phrase::listed;
+use super::{Step, Trace};
+
+/// The faults of a trace, by kind.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Faults {
+    /// Pauses that began.
+    pub pauses: u64,
+    /// Calls that reached only some of their servers.
+    pub partial_attempts: u64,
+    /// Calls of which a request or an answer was lost, and that reached nobody else.
+    pub lost_messages: u64,
+    /// Requests that arrive twice.
+    pub doubled_requests: u64,
+    /// Crashes.
+    pub crashes: u64,
+    /// Restarts at once.
+    pub restarts: u64,
+    /// Partitions of the network.
+    pub partitions: u64,
+    /// Clocks that jumped.
+    pub jumps: u64,
+    /// Faults that the model declares, by name.
+    pub declared: BTreeMap<String, u64>,
+}
+
+impl Trace {
+    /// The faults of this trace. It displays as a phrase: "1 pause", "no fault".
+    #[must_use]
+    pub fn faults(&self) -> Faults {
+        let mut faults = Faults::default();
+        for step in self.steps.iter().filter(|step| step.faults > 0) {
+            self.note_fault(step, &mut faults);
+        }
+        faults
+    }
+
+    fn note_fault(&self, step: &Step, faults: &mut Faults) {
+        match &step.event {
+            Event::Pause(_) => faults.pauses += 1,
+            Event::Crash(_) => faults.crashes += 1,
+            Event::Restart { .. } => faults.restarts += 1,
+            Event::Part { .. } => faults.partitions += 1,
+            Event::Jump { .. } => faults.jumps += 1,
+            Event::Fault { service, fault, .. } => {
+                let service = &self.program().services[usize::from(*service)];
+                let name = service.faults[usize::from(*fault)].name.clone();
+                *faults.declared.entry(name).or_default() += 1;
+            }
+            _ if step.seen.iter().any(is_doubled) => faults.doubled_requests += 1,
+            _ if is_partial(step) => faults.partial_attempts += 1,
+            _ => faults.lost_messages += 1,
+        }
+    }
+}
+
+/// Whether requests reached some servers, and others not.
+fn is_partial(step: &Step) -> bool {
+    let is_lost = |seen: &Observation| matches!(seen, Observation::Lost { answer: false, .. });
+    let arrived = |seen: &Observation| matches!(seen, Observation::Called { .. });
+    step.seen.iter().any(is_lost) && step.seen.iter().any(arrived)
+}
+
+fn is_doubled(seen: &Observation) -> bool {
+    matches!(seen, Observation::Doubled { .. })
+}
+
+impl Faults {
+    /// How many there are in all.
+    #[must_use]
+    pub fn total(&self) -> u64 {
+        self.pauses
+            + self.partial_attempts
+            + self.lost_messages
+            + self.doubled_requests
+            + self.crashes
+            + self.restarts
+            + self.partitions
+            + self.jumps
+            + self.declared.values().sum::<u64>()
+    }
+}
+
+impl Display for Faults {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let mut kinds = Vec::new();
+        if self.pauses > 0 {
+            kinds.push(counted(self.pauses, "pause"));
+        }
+        if self.partial_attempts > 0 {
+            let attempts = counted(self.partial_attempts, "attempt");
+            kinds.push(format!("{attempts} that reached only some servers"));
+        }
+        if self.lost_messages > 0 {
+            kinds.push(counted(self.lost_messages, "lost message"));
+        }
+        if self.doubled_requests > 0 {
+            kinds.push(counted(self.doubled_requests, "doubled request"));
+        }
+        if self.crashes > 0 {
+            kinds.push(match self.crashes {
+                1 => "1 crash".to_string(),
+                crashes => format!("{crashes} crashes"),
+            });
+        }
+        if self.restarts > 0 {
+            kinds.push(counted(self.restarts, "restart"));
+        }
+        if self.partitions > 0 {
+            kinds.push(counted(self.partitions, "partition"));
+        }
+        if self.jumps > 0 {
+            kinds.push(counted(self.jumps, "clock jump"));
+        }
+        for (name, count) in &self.declared {
+            let name = printable(&name.replace('-', " "));
+            kinds.push(match count {
+                1 => format!("1 fault ({name})"),
+                _ => format!("{count} faults ({name})"),
+            });
+        }
+        if kinds.is_empty() {
+            kinds.push("no fault".to_string());
+        }
+        f.write_str(&listed(&kinds))
+    }
+}

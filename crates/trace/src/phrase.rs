@@ -1,0 +1,235 @@
+//! Small pieces of English that every drawing uses.
+
+use fencepost_language::program::{
+    ClientId, LockId, PauseOf, Program, ServerId, ServiceId, ThreadId,
+};
+
+use super::harmless::printable;
+
+/// "A", "A and B", "A, B and C".
+pub(super) fn listed(items: &[String]) -> String {
+    match items {
+        [] => String::new(),
+        [one] => one.clone(),
+        [firsts @ .., last] => format!("{} and {last}", firsts.join(", ")),
+    }
+}
+
+/// What people call the client. Characters that would move the cursor are replaced.
+pub(super) fn name(program: &Program, client: ClientId) -> String {
+    printable(&program.clients[usize::from(client)].name)
+}
+
+/// A name of the model, made harmless.
+pub(super) fn plain(name: &str) -> String {
+    printable(name)
+}
+
+/// The names of these clients as a list.
+pub(super) fn names(program: &Program, clients: &[ClientId]) -> String {
+    let names: Vec<_> = clients
+        .iter()
+        .map(|client| name(program, *client))
+        .collect();
+    listed(&names)
+}
+
+/// What people call the thread: its client, and which of its threads if it has several.
+pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
+    let it = &program.threads[usize::from(thread)];
+    let client = name(program, it.client);
+    match program.clients[usize::from(it.client)].threads.len() {
+        1 => client,
+        _ => format!("{client}'s {}", printable(&it.name)),
+    }
+}
+
+/// The thread that is paused alone, where its client has several.
+pub(super) fn part_of(program: &Program, of: PauseOf) -> Option<String> {
+    let PauseOf::Thread(thread) = of else {
+        return None;
+    };
+    let it = &program.threads[usize::from(thread)];
+    let threads = program.clients[usize::from(it.client)].threads.len();
+    (threads > 1).then(|| printable(&it.name))
+}
+
+/// What people call a service: `lock` and the `store` beside it are the library's, and have a role. Any other
+/// is called what its page calls it.
+pub(super) fn service(program: &Program, service: ServiceId) -> String {
+    let mut services = program.services.iter();
+    match program.services[usize::from(service)].name.as_str() {
+        "lock" => "lock service".to_string(),
+        "resource" | "store" if services.any(|other| other.name == "lock") => {
+            "resource".to_string()
+        }
+        other => printable(other),
+    }
+}
+
+/// "lock", "lock 2" where there are several servers.
+pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) -> String {
+    let name = self::service(program, service);
+    match program.services[usize::from(service)].servers {
+        1 => name,
+        _ => format!("{name} {}", u16::from(server) + 1),
+    }
+}
+
+/// "server 2 ", before what it does in the column of its service; nothing if it is the only one.
+pub(super) fn which(program: &Program, service: ServiceId, server: ServerId) -> String {
+    match program.services[usize::from(service)].servers {
+        1 => String::new(),
+        _ => format!("server {} ", u16::from(server) + 1),
+    }
+}
+
+/// "the lock", or which one if there are several.
+pub(super) fn lock(program: &Program, lock: LockId) -> String {
+    match program.locks.len() {
+        1 => "the lock".to_string(),
+        _ => format!(
+            "the lock {}",
+            printable(&program.locks[usize::from(lock)].name)
+        ),
+    }
+}
+
+/// " of jobs.owner" where there are several locks.
+pub(super) fn of_lock(program: &Program, lock: LockId) -> String {
+    match program.locks.len() {
+        1 => String::new(),
+        _ => format!(" of {}", printable(&program.locks[usize::from(lock)].name)),
+    }
+}
+
+/// How many servers can promise a lock.
+pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
+    let it = &program.locks[usize::from(lock)];
+    match it.shared {
+        true => 1,
+        false => program.services[usize::from(it.service)].servers,
+    }
+}
+
+/// " to 1, 3" if a service has more servers than these.
+pub(super) fn to_some(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
+    match usize::from(program.services[usize::from(service)].servers) {
+        all if all == servers.len() => String::new(),
+        _ => format!(" to {}", numbers(servers)),
+    }
+}
+
+/// The word as something that somebody does: "reads", "catches", "tries", "gives-back".
+pub(super) fn third_person(verb: &str) -> String {
+    let (first, rest) = verb
+        .split_once('-')
+        .map_or((verb, None), |(a, b)| (a, Some(b)));
+    let consonant_y = first.ends_with('y')
+        && !first.ends_with("ay")
+        && !first.ends_with("ey")
+        && !first.ends_with("oy")
+        && !first.ends_with("uy");
+    let hisses = ["s", "x", "z", "ch", "sh", "o"];
+    let first = if consonant_y {
+        format!("{}ies", &first[..first.len() - 1])
+    } else if hisses.iter().any(|end| first.ends_with(end)) {
+        format!("{first}es")
+    } else {
+        format!("{first}s")
+    };
+    match rest {
+        Some(rest) => format!("{first} {}", rest.replace('-', " ")),
+        None => first,
+    }
+}
+
+/// Names of operations that are verbs. Of any other it is said that it is called.
+const VERBS: [&str; 62] = [
+    "acquire", "add", "append", "ask", "begin", "check", "claim", "clear", "close", "commit",
+    "connect", "copy", "create", "delete", "drop", "enter", "extend", "fence", "fetch", "find",
+    "forget", "free", "get", "give", "insert", "inspect", "join", "keep", "leave", "load", "lock",
+    "look", "mark", "move", "open", "ping", "put", "raise", "read", "refresh", "register",
+    "release", "remove", "renew", "report", "request", "save", "seal", "select", "send", "set",
+    "start", "steal", "stop", "store", "take", "touch", "try", "unlock", "update", "vouch",
+    "write",
+];
+
+/// What somebody does who calls an operation of this name: "reads", "gives back", "calls next".
+pub(super) fn calls(operation: &str) -> String {
+    let first = operation.split('-').next().unwrap_or(operation);
+    if VERBS.contains(&first) {
+        third_person(operation)
+    } else {
+        format!("calls {operation}")
+    }
+}
+
+/// Servers as people count them, from 1, runs of them with a dash: "1-3, 5". They are sorted.
+pub(super) fn numbers(servers: &[ServerId]) -> String {
+    let mut runs: Vec<(u16, u16)> = Vec::new();
+    for server in servers.iter().map(|server| u16::from(*server) + 1) {
+        match runs.last_mut() {
+            Some((_, last)) if *last + 1 == server => *last = server,
+            _ => runs.push((server, server)),
+        }
+    }
+    let runs: Vec<_> = runs
+        .into_iter()
+        .map(|(first, last)| match last - first {
+            0 => format!("{first}"),
+            1 => format!("{first}, {last}"),
+            _ => format!("{first}-{last}"),
+        })
+        .collect();
+    runs.join(", ")
+}
+
+/// "the only server", "all 5 servers", "server 2 of 3", "servers 1, 2 of 3".
+pub(super) fn servers(program: &Program, lock: LockId, servers: &[ServerId]) -> String {
+    let all = usize::from(servers_of(program, lock));
+    match servers.len() {
+        1 if all == 1 => "the only server".to_string(),
+        len if len == all => format!("all {all} servers"),
+        1 => format!("server {} of {all}", numbers(servers)),
+        _ => format!("servers {} of {all}", numbers(servers)),
+    }
+}
+
+/// " on 1, 2 of 3", or nothing if it is all of them.
+pub(super) fn on_some(program: &Program, lock: LockId, servers: &[ServerId]) -> String {
+    let all = servers_of(program, lock);
+    if servers.len() == usize::from(all) {
+        String::new()
+    } else {
+        format!(" on {} of {all}", numbers(servers))
+    }
+}
+
+/// A half-open interval of ticks: "[0, 10)", or "[0, no end)".
+pub(super) fn interval(start: u64, end: Option<u64>) -> String {
+    match end {
+        Some(end) => format!("[{start}, {end})"),
+        None => format!("[{start}, no end)"),
+    }
+}
+
+/// The text with a capital first letter.
+pub fn capital(text: &str) -> String {
+    let mut chars = text.chars();
+    chars
+        .next()
+        .map(|first| first.to_uppercase().chain(chars).collect())
+        .unwrap_or_default()
+}
+
+/// Sentences as a paragraph.
+pub(super) fn paragraph(sentences: impl IntoIterator<Item = String>) -> String {
+    sentences.into_iter().collect::<Vec<_>>().join(" ")
+}
+
+/// What people call an operation.
+pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> String {
+    let service = &program.services[usize::from(service)];
+    plain(&service.operations[usize::from(operation)].name).replace('-', " ")
+}

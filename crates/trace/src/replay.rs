@@ -1,0 +1,299 @@
+//! Walks a path once more, with absolute times and values.
+
+use fencepost_language::program::{ClientId, LockId, Machine, Program};
+use fencepost_semantics::world::{Checked, Event, From, ModelError, Node, Observation};
+
+use super::leases::Registry;
+use super::{Grant, LeaseInterval, Moment, Step, Trace, Value};
+
+impl Trace {
+    /// Replays a path from the initial state. `loop_from` is the position of the first event of the
+    /// part that repeats for ever, if there is one.
+    ///
+    /// # Errors
+    /// If an event is an error of the model.
+    pub fn replay(
+        model: &Checked,
+        events: &[Event],
+        loop_from: Option<usize>,
+    ) -> Result<Trace, ModelError> {
+        Trace::replay_from(model, model.initial(), events, loop_from)
+    }
+
+    /// Likewise, from any state: what has happened before is not known.
+    pub(super) fn replay_from(
+        model: &Checked,
+        node: Node,
+        events: &[Event],
+        loop_from: Option<usize>,
+    ) -> Result<Trace, ModelError> {
+        let program = &model.world.program;
+        let initial = Moment::first(program, node);
+        let mut replay = Replay {
+            model,
+            program,
+            now: initial.clone(),
+            tick: 0,
+            leases: Registry::of(program),
+        };
+        let steps = events
+            .iter()
+            .enumerate()
+            .map(|(position, event)| replay.step(position, event));
+        let steps = steps.collect::<Result<_, _>>()?;
+        Ok(Trace {
+            model: model.clone(),
+            initial,
+            steps,
+            // A loop of no events is none.
+            loop_from: loop_from.filter(|from| *from < events.len()),
+            leases: replay.leases.intervals,
+        })
+    }
+
+    /// Replays a path that a search found: for each event its place among those that are possible. A path
+    /// that leads to a mistake of the model ends before it.
+    #[must_use]
+    pub fn of_choices(model: &Checked, choices: &[usize], loop_from: Option<usize>) -> Trace {
+        let mut events = Vec::with_capacity(choices.len());
+        let mut node = model.initial();
+        for choice in choices {
+            let Some(event) = model.events(&node).into_iter().nth(*choice) else {
+                break;
+            };
+            let Ok(stepped) = model.step_for_people(&node, &event, &mut Vec::new()) else {
+                break;
+            };
+            node = stepped.node;
+            events.push(event);
+        }
+        Trace::replay(model, &events, loop_from).unwrap_or_else(|_| Trace::beginning(model))
+    }
+
+    /// The trace in which nothing has happened.
+    #[must_use]
+    pub fn beginning(model: &Checked) -> Trace {
+        Trace {
+            model: model.clone(),
+            initial: Moment::first(&model.world.program, model.initial()),
+            steps: Vec::new(),
+            loop_from: None,
+            leases: Vec::new(),
+        }
+    }
+
+    /// The part of the trace that ends with the step at this position.
+    #[must_use]
+    pub fn until(&self, position: usize) -> Trace {
+        let steps = self.steps[..=position].to_vec();
+        let mut leases = Registry::of(self.program());
+        for step in &steps {
+            leases.note_all(step.seen_at(), &step.seen);
+        }
+        Trace {
+            model: self.model.clone(),
+            initial: self.initial.clone(),
+            steps,
+            loop_from: None,
+            leases: leases.intervals,
+        }
+    }
+}
+
+/// A grant begins when a client gains a quorum of promises, or regains one that the servers had lost.
+const QUORUMS: [fn(&LeaseInterval) -> bool; 2] = [|_| true, |lease| lease.ended.is_none()];
+
+struct Replay<'a> {
+    model: &'a Checked,
+    program: &'a Program,
+    now: Moment,
+    tick: u64,
+    leases: Registry,
+}
+
+impl Replay<'_> {
+    fn step(&mut self, position: usize, event: &Event) -> Result<Step, ModelError> {
+        let tick = self.tick;
+        let mut seen = Vec::new();
+        let before = QUORUMS.map(|counts| self.holding(counts));
+        self.move_clocks(event);
+        let stepped = self
+            .model
+            .step_for_people(&self.now.node, event, &mut seen)?;
+        self.now.node = stepped.node;
+        let known = self.now.memory.clone();
+        for observation in &seen {
+            self.note(observation);
+            if let Observation::Doubled { letter, copy } = *observation {
+                // The copy writes the same value as the first.
+                self.now.memory[usize::from(copy)] = known[usize::from(letter)].clone();
+            }
+        }
+        self.leases.note_all(self.tick, &seen);
+        Ok(Step {
+            tick,
+            event: event.clone(),
+            faults: stepped.faults,
+            began: self.began(position, &before),
+            lines: stepped.lines,
+            seen,
+            violated: self.now.node.violated,
+            after: self.now.clone(),
+        })
+    }
+
+    /// A tick of true time passes on every clock.
+    fn move_clocks(&mut self, event: &Event) {
+        if *event != Event::Tick {
+            return;
+        }
+        let clocks = self.program.adversary.clocks.all.iter();
+        let state = self.now.node.state.clocks.all.iter();
+        for ((clock, state), shown) in clocks.zip(state).zip(&mut self.now.clocks) {
+            *shown += i64::from(clock.beats[usize::from(state.beat)].moves);
+        }
+    }
+
+    /// For each lock the clients that hold it: a quorum of their running leases `counts`.
+    fn holding(&self, counts: fn(&LeaseInterval) -> bool) -> Vec<Vec<ClientId>> {
+        let locks = (0..).zip(&self.program.locks);
+        let holds = |lock: LockId, quorum: u8, client: ClientId| {
+            self.leases
+                .live(lock, client, self.tick)
+                .filter(|it| counts(it))
+                .count()
+                >= usize::from(quorum)
+        };
+        let clients = || (0..).take(self.program.clients.len());
+        locks
+            .map(|(lock, it)| {
+                clients()
+                    .filter(|client| holds(lock, it.quorum, *client))
+                    .collect()
+            })
+            .collect()
+    }
+
+    fn began(&self, position: usize, before: &[Vec<Vec<ClientId>>; 2]) -> Vec<Grant> {
+        let mut began = Vec::new();
+        let now = QUORUMS.map(|counts| self.holding(counts));
+        for (lock, holders) in (0..).zip(&now[0]) {
+            let at = usize::from(lock);
+            let is_new = |client: &ClientId| {
+                now.iter()
+                    .zip(before)
+                    .any(|(now, before)| now[at].contains(client) && !before[at].contains(client))
+            };
+            for client in holders.iter().copied().filter(is_new) {
+                let leases = self.leases.live(lock, client, self.tick);
+                let servers: Vec<_> = leases.map(|lease| (lease.server, lease.token)).collect();
+                let shown = self.now.tokens[usize::from(client)][usize::from(lock)];
+                let highest = servers.iter().filter_map(|(_, token)| *token).max();
+                began.push(Grant {
+                    lock,
+                    client,
+                    token: shown.or(highest),
+                    servers,
+                    step: position,
+                    tick: self.tick,
+                });
+            }
+        }
+        began
+    }
+
+    fn note(&mut self, observation: &Observation) {
+        let now = &mut self.now;
+        match *observation {
+            Observation::Read(thread, data) => {
+                let value = now.values[usize::from(data)].clone();
+                now.memory[usize::from(thread)][usize::from(data)] = Some(value);
+            }
+            Observation::Wrote { thread, data, from } => {
+                let memory = &now.memory[usize::from(thread)][usize::from(data)];
+                let client = self.program.client_of(thread);
+                let value = match from {
+                    From::Nothing => appended(None, client),
+                    From::LastRead => appended(memory.as_ref(), client),
+                    From::Kept(true) => appended(Some(&now.values[usize::from(data)]), client),
+                    From::Kept(false) => appended(memory.as_ref(), client),
+                };
+                now.values[usize::from(data)] = value.clone();
+                now.memory[usize::from(thread)][usize::from(data)] = Some(value);
+            }
+            Observation::Sent { letter, thread, .. }
+            | Observation::Heard {
+                letter: thread,
+                thread: letter,
+            }
+            | Observation::Renumbered {
+                from: thread,
+                to: letter,
+            } => {
+                now.memory[usize::from(letter)] = now.memory[usize::from(thread)].clone();
+            }
+            Observation::Gone(letter) => now.memory[usize::from(letter)].fill(None),
+            Observation::Crashed(Machine::Node(node)) => {
+                let clients = self.program.clients.iter();
+                for client in clients.filter(|client| client.node == node) {
+                    for thread in client.threads.clone() {
+                        now.memory[usize::from(thread)].fill(None);
+                    }
+                }
+            }
+            Observation::Granted {
+                lock,
+                server,
+                client,
+                ..
+            }
+            | Observation::Joined {
+                lock,
+                server,
+                client,
+            } => {
+                now.holders[usize::from(lock)][usize::from(server)] = Some(client);
+            }
+            Observation::Cleared { lock, server, .. }
+            | Observation::Expired { lock, server, .. } => {
+                now.holders[usize::from(lock)][usize::from(server)] = None;
+            }
+            Observation::Held {
+                client,
+                lock,
+                token,
+                now: believes,
+            } => {
+                now.believes[usize::from(client)][usize::from(lock)] = believes;
+                now.tokens[usize::from(client)][usize::from(lock)] = token;
+            }
+            Observation::Believes {
+                client,
+                lock,
+                now: believes,
+            } => {
+                now.believes[usize::from(client)][usize::from(lock)] = believes;
+            }
+            Observation::Dropped(client, lock) => {
+                now.believes[usize::from(client)][usize::from(lock)] = false;
+                now.tokens[usize::from(client)][usize::from(lock)] = None;
+            }
+            Observation::ClockSet { clock, ahead, .. } => {
+                now.clocks[usize::from(clock)] += i64::from(ahead);
+            }
+            Observation::Jumped { clock, by } => now.clocks[usize::from(clock)] += i64::from(by),
+            Observation::Paused(of) => now.paused.push(of),
+            Observation::Resumed(of) => now.paused.retain(|other| *other != of),
+            Observation::Ticked => self.tick += 1,
+            _ => {}
+        }
+    }
+}
+
+/// What a client writes: what it has in memory, and itself. One that has not read anything writes only
+/// itself.
+pub(super) fn appended(memory: Option<&Value>, client: ClientId) -> Value {
+    let mut value = memory.cloned().unwrap_or_default();
+    value.push(client);
+    value
+}

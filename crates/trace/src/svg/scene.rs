@@ -1,0 +1,435 @@
+//! Where everything lies: a slot for every row of the timeline, a lane for every actor.
+
+use fencepost_language::document::words::counted;
+use fencepost_language::program::{ClientId, LockId, ServerId, ServiceId};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::{Event, Observation};
+
+use super::paint::{CHARACTER, LINE, text_width};
+use crate::timeline::cell::{Cell, Look};
+use crate::timeline::row::Row;
+use crate::timeline::rows::{Line, rows, unmarked};
+use crate::{LeaseInterval, Step, Trace, clocks, crash, partition, phrase};
+
+/// Where the first slot begins.
+pub(super) const LEFT: f64 = 16.0;
+/// Where the first lane begins.
+pub(super) const TOP: f64 = 34.0;
+/// The height of a server's lane.
+pub(super) const SERVER_LANE: f64 = 44.0;
+/// The height of one more row in it.
+pub(super) const SERVER_ROW: f64 = 30.0;
+/// The height of a client's lane above its labels: its name and the bar with the marks.
+pub(super) const HEAD: f64 = 34.0;
+
+const NARROWEST_SLOT: f64 = 40.0;
+/// Between the labels of one lane and the next lane.
+const LANE_GAP: f64 = 16.0;
+/// The most characters in a line of a label, unless a word is longer.
+const LABEL: usize = 15;
+/// Room at the right end for what goes on beyond the picture.
+const RIGHT: f64 = 40.0;
+
+/// A stretch of the horizontal axis, for one row of the timeline.
+#[derive(Debug)]
+pub(super) struct Slot {
+    pub row: Row,
+    pub left: f64,
+    pub right: f64,
+    /// For each client with a lane, what it does.
+    pub labels: Vec<Vec<(String, Look)>>,
+    /// For each service with a lane, what it does.
+    pub services: Vec<Vec<(String, Look)>>,
+    /// The violation in a service whose lane is that of its leases, if there is one here.
+    pub lock_mark: Option<String>,
+    pub is_violation: bool,
+    /// Where a tick begins, what the clocks show that differ from true time.
+    pub clocks: Vec<String>,
+}
+
+impl Slot {
+    /// Where marks stand: above the beginning of their labels.
+    pub(super) fn mark(&self) -> f64 {
+        self.left + 10.0
+    }
+
+    pub(super) fn middle(&self) -> f64 {
+        f64::midpoint(self.left, self.right)
+    }
+
+    /// The last tick in it.
+    pub(super) fn last_tick(&self) -> u64 {
+        self.row.tick + self.row.folded.unwrap_or(1) - 1
+    }
+
+    /// Notes what these clocks show, and makes room for that.
+    fn show_clocks(&mut self, trace: &Trace, differing: &[usize]) {
+        if self.row.folded.is_some() {
+            return;
+        }
+        let shown = &trace.steps[self.row.position].after.clocks;
+        let all = &trace.program().adversary.clocks.all;
+        let labels = differing
+            .iter()
+            .map(|clock| format!("{} {}", phrase::plain(&all[*clock].name), shown[*clock]));
+        self.clocks = labels.collect();
+        let widest = self.clocks.iter().map(|label| text_width(label));
+        let width = widest.fold(0.0, f64::max) + 14.0;
+        self.right = self.right.max(self.left + width);
+    }
+}
+
+/// Whether a tick begins with the second of two slots that follow one another.
+fn begins_tick(last: &Slot, next: &Slot) -> bool {
+    last.last_tick() != next.row.tick
+}
+
+/// Servers with the same history share a lane.
+#[derive(Debug)]
+pub(super) struct ServerLane<'a> {
+    pub lock: LockId,
+    pub servers: Vec<ServerId>,
+    pub top: f64,
+    /// Its leases, each with the position of the step that granted it and the row it lies in: leases
+    /// that overlap lie below one another.
+    pub leases: Vec<(usize, &'a LeaseInterval, u32)>,
+}
+
+/// The whole picture before it is painted.
+#[derive(Debug)]
+pub(super) struct Scene<'a> {
+    pub trace: &'a Trace,
+    pub slots: Vec<Slot>,
+    pub clients: Vec<(ClientId, f64)>,
+    pub servers: Vec<ServerLane<'a>>,
+    /// Where marks of the lock service stand.
+    pub lock_mark: f64,
+    /// The services that have a lane, and where it begins: those that do something else than to grant
+    /// leases.
+    pub services: Vec<(ServiceId, f64)>,
+    pub axis: f64,
+    pub legend: f64,
+    pub right: f64,
+    pub width: f64,
+    pub height: f64,
+    /// Where the part begins that repeats for ever.
+    pub loop_from: Option<f64>,
+}
+
+impl<'a> Scene<'a> {
+    pub(super) fn new(trace: &'a Trace) -> Scene<'a> {
+        let clients = trace.active_clients();
+        let services = services(trace);
+        let differing = clocks::that_differ(trace);
+        let mut slots: Vec<Slot> = Vec::new();
+        let mut loop_from = None;
+        let mut left = LEFT;
+        for line in rows(trace, Property::ALL.into_iter().collect()) {
+            match line {
+                Line::Row(row) => {
+                    let mut slot = slot(trace, &clients, &services, row, left);
+                    if slots.last().is_none_or(|last| begins_tick(last, &slot)) {
+                        slot.show_clocks(trace, &differing);
+                    }
+                    left = slot.right;
+                    slots.push(slot);
+                }
+                Line::Remark(_) if loop_from.is_none() => loop_from = Some(left),
+                Line::Remark(_) => {}
+            }
+        }
+        let right = left.max(LEFT + 420.0);
+        let mut scene = Scene {
+            trace,
+            slots,
+            clients: Vec::new(),
+            servers: Vec::new(),
+            lock_mark: 0.0,
+            services: Vec::new(),
+            axis: 0.0,
+            legend: 0.0,
+            right,
+            width: right + RIGHT,
+            height: 0.0,
+            loop_from,
+        };
+        scene.stack_lanes(&clients, &services);
+        scene
+    }
+
+    fn stack_lanes(&mut self, clients: &[ClientId], services: &[ServiceId]) {
+        let mut y = TOP;
+        for (lane, client) in clients.iter().enumerate() {
+            self.clients.push((*client, y));
+            let deepest = self.slots.iter().map(|slot| slot.labels[lane].len()).max();
+            y += HEAD + lines_height(deepest.unwrap_or(0)) + LANE_GAP;
+        }
+        for (lock, servers) in alike(self.trace) {
+            let leases = stacked(self.trace, lock, servers[0]);
+            let rows = leases.iter().map(|(_, _, row)| row + 1).max().unwrap_or(1);
+            self.servers.push(ServerLane {
+                lock,
+                servers,
+                top: y,
+                leases,
+            });
+            y += SERVER_LANE + f64::from(rows - 1) * SERVER_ROW;
+        }
+        self.lock_mark = y + 4.0;
+        if self.slots.iter().any(|slot| slot.lock_mark.is_some()) {
+            y += LINE;
+        }
+        for (lane, service) in services.iter().enumerate() {
+            self.services.push((*service, y));
+            let deepest = self
+                .slots
+                .iter()
+                .map(|slot| slot.services[lane].len())
+                .max();
+            y += HEAD + lines_height(deepest.unwrap_or(0)) + LANE_GAP;
+        }
+        self.axis = y;
+        let clocks = self.slots.iter().map(|slot| slot.clocks.len()).max();
+        self.legend = y + 40.0 + lines_height(clocks.unwrap_or(0));
+        self.height = self.legend + lines_height(self.legend_text().len()) + 2.0;
+    }
+
+    /// Where the tick begins; `None` if that is beyond the picture.
+    pub(super) fn begin_of(&self, tick: u64) -> Option<f64> {
+        let slot = self
+            .slots
+            .iter()
+            .find(|slot| tick < slot.row.tick + slot.row.folded.unwrap_or(1))?;
+        let into = tick.saturating_sub(slot.row.tick);
+        let ticks = slot.row.folded.unwrap_or(1);
+        #[expect(
+            clippy::cast_precision_loss,
+            reason = "far fewer ticks than a double can count"
+        )]
+        let share = into as f64 / ticks as f64;
+        Some(slot.left + share * (slot.right - slot.left))
+    }
+
+    /// What the symbols mean, in lines that fit.
+    pub(super) fn legend_text(&self) -> Vec<String> {
+        const ENTRIES: &str = "● takes a step;  × is refused;  hatched zzz: paused, without noticing;  \
+            ●──○ a lease, from its first instant to the one at which it is over;  ■ write applied;  \
+            ○ read;  // ticks in which nothing else happens";
+        let is_down = self.slots.iter().any(|slot| !slot.row.down.is_empty());
+        let down = if is_down {
+            ";  hatched down: crashed"
+        } else {
+            ""
+        };
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "a width in characters"
+        )]
+        let columns = ((self.width - 2.0 * LEFT) / CHARACTER) as usize;
+        let has_messages = self.trace.steps.iter().any(|step| {
+            let mut seen = step.seen.iter();
+            seen.any(|seen| matches!(seen, Observation::Sent { .. }))
+        });
+        let messages = if has_messages {
+            ";  thin arrows: messages on their way, answers dashed, × lost"
+        } else {
+            ""
+        };
+        let clocks = if self.slots.iter().any(|slot| !slot.clocks.is_empty()) {
+            ";  below the time: what clocks show that differ from it"
+        } else {
+            ""
+        };
+        let text = format!("{ENTRIES}{down}{messages}{clocks}");
+        let lines = textwrap::wrap(&text, columns);
+        lines.into_iter().map(String::from).collect()
+    }
+
+    /// Where the lines of the legend stand.
+    pub(super) fn legend_lines(&self) -> impl Iterator<Item = f64> {
+        let first = self.legend;
+        (0..).map(move |line| first + f64::from(line) * LINE)
+    }
+
+    /// The slot of the step at this position.
+    pub(super) fn slot_of(&self, position: usize) -> Option<&Slot> {
+        self.slots
+            .iter()
+            .rfind(|slot| slot.row.position <= position)
+    }
+}
+
+fn lines_height(lines: usize) -> f64 {
+    f64::from(u32::try_from(lines).unwrap_or(u32::MAX)) * LINE
+}
+
+/// The services that have a lane of their own beside those of their leases: all that keep a protected
+/// value, those that promise no lock, and those to which something happens besides calls: a server acts by itself,
+/// crashes, is cut off, or its clock jumps.
+fn services(trace: &Trace) -> Vec<ServiceId> {
+    let program = trace.program();
+    let has_lane = |service: &ServiceId| {
+        program.data.iter().any(|data| data.service == *service)
+            || program.locks.iter().all(|lock| lock.service != *service)
+            || trace.steps.iter().any(|step| {
+                acts_at(step, *service)
+                    || crash::is_at(step, *service)
+                    || partition::is_at(step, *service)
+                    || clocks::jumps_at(program, step, *service)
+            })
+    };
+    (0..)
+        .take(program.services.len())
+        .filter(has_lane)
+        .collect()
+}
+
+/// Whether a server of this service does something by itself in a step.
+fn acts_at(step: &Step, service: ServiceId) -> bool {
+    match step.event {
+        Event::Serve { service: at, .. } | Event::Fault { service: at, .. } => at == service,
+        _ => false,
+    }
+}
+
+fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, left: f64) -> Slot {
+    let labels: Vec<_> = clients.iter().map(|client| label(&row, *client)).collect();
+    let is_mark = |look: Look| look == Look::Violation;
+    let has_lane = |service: usize| services.iter().any(|lane| usize::from(*lane) == service);
+    let without_lane = row
+        .services
+        .iter()
+        .enumerate()
+        .filter(|(service, _)| !has_lane(*service));
+    let lock_mark = without_lane
+        .flat_map(|(_, cell)| &cell.0)
+        .find(|(_, look)| is_mark(*look))
+        .map(|(text, _)| unmarked(text));
+    let lanes = services.iter().map(|service| {
+        let cell = &row.services[usize::from(*service)];
+        cell.0
+            .iter()
+            .flat_map(|(text, look)| wrapped(&unmarked(text), *look))
+            .collect::<Vec<_>>()
+    });
+    let lanes: Vec<_> = lanes.collect();
+    let is_violation =
+        lock_mark.is_some() || lanes.iter().flatten().any(|(_, look)| is_mark(*look));
+    let texts = labels.iter().flatten().chain(lanes.iter().flatten());
+    let widest = texts.map(|(text, _)| text_width(text)).fold(0.0, f64::max);
+    let lock = lock_mark.as_deref().map_or(0.0, text_width);
+    let leases = lease_labels(trace, &row);
+    let width = widest.max(lock).max(leases) + 14.0;
+    let folded = row
+        .folded
+        .map_or(0.0, |ticks| text_width(&fold_label(ticks)) + 14.0);
+    Slot {
+        right: left + width.max(folded).max(NARROWEST_SLOT),
+        left,
+        labels,
+        services: lanes,
+        lock_mark,
+        is_violation,
+        clocks: Vec::new(),
+        row,
+    }
+}
+
+/// What stands below a stretch of ticks.
+pub(super) fn fold_label(ticks: u64) -> String {
+    format!("⋮ {}", counted(ticks, "tick"))
+}
+
+/// What stands above a lease.
+pub(super) fn lease_label(trace: &Trace, lease: &LeaseInterval) -> String {
+    let token = lease
+        .token
+        .map_or(String::new(), |token| format!(" token {token}"));
+    format!(
+        "{} {}{token}",
+        phrase::name(trace.program(), lease.client),
+        phrase::interval(lease.start, lease.end),
+    )
+}
+
+/// How wide the widest label of the leases is that are granted in this row.
+fn lease_labels(trace: &Trace, row: &Row) -> f64 {
+    trace
+        .leases_with_steps()
+        .filter(|(position, _)| *position == row.position && row.folded.is_none())
+        .map(|(_, lease)| text_width(&lease_label(trace, lease)))
+        .fold(0.0, f64::max)
+}
+
+fn label(row: &Row, client: ClientId) -> Vec<(String, Look)> {
+    let deeds = row.deeds.iter().filter(|(actor, ..)| *actor == client);
+    deeds
+        .flat_map(|(_, text, look)| wrapped(text, *look))
+        .collect()
+}
+
+fn wrapped(text: &str, look: Look) -> Vec<(String, Look)> {
+    Cell::new(text, look).lines(LABEL.max(longest_word(text)))
+}
+
+fn longest_word(text: &str) -> usize {
+    text.split(' ')
+        .map(crate::timeline::cell::width)
+        .max()
+        .unwrap_or(0)
+}
+
+/// The leases of a server, those that overlap in different rows.
+fn stacked(trace: &Trace, lock: LockId, server: ServerId) -> Vec<(usize, &LeaseInterval, u32)> {
+    let mut stacked: Vec<(usize, &LeaseInterval, u32)> = Vec::new();
+    for (granted, lease) in trace.leases_with_steps() {
+        if (lease.lock, lease.server) != (lock, server) {
+            continue;
+        }
+        let is_free = |row: &u32| {
+            let mut others = stacked.iter().filter(|(_, _, other)| other == row);
+            others.all(|(_, other, _)| !lease.overlaps(other))
+        };
+        let row = (0..).find(is_free).unwrap_or(0);
+        stacked.push((granted, lease, row));
+    }
+    stacked
+}
+
+/// For each lock its servers, in groups with the same history.
+fn alike(trace: &Trace) -> Vec<(LockId, Vec<ServerId>)> {
+    let locks = (0..).take(trace.program().locks.len());
+    locks
+        .flat_map(|lock| {
+            alike_of(trace, lock)
+                .into_iter()
+                .map(move |servers| (lock, servers))
+        })
+        .collect()
+}
+
+fn alike_of(trace: &Trace, lock: LockId) -> Vec<Vec<ServerId>> {
+    let history = |server: ServerId| {
+        let leases = trace
+            .leases
+            .iter()
+            .filter(move |lease| (lease.lock, lease.server) == (lock, server));
+        leases
+            .map(|lease| LeaseInterval {
+                server: 0,
+                is_copy: false,
+                ..lease.clone()
+            })
+            .collect::<Vec<_>>()
+    };
+    let mut groups: Vec<(Vec<LeaseInterval>, Vec<ServerId>)> = Vec::new();
+    for server in 0..phrase::servers_of(trace.program(), lock) {
+        let own = history(server);
+        match groups.iter_mut().find(|(other, _)| *other == own) {
+            Some((_, servers)) => servers.push(server),
+            None => groups.push((own, vec![server])),
+        }
+    }
+    groups.into_iter().map(|(_, servers)| servers).collect()
+}

@@ -1,0 +1,158 @@
+//! Sentences that small models of their own bring about.
+
+mod clocks;
+
+use fencepost_loader::ModelFile;
+use fencepost_search::{Limits, Reference};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::Checked;
+
+use super::timeline::{Style, draw};
+use super::words::explain;
+use super::{Trace, describe_event};
+
+/// The cheapest violation of a property.
+fn violation(text: &str, property: Property) -> Trace {
+    let file = ModelFile::parse("told.toml", text);
+    let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
+    let model = file.model(None, &[]).expect("it has no mistake");
+    let asked = [property].into_iter().collect();
+    let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default())
+        .expect("no mistake");
+    let example = &found.violations[&property];
+    Trace::of_choices(
+        &Checked::new(&model.program, asked),
+        &example.choices,
+        example.loop_from,
+    )
+}
+
+fn timeline(trace: &Trace, property: Property) -> String {
+    let text = draw(trace, property, Style::default());
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn events(trace: &Trace) -> Vec<String> {
+    let steps = 0..trace.steps.len();
+    steps.map(|step| describe_event(trace, step)).collect()
+}
+
+#[test]
+fn it_is_told_what_variables_begin_with() {
+    let text = "name = \"door\"\n[service.house]\ncode = '''\nstate\n  door: 0..2 = any\n  owner: grant\n\
+                operation enter\n  refuse unless owner is nobody or door is 2\n  owner = caller for 3\n'''\n\
+                [client.guest]\ncopies = 2\ncode = '''\nloop\n  wait any\n  enter: house.enter\n'''\n";
+    let trace = violation(text, Property::GrantOverlap);
+    assert_eq!(events(&trace)[0], "at the beginning house.door = 2");
+    let story = explain(&trace, Property::GrantOverlap);
+    assert!(
+        story.ends_with(" At the beginning house.door = 2."),
+        "{story}"
+    );
+    let timeline = timeline(&trace, Property::GrantOverlap);
+    assert!(
+        timeline.contains("at the beginning: door = 2"),
+        "{timeline}"
+    );
+}
+
+/// Who does not hear that it has paid pays once more.
+#[test]
+fn an_answer_that_is_lost_on_the_instant_network_is_told() {
+    let text = "name = \"deaf\"\n[service.shop]\ncode = '''\noperation pay(job: id)\n  effect pay for job\n'''\n\
+                [client.buyer]\ncopies = 1\ncode = '''\nloop\n  wait any\n  order: job = fresh id\n\
+                \x20 pay:   retry shop.pay(job)\n'''\n[network]\nlost-answers = 1\n";
+    let trace = violation(text, Property::DuplicateEffect);
+    let timeline = timeline(&trace, Property::DuplicateEffect);
+    assert!(timeline.contains("the answer is lost"), "{timeline}");
+    let events = events(&trace);
+    let told = events
+        .iter()
+        .filter(|event| event.ends_with("; the answer is lost"));
+    assert_eq!(told.count(), 1, "{events:?}");
+}
+
+/// A lock that its holder can take several times, and has to give back as often.
+#[test]
+fn a_release_that_only_counts_down_leaves_the_lease_out() {
+    let text = "name = \"again\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  holds: 0..2\n\
+                operation take\n  refuse unless owner is nobody or owner is caller\n  owner = caller\n  holds = holds + 1\n\
+                operation free\n  refuse unless owner is caller\n  holds = holds - 1\n  if holds is 0\n    owner = nobody\n'''\n\
+                [client.worker]\ncopies = 2\ncode = '''\nwait any\nfirst: want\n       retry lock.take\nagain: lock.take\n\
+                free: lock.free\nstop\n'''\n";
+    let trace = violation(text, Property::StuckLock);
+    let timeline = timeline(&trace, Property::StuckLock);
+    assert!(timeline.contains("keeps its lease, holds 1"), "{timeline}");
+    assert!(!timeline.contains("no lease of"), "{timeline}");
+    let events = events(&trace);
+    let told = |event: &String| event.ends_with("releases: it keeps its lease, holds 1");
+    assert!(events.iter().any(told), "{events:?}");
+}
+
+/// An answer is there after two ticks: who waits for one has none, and who waits longer may hear that it was refused.
+#[test]
+fn a_call_that_is_given_up_and_one_that_is_refused_are_told_apart() {
+    for (within, how) in [(1, "no answer"), (4, "refused")] {
+        let text = format!(
+            "name = \"late\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+             operation acquire\n  refuse unless owner is nobody\n  owner = caller for 9\n'''\n\
+             [client.worker]\ncopies = 2\ncode = '''\nwait any\n\
+             acquire: if not lock.acquire within {within}\n           go to late\n         hold\n         stop\n\
+             late:    wait 1\n         hold\n         stop\n'''\n[network]\ndelay = 1\n"
+        );
+        let trace = violation(&text, Property::BeliefOverlap);
+        let timeline = timeline(&trace, Property::BeliefOverlap);
+        assert!(timeline.contains(&format!("acquire: {how}")), "{timeline}");
+        let events = events(&trace);
+        let told = format!("goes on after acquire: {how}");
+        assert!(
+            events.iter().any(|event| event.ends_with(&told)),
+            "{events:?}"
+        );
+    }
+}
+
+/// A quorum is there before the message to the last server arrives, in the same tick.
+#[test]
+fn the_story_names_the_servers_that_the_table_names() {
+    let text = "name = \"three\"\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\nstate\n  owner: grant\n\
+                operation acquire\n  refuse unless owner is nobody\n  owner = caller for 2\n'''\n\
+                [client.worker]\ncopies = 2\ncode = '''\nwait any\nacquire: retry lock.acquire from majority\n\
+                \x20        hold\n         stop\n'''\n[network]\ndelay = 1\n";
+    let trace = violation(text, Property::BeliefOverlap);
+    let timeline = timeline(&trace, Property::BeliefOverlap);
+    assert!(timeline.contains("all 3 servers"), "{timeline}");
+    let story = explain(&trace, Property::BeliefOverlap);
+    assert!(story.contains("(lease [1, 3))"), "{story}");
+}
+
+#[test]
+fn who_acquires_a_lock_once_more_does_so_again() {
+    let text = "name = \"twice\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+                operation take\n  refuse unless owner is nobody\n  owner = caller\n\
+                operation free\n  if owner is caller\n    owner = nobody\n'''\n\
+                [service.store]\ncode = '''\nstate\n  value: data\noperation load\n  read value\n\
+                operation save\n  write value\n'''\n\
+                [client.worker]\ncopies = 2\ncode = '''\nwait any\nfirst:  retry lock.take\nload:   store.load\n\
+                free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
+    let trace = violation(text, Property::LostUpdate);
+    let story = explain(&trace, Property::LostUpdate);
+    for told in [
+        " acquired the lock again at tick",
+        ", before it acquired the lock again.",
+    ] {
+        assert!(story.contains(told), "{story}");
+    }
+}
+
+/// Its lease is over too early by the clock of a lock service that has no lane but that of its leases.
+#[test]
+fn a_clock_that_jumps_is_drawn() {
+    let text = "name = \"jump\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+                operation acquire\n  refuse unless owner is nobody\n  owner = caller for 3\n'''\n\
+                [client.worker]\ncopies = 2\ncode = '''\nwait any\nacquire: lock.acquire\n         stop\n'''\n\
+                [clock.lock]\njump = { ahead = 3, times = 1 }\n";
+    let trace = violation(text, Property::GrantOverlap);
+    let picture = super::svg::draw(&trace);
+    assert!(picture.contains("its clock jumps"), "{picture}");
+}

@@ -1,0 +1,113 @@
+//! Every lease of the lock service as an interval, and whether any two of one server overlap.
+
+use super::cell::{padded, width};
+use crate::facts::LeaseGroup;
+use crate::phrase::{self, interval};
+use crate::{LeaseEnd, Trace};
+
+const INDENT: &str = "  ";
+const GAP: &str = "  ";
+
+/// The leases, one a line, servers that promised the same on one line; then the verdict.
+pub(super) fn draw(trace: &Trace, columns: usize) -> String {
+    if trace.leases.is_empty() {
+        return format!("{}\n", verdict(trace));
+    }
+    let rows = rows(trace);
+    let mut text = "Leases granted, as half-open intervals:\n".to_string();
+    for line in lines(&rows, columns) {
+        text.push_str(line.trim_end());
+        text.push('\n');
+    }
+    text.push_str(verdict(trace));
+    text.push('\n');
+    text
+}
+
+/// For each lease the client, the interval, the token, how it ended, and the servers that granted it.
+pub fn rows(trace: &Trace) -> Vec<[String; 5]> {
+    let groups = trace.lease_groups();
+    groups.iter().map(|group| row(trace, group)).collect()
+}
+
+fn row(trace: &Trace, group: &LeaseGroup) -> [String; 5] {
+    [
+        phrase::name(trace.program(), group.client),
+        interval(group.start, group.end),
+        group
+            .token
+            .map_or(String::new(), |token| format!("token {token}")),
+        ending(trace, group),
+        servers(trace, group),
+    ]
+}
+
+/// Which servers, and of which lock where there are several.
+fn servers(trace: &Trace, group: &LeaseGroup) -> String {
+    let servers = phrase::servers(trace.program(), group.lock, &group.servers);
+    let copy = if group.is_copy { "copy on " } else { "" };
+    format!(
+        "{copy}{servers}{}",
+        phrase::of_lock(trace.program(), group.lock)
+    )
+}
+
+fn ending(trace: &Trace, group: &LeaseGroup) -> String {
+    let name = |client| phrase::name(trace.program(), client);
+    match group.ended {
+        Some(LeaseEnd::Expired) => "expired".to_string(),
+        Some(LeaseEnd::TooEarly(tick)) => format!("expired at {tick}, too early"),
+        Some(LeaseEnd::Released) if is_in_time(group) => "released".to_string(),
+        Some(LeaseEnd::Released) => "released late".to_string(),
+        Some(LeaseEnd::FreedLate(tick)) => format!("freed late at {tick}"),
+        Some(LeaseEnd::FreedFor(client, tick)) => format!("freed for {} at {tick}", name(client)),
+        Some(LeaseEnd::GrantedOver(client, tick)) => {
+            format!("granted over to {} at {tick}", name(client))
+        }
+        Some(LeaseEnd::Revoked) => "revoked".to_string(),
+        Some(LeaseEnd::Forgotten(tick)) => format!("forgotten at {tick}"),
+        None => "still out".to_string(),
+    }
+}
+
+/// Whether a lease that was released had still been running.
+fn is_in_time(group: &LeaseGroup) -> bool {
+    group.promised.is_none() || group.end < group.promised
+}
+
+fn lines(rows: &[[String; 5]], columns: usize) -> Vec<String> {
+    let widest = |column: usize| {
+        rows.iter()
+            .map(|row| width(&row[column]))
+            .max()
+            .unwrap_or(0)
+    };
+    // A name can be as long as its owner likes; the rest has to fit beside it.
+    let widths = [widest(0).min(16), widest(1), widest(2), widest(3).min(24)];
+    rows.iter()
+        .flat_map(|row| {
+            let mut begin = INDENT.to_string();
+            // Where no lease has a token, there is no column for one.
+            for (text, width) in row.iter().zip(widths).filter(|(_, width)| *width > 0) {
+                begin.push_str(&padded(text, width));
+                begin.push_str(GAP);
+            }
+            let hanging = " ".repeat(INDENT.len() * 2);
+            let options = textwrap::Options::new(columns).subsequent_indent(&hanging);
+            textwrap::wrap(&format!("{begin}{}", row[4]), options)
+                .into_iter()
+                .map(String::from)
+                .collect::<Vec<_>>()
+        })
+        .collect()
+}
+
+/// What the leases amount to.
+pub fn verdict(trace: &Trace) -> &'static str {
+    match (trace.leases.len(), trace.leases_are_disjoint()) {
+        (0, _) => "No lease was granted.",
+        (_, false) => "Two leases of one server OVERLAP.",
+        (1, true) => "One lease cannot overlap another.",
+        (_, true) => "No two leases of one server overlap.",
+    }
+}

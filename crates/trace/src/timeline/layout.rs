@@ -1,0 +1,226 @@
+//! The columns of the table, and how wide they are.
+//!
+//! A few clients get a lane each that is wide enough for what they do. More of them get narrow lanes
+//! that show only who acts and who is paused, and one column that says what happens.
+
+use fencepost_language::program::ClientId;
+
+use super::cell::{Cell, Look, padded, width};
+use super::row::Row;
+use super::rows::Line;
+use crate::{Trace, clocks, phrase};
+
+/// The most clients whose lanes have room for words.
+const FEW: usize = 3;
+/// The width of a lane without words.
+const NARROW_LANE: usize = 3;
+const NARROWEST_COLUMN: usize = 4;
+
+pub(super) struct Layout {
+    width: usize,
+    color: bool,
+    /// The clients that have a lane.
+    clients: Vec<ClientId>,
+    /// The clocks that differ from true time, and are shown beside it.
+    clocks: Vec<usize>,
+    /// The services that have a column.
+    services: Vec<usize>,
+    has_words: bool,
+}
+
+impl Layout {
+    pub(super) fn new(trace: &Trace, width: usize, color: bool) -> Layout {
+        let clients = trace.active_clients();
+        Layout {
+            width,
+            color,
+            has_words: clients.len() <= FEW,
+            clients,
+            clocks: clocks::that_differ(trace),
+            services: (0..trace.program().services.len()).collect(),
+        }
+    }
+
+    pub(super) fn draw(&self, trace: &Trace, lines: &[Line]) -> String {
+        let lines: Vec<_> = lines
+            .iter()
+            .map(|line| match line {
+                Line::Row(row) => Ok(self.cells(trace, row)),
+                Line::Remark(text) => Err(text),
+            })
+            .collect();
+        let titles = self.titles(trace);
+        let columns = 0..titles.len();
+        let widest = |measure: fn(&Cell) -> usize| {
+            let of_column = |column: usize| {
+                let cells = lines.iter().flatten().chain([&titles]);
+                cells
+                    .map(|cells| measure(&cells[column]))
+                    .max()
+                    .unwrap_or(0)
+            };
+            columns.clone().map(of_column).collect::<Vec<_>>()
+        };
+        let widths = self.fit(widest(Cell::natural_width), &widest(Cell::longest_word));
+        let mut text = String::new();
+        self.put(&mut text, &titles, &widths);
+        let rule = widths.iter().map(|width| Cell::plain("-".repeat(*width)));
+        self.put(&mut text, &rule.collect::<Vec<_>>(), &widths);
+        for line in &lines {
+            match line {
+                Ok(cells) => self.put(&mut text, cells, &widths),
+                Err(remark) => self.remark(&mut text, remark),
+            }
+        }
+        text
+    }
+
+    fn gap(&self) -> usize {
+        if self.has_words { 2 } else { 1 }
+    }
+
+    fn titles(&self, trace: &Trace) -> Vec<Cell> {
+        let title = |text: &str| Cell::new(text, Look::Title);
+        let names = self
+            .clients
+            .iter()
+            .map(|client| title(&phrase::name(trace.program(), *client)));
+        let mut titles = vec![title("tick")];
+        titles.extend(self.clocks.iter().map(|clock| {
+            let number = u8::try_from(*clock).unwrap_or(u8::MAX);
+            title(&clocks::clock(trace.program(), number))
+        }));
+        titles.extend(names);
+        if !self.has_words {
+            titles.push(title("what happens"));
+        }
+        for service in &self.services {
+            let service = u8::try_from(*service).unwrap_or(u8::MAX);
+            titles.push(title(&phrase::service(trace.program(), service)));
+        }
+        titles
+    }
+
+    fn cells(&self, trace: &Trace, row: &Row) -> Vec<Cell> {
+        let tick = match row.folded {
+            Some(_) => "⋮".to_string(),
+            None => row.tick.to_string(),
+        };
+        let mut cells = vec![Cell::plain(tick)];
+        let shown = &trace.steps[row.position].after.clocks;
+        cells.extend(self.clocks.iter().map(|clock| match row.folded {
+            Some(_) => Cell::default(),
+            None => Cell::plain(shown[*clock].to_string()),
+        }));
+        for client in &self.clients {
+            cells.push(self.lane(row, *client));
+        }
+        if !self.has_words {
+            cells.push(words(trace, row));
+        }
+        cells.extend(
+            self.services
+                .iter()
+                .map(|service| row.services[*service].clone()),
+        );
+        cells
+    }
+
+    fn lane(&self, row: &Row, client: ClientId) -> Cell {
+        let deed = row.deeds.iter().find(|(actor, ..)| *actor == client);
+        let asleep = row.asleep.contains(&client);
+        match deed {
+            Some((_, text, look)) if self.has_words && asleep => {
+                Cell::new(format!("zzz {text}"), *look)
+            }
+            Some((_, text, look)) if self.has_words => Cell::new(text.clone(), *look),
+            Some((_, _, look)) if !asleep => Cell::new("●", *look),
+            _ if asleep => Cell::new("zzz", Look::Idle),
+            _ if row.down.contains(&client) => Cell::new("down", Look::Idle),
+            _ => Cell::default(),
+        }
+    }
+
+    /// Takes room from the widest columns until the table fits: first without breaking words, and if
+    /// that is not enough, wherever there is room.
+    fn fit(&self, mut widths: Vec<usize>, longest_words: &[usize]) -> Vec<usize> {
+        if !self.has_words {
+            let first = 1 + self.clocks.len();
+            for lane in &mut widths[first..first + self.clients.len()] {
+                *lane = NARROW_LANE;
+            }
+        }
+        let room = self.width - self.gap() * (widths.len() - 1);
+        shrink(&mut widths, longest_words, room);
+        let narrowest = vec![NARROWEST_COLUMN; widths.len()];
+        shrink(&mut widths, &narrowest, room);
+        widths
+    }
+
+    fn put(&self, text: &mut String, cells: &[Cell], widths: &[usize]) {
+        let columns: Vec<_> = cells
+            .iter()
+            .zip(widths)
+            .map(|(cell, width)| cell.lines(*width))
+            .collect();
+        let height = columns.iter().map(Vec::len).max().unwrap_or(0);
+        let gap = " ".repeat(self.gap());
+        for line in 0..height {
+            let pieces: Vec<_> = columns
+                .iter()
+                .map(|column| column.get(line).cloned().unwrap_or_default())
+                .collect();
+            let last = pieces.iter().rposition(|(text, _)| !text.is_empty());
+            for (column, (piece, look)) in pieces.iter().enumerate().take(last.map_or(0, |l| l + 1))
+            {
+                if column > 0 {
+                    text.push_str(&gap);
+                }
+                text.push_str(&self.colored(piece, *look));
+                if Some(column) != last {
+                    text.push_str(&padded("", widths[column].saturating_sub(width(piece))));
+                }
+            }
+            text.push('\n');
+        }
+    }
+
+    fn colored(&self, text: &str, look: Look) -> String {
+        if self.color && look != Look::Plain && !text.is_empty() {
+            let ansi = look.ansi();
+            format!("{ansi}{text}{ansi:#}")
+        } else {
+            text.to_string()
+        }
+    }
+
+    fn remark(&self, text: &mut String, remark: &str) {
+        let line = format!("~~~~ {remark} ");
+        let rest = "~".repeat(self.width.saturating_sub(width(&line)).min(20));
+        text.push_str(&self.colored(&format!("{line}{rest}"), Look::Violation));
+        text.push('\n');
+    }
+}
+
+/// "A acquires", for the column that says what happens.
+fn words(trace: &Trace, row: &Row) -> Cell {
+    let mut cell = Cell::default();
+    for (client, text, look) in &row.deeds {
+        let name = phrase::name(trace.program(), *client);
+        cell.push(format!("{name} {text}"), *look);
+    }
+    cell
+}
+
+/// Takes from the widest column that is wider than it has to be, until all fit into the room or none
+/// is left.
+fn shrink(widths: &mut [usize], narrowest: &[usize], room: usize) {
+    while widths.iter().sum::<usize>() > room {
+        let can_give = widths.iter_mut().zip(narrowest);
+        let widest = can_give
+            .filter(|(width, narrowest)| **width > **narrowest)
+            .max_by_key(|(width, _)| **width);
+        let Some((width, _)) = widest else { return };
+        *width -= 1;
+    }
+}

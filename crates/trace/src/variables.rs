@@ -1,0 +1,599 @@
+//! The variables of a moment, by the names that the author of the model gave them.
+
+use fencepost_language::document::words::counted;
+use fencepost_language::program::{
+    Base, ClientId, DataId, Domain, Expr, Line, LockId, Machine, Pc, Place, Program, Rest,
+    ServerId, ServiceId, ThreadId, Ticks, Type, Value, Variable,
+};
+use fencepost_semantics::world::{Held, Shown, State};
+
+use super::phrase::{self, capital, plain};
+use super::{Moment, Trace};
+
+/// Nobody and nothing.
+const NONE: &str = "none";
+
+/// The label of the step that is next for a thread.
+pub(super) fn label(program: &Program, now: &Moment, thread: ThreadId) -> Option<String> {
+    rest(program, now, thread)?.label.as_deref().map(plain)
+}
+
+fn rest<'a>(program: &'a Program, now: &Moment, thread: ThreadId) -> Option<&'a Rest> {
+    let pc = pc(now, thread)?;
+    let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+    code.rests.iter().find(|rest| rest.pc == pc)
+}
+
+fn pc(now: &Moment, thread: ThreadId) -> Option<Pc> {
+    let thread = &now.node.state.threads[usize::from(thread)];
+    thread.running.then_some(thread.pc)
+}
+
+/// The line at which a thread is.
+pub(super) fn line<'a>(program: &'a Program, now: &Moment, thread: ThreadId) -> Option<&'a Line> {
+    let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+    code.lines.get(usize::from(pc(now, thread)?))
+}
+
+/// Whether the thread does not run.
+pub(super) fn is_stopped(now: &Moment, thread: ThreadId) -> bool {
+    pc(now, thread).is_none()
+}
+
+/// Whether the thread wants nothing for the time being.
+pub(super) fn is_at_rest(program: &Program, now: &Moment, thread: ThreadId) -> bool {
+    let is_first = || {
+        let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+        code.rests.first().map(|rest| rest.pc) == pc(now, thread)
+    };
+    match line(program, now, thread) {
+        Some(Line::WaitAny) => true,
+        Some(Line::Wait { .. }) => is_first(),
+        _ => false,
+    }
+}
+
+/// Whether the thread has used this tick.
+pub(super) fn has_acted(now: &Moment, thread: ThreadId) -> bool {
+    let thread = &now.node.state.threads[usize::from(thread)];
+    thread.running && thread.acted
+}
+
+/// If the thread is paused, for how many ticks more; `Some(None)` if nobody knows.
+pub(super) fn pause_left(
+    program: &Program,
+    now: &Moment,
+    thread: ThreadId,
+) -> Option<Option<Ticks>> {
+    now.node.state.pause_of(program, thread)
+}
+
+/// Where in its program a thread stands.
+pub(super) fn standing(program: &Program, now: &Moment, thread: ThreadId) -> String {
+    let left = now.node.state.threads[usize::from(thread)].left;
+    let next = label(program, now, thread);
+    let client = program.threads[usize::from(thread)].client;
+    let node = program.clients[usize::from(client)].node;
+    if !now.node.state.is_up(Machine::Node(node)) {
+        return "is down".to_string();
+    }
+    match line(program, now, thread) {
+        None => "is done".to_string(),
+        Some(Line::WaitAny) => "has not asked yet".to_string(),
+        Some(Line::Wait { .. }) if left > 0 && is_at_rest(program, now, thread) => {
+            format!("arrives in {}", counted(left, "tick"))
+        }
+        Some(Line::Wait { .. }) if left > 0 => {
+            let waits = format!("waits {}", counted(left, "tick"));
+            next.map_or(waits.clone(), |label| format!("{waits}, next: {label}"))
+        }
+        Some(Line::WaitUntil(_)) => match next {
+            Some(label) => format!("waits to {label}"),
+            None => "waits".to_string(),
+        },
+        Some(Line::Await { notice, .. }) => {
+            format!(
+                "waits for {}",
+                plain(&program.notices[usize::from(*notice)].name)
+            )
+        }
+        Some(_) => match next {
+            Some(label) => format!("next: {label}"),
+            None => "next: its next step".to_string(),
+        },
+    }
+}
+
+/// A value that was observed, in words.
+pub(super) fn shown(program: &Program, value: Shown) -> String {
+    match value {
+        Shown::None => NONE.to_string(),
+        Shown::YesNo(true) => "yes".to_string(),
+        Shown::YesNo(false) => "no".to_string(),
+        Shown::Number(number) => number.to_string(),
+        Shown::Choice(word) => format!("choice {}", u16::from(word) + 1),
+        Shown::Client(client) => phrase::name(program, client),
+        Shown::Server(server) => format!("server {}", u16::from(server) + 1),
+        Shown::Id(id) => format!("id {id}"),
+        Shown::Counter(number) => number.to_string(),
+        Shown::Timer(0) => "over".to_string(),
+        Shown::Timer(left) => format!("{} left", counted(left, "tick")),
+        Shown::Snapshot(true) => "current".to_string(),
+        Shown::Snapshot(false) => "replaced".to_string(),
+        Shown::Whole => "…".to_string(),
+    }
+}
+
+/// A constant as it would be observed.
+pub(super) fn constant(value: &Value) -> Shown {
+    match value {
+        Value::None | Value::Any => Shown::None,
+        Value::YesNo(flag) => Shown::YesNo(*flag),
+        Value::Number(number) => Shown::Number(*number),
+        Value::Choice(word) => Shown::Choice(*word),
+        Value::Client(client) => Shown::Client(*client),
+        Value::Server(server) => Shown::Server(*server),
+        Value::Lowest => Shown::Counter(0),
+        Value::Empty => Shown::Timer(0),
+        Value::Record(_) | Value::Each(_) => Shown::Whole,
+    }
+}
+
+/// What a variable of a server holds: the part at this place, if its indices are constants.
+pub(super) fn at(
+    now: &Moment,
+    service: ServiceId,
+    server: ServerId,
+    place: &Place,
+) -> Option<Shown> {
+    let service = &now.node.state.services[usize::from(service)];
+    let value = match place.base {
+        Base::Server(field) => service.servers[usize::from(server)].get(usize::from(field))?,
+        Base::Shared(field) => service.shared.get(usize::from(field))?,
+        _ => return None,
+    };
+    place.path.is_empty().then(|| value.shown())
+}
+
+/// The variables of a server and of its whole service that say something, with their values in words.
+fn of_server(
+    trace: &Trace,
+    now: &Moment,
+    service: ServiceId,
+    server: ServerId,
+) -> Vec<(String, String)> {
+    let program = trace.program();
+    let it = &program.services[usize::from(service)];
+    let state = &now.node.state.services[usize::from(service)];
+    let own = it.state.iter().zip(&state.servers[usize::from(server)]);
+    let shared = it.shared.iter().zip(&state.shared);
+    own.chain(shared)
+        .map(|(variable, value)| {
+            (
+                plain(&variable.name),
+                in_words(trace, now, &variable.ty, value, server),
+            )
+        })
+        .collect()
+}
+
+/// Something that is held, in words.
+pub(super) fn in_words(
+    trace: &Trace,
+    now: &Moment,
+    ty: &Type,
+    value: &Held,
+    server: ServerId,
+) -> String {
+    let program = trace.program();
+    let each = |ty: &Type, values: &[Held]| {
+        values
+            .iter()
+            .map(|value| in_words(trace, now, ty, value, server))
+            .collect::<Vec<_>>()
+    };
+    match (ty, value) {
+        (Type::Data(first), _) => {
+            let data = of_which(program, *first, server);
+            now.values
+                .get(usize::from(data))
+                .map_or(String::new(), |value| trace.show(value))
+        }
+        (Type::Choice { words, .. }, Held::Choice(word)) => words
+            .get(usize::from(*word))
+            .map_or(String::new(), |word| plain(word)),
+        (Type::Grant(_), Held::Grant { to: None, .. }) => "nobody".to_string(),
+        (
+            Type::Grant(_),
+            Held::Grant {
+                to: Some(client),
+                left,
+            },
+        ) => {
+            let name = phrase::name(program, *client);
+            match left {
+                Some(left) => format!("{name} ({} left)", counted(left, "tick")),
+                None => format!("{name} (no end)"),
+            }
+        }
+        (Type::Queue(of, _) | Type::Set(of, _), Held::List(values)) => {
+            format!("[{}]", each(of, values).join(", "))
+        }
+        (Type::Record(fields), Held::Record(values)) => {
+            let parts = fields.iter().zip(values).map(|((name, ty), value)| {
+                format!(
+                    "{} {}",
+                    plain(name),
+                    in_words(trace, now, ty, value, server)
+                )
+            });
+            format!("({})", parts.collect::<Vec<_>>().join(", "))
+        }
+        (Type::Table(domain, of), Held::Table(values)) => {
+            let parts = values.iter().enumerate().map(|(index, value)| {
+                let value = in_words(trace, now, of, value, server);
+                format!("{} {value}", index_in_words(program, domain, index))
+            });
+            parts.collect::<Vec<_>>().join(", ")
+        }
+        (Type::Client, Held::None) => "nobody".to_string(),
+        (_, value) => shown(program, value.shown()),
+    }
+}
+
+/// A member of a domain, in words.
+pub(super) fn index_in_words(program: &Program, domain: &Domain, index: usize) -> String {
+    let number = u8::try_from(index).unwrap_or(u8::MAX);
+    match domain {
+        Domain::Client => phrase::name(program, number),
+        Domain::Server(_) => format!("server {}", index + 1),
+        Domain::Number(low, _) => (i64::from(*low) + i64::from(number)).to_string(),
+        Domain::Choice(_) => format!("choice {}", index + 1),
+        Domain::YesNo if index == 0 => "no".to_string(),
+        Domain::YesNo => "yes".to_string(),
+    }
+}
+
+/// The protected value of this field at this server.
+fn of_which(program: &Program, first: DataId, server: ServerId) -> DataId {
+    let of_each_server = program.data[usize::from(first)].server.is_some();
+    if of_each_server {
+        first + server
+    } else {
+        first
+    }
+}
+
+/// Rows of a service for a small table: the servers that are alike in one, each with its variables.
+pub(super) fn of_service(trace: &Trace, now: &Moment, service: ServiceId) -> Vec<Vec<String>> {
+    let program = trace.program();
+    let mut rows: Vec<(Vec<String>, Vec<ServerId>)> = Vec::new();
+    for server in 0..program.services[usize::from(service)].servers {
+        let is_up = now.node.state.is_up(Machine::Server(service, server));
+        let down = (!is_up).then(|| "is down".to_string());
+        let own = of_server(trace, now, service, server);
+        let own: Vec<_> = own
+            .into_iter()
+            .map(|(name, value)| format!("{name} {value}"))
+            .chain(down)
+            .collect();
+        match rows.iter_mut().find(|(other, _)| *other == own) {
+            Some((_, alike)) => alike.push(server),
+            None => rows.push((own, vec![server])),
+        }
+    }
+    rows.into_iter()
+        .map(|(own, alike)| {
+            let name = capital(&servers(program, service, &alike));
+            std::iter::once(name).chain(own).collect()
+        })
+        .collect()
+}
+
+/// "the only server", "all 5 servers", "servers 1, 2 of 3" of a service.
+pub(super) fn servers(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
+    let all = usize::from(program.services[usize::from(service)].servers);
+    match servers.len() {
+        1 if all == 1 => "the only server".to_string(),
+        len if len == all => format!("all {all} servers"),
+        1 => format!("server {} of {all}", phrase::numbers(servers)),
+        _ => format!("servers {} of {all}", phrase::numbers(servers)),
+    }
+}
+
+/// The columns of a service's table: the names of its variables.
+pub(super) fn columns(trace: &Trace, service: ServiceId) -> Vec<String> {
+    let it = &trace.program().services[usize::from(service)];
+    it.state
+        .iter()
+        .chain(&it.shared)
+        .map(|variable| plain(&variable.name))
+        .collect()
+}
+
+/// The cells of a server in the table of its service. Leases are said with the tick at which they end.
+pub(super) fn cells(
+    trace: &Trace,
+    now: &Moment,
+    service: ServiceId,
+    server: ServerId,
+    tick: u64,
+) -> Vec<String> {
+    let program = trace.program();
+    let it = &program.services[usize::from(service)];
+    let state = &now.node.state.services[usize::from(service)];
+    let own = it.state.iter().zip(&state.servers[usize::from(server)]);
+    let shared = it.shared.iter().zip(&state.shared);
+    own.chain(shared)
+        .map(|(variable, value)| match (&variable.ty, value) {
+            (Type::Grant(_), Held::Grant { to: None, .. }) => "free".to_string(),
+            (
+                Type::Grant(_),
+                Held::Grant {
+                    to: Some(client),
+                    left,
+                },
+            ) => {
+                let holder = phrase::name(program, *client);
+                match left {
+                    Some(left) => format!("held by {holder} until {}", tick + u64::from(*left)),
+                    None => format!("held by {holder}, without end"),
+                }
+            }
+            (Type::Counter(_), Held::Counter(0)) => "–".to_string(),
+            (ty, value) => in_words(trace, now, ty, value, server),
+        })
+        .collect()
+}
+
+/// The locals of a thread that hold something, "token 1".
+pub(super) fn of_thread(trace: &Trace, now: &Moment, thread: ThreadId) -> Vec<String> {
+    let program = trace.program();
+    let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+    let locals = &now.node.state.threads[usize::from(thread)].locals;
+    named(trace, now, &code.locals, locals)
+}
+
+/// The variables of a client that hold something.
+pub(super) fn of_client(trace: &Trace, now: &Moment, client: ClientId) -> Vec<String> {
+    let program = trace.program();
+    let kind = program.clients[usize::from(client)].kind;
+    let state = &now.node.state.clients[usize::from(client)].state;
+    named(trace, now, &program.kinds[usize::from(kind)].state, state)
+}
+
+fn named(trace: &Trace, now: &Moment, variables: &[Variable], values: &[Held]) -> Vec<String> {
+    let holds = |value: &Held| {
+        !matches!(
+            value,
+            Held::None | Held::Timer(0) | Held::Counter(0) | Held::YesNo(false)
+        )
+    };
+    variables
+        .iter()
+        .zip(values)
+        .filter(|(variable, value)| holds(value) && !variable.name.is_empty())
+        .map(|(variable, value)| {
+            let value = in_words(trace, now, &variable.ty, value, 0);
+            format!("{} {value}", plain(&variable.name))
+        })
+        .collect()
+}
+
+/// Every variable by its full name.
+pub(super) fn all(trace: &Trace, now: &Moment) -> Vec<(String, String)> {
+    let program = trace.program();
+    let mut all = Vec::new();
+    for (service, it) in (0..).zip(&program.services) {
+        for server in 0..it.servers {
+            let column = match it.servers {
+                1 => it.name.clone(),
+                _ => format!("{}[{}]", it.name, u16::from(server) + 1),
+            };
+            let own = of_server(trace, now, service, server);
+            all.extend(
+                own.into_iter()
+                    .map(|(name, value)| (format!("{column}.{name}"), value)),
+            );
+            let machine = Machine::Server(service, server);
+            if program.adversary.can_be_down(machine) {
+                let is_up = now.node.state.is_up(machine);
+                let is_up = if is_up { "yes" } else { "no" };
+                all.push((format!("{column} is up"), is_up.to_string()));
+            }
+        }
+    }
+    for (id, client) in (0..).zip(&program.clients) {
+        let own = of_client(trace, now, id).into_iter();
+        all.extend(own.filter_map(|text| split(&client.name, &text)));
+        for thread in client.threads.clone() {
+            let own = of_thread(trace, now, thread).into_iter();
+            all.extend(own.filter_map(|text| split(&client.name, &text)));
+        }
+    }
+    all
+}
+
+fn split(owner: &str, text: &str) -> Option<(String, String)> {
+    let (name, value) = text.split_once(' ')?;
+    Some((format!("{owner}.{name}"), value.to_string()))
+}
+
+/// What an event changed in the variables of a service, protected values and grants left out: "last 2".
+pub(super) fn changed(
+    program: &Program,
+    before: &Moment,
+    after: &Moment,
+    service: ServiceId,
+) -> Vec<String> {
+    let it = &program.services[usize::from(service)];
+    let (old, new) = (&before.node.state, &after.node.state);
+    let (old, new) = (
+        &old.services[usize::from(service)],
+        &new.services[usize::from(service)],
+    );
+    let mut told: Vec<String> = Vec::new();
+    let mut compare = |variables: &[Variable], old: &[Held], new: &[Held]| {
+        for (variable, (old, new)) in variables.iter().zip(old.iter().zip(new)) {
+            let text = format!("{} {}", plain(&variable.name), shown(program, new.shown()));
+            if old != new && is_simple(&variable.ty) && !told.contains(&text) {
+                told.push(text);
+            }
+        }
+    };
+    for (old, new) in old.servers.iter().zip(&new.servers) {
+        compare(&it.state, old, new);
+    }
+    compare(&it.shared, &old.shared, &new.shared);
+    told
+}
+
+fn is_simple(ty: &Type) -> bool {
+    matches!(
+        ty,
+        Type::YesNo | Type::Number { .. } | Type::Client | Type::Server(_) | Type::Counter(_)
+    )
+}
+
+/// The counters that the service of a protected value compares with what calls carry: "bar 2".
+pub(super) fn compared(
+    program: &Program,
+    now: &Moment,
+    service: ServiceId,
+    server: Option<ServerId>,
+) -> Vec<String> {
+    let it = &program.services[usize::from(service)];
+    let state = &now.node.state.services[usize::from(service)];
+    let own = it
+        .state
+        .iter()
+        .zip(&state.servers[usize::from(server.unwrap_or(0))]);
+    let shared = it.shared.iter().zip(&state.shared);
+    own.chain(shared)
+        .filter(|(variable, _)| {
+            matches!(variable.ty, Type::Counter(_)) && is_used(program, it_of(service), variable)
+        })
+        .map(|(variable, value)| {
+            format!(
+                "{} {}",
+                plain(&variable.name),
+                shown(program, value.shown())
+            )
+        })
+        .collect()
+}
+
+fn it_of(service: ServiceId) -> usize {
+    usize::from(service)
+}
+
+/// Whether some operation of the service looks at the variable.
+fn is_used(program: &Program, service: usize, variable: &Variable) -> bool {
+    let it = &program.services[service];
+    let own = it
+        .state
+        .iter()
+        .position(|other| other.name == variable.name);
+    let shared = it
+        .shared
+        .iter()
+        .position(|other| other.name == variable.name);
+    let is_it = |base: Base| match base {
+        Base::Server(field) => Some(usize::from(field)) == own,
+        Base::Shared(field) => Some(usize::from(field)) == shared,
+        _ => false,
+    };
+    it.operations.iter().any(|operation| {
+        let lines = &program.codes[usize::from(operation.code)].lines;
+        lines
+            .iter()
+            .any(|line| matches!(line, Line::Branch(condition, _) if mentions(condition, &is_it)))
+    })
+}
+
+fn mentions(expr: &Expr, is_it: &impl Fn(Base) -> bool) -> bool {
+    match expr {
+        Expr::Load(place) => is_it(place.base),
+        Expr::Not(inner) => mentions(inner, is_it),
+        Expr::And(one, other)
+        | Expr::Or(one, other)
+        | Expr::Is(one, other)
+        | Expr::Less(one, other)
+        | Expr::Plus(one, other)
+        | Expr::Minus(one, other) => mentions(one, is_it) || mentions(other, is_it),
+        _ => false,
+    }
+}
+
+/// Whether some service keeps the highest token that it has seen, under the name of `bar`.
+pub(super) fn has_bar(program: &Program) -> bool {
+    let services = program.services.iter().enumerate();
+    services
+        .flat_map(|(service, it)| it.state.iter().chain(&it.shared).map(move |v| (service, v)))
+        .any(|(service, variable)| variable.name == "bar" && is_used(program, service, variable))
+}
+
+/// The highest token that the service of this protected value has taken note of, if it compares any.
+pub(super) fn bar(program: &Program, now: &Moment, data: DataId) -> Option<u16> {
+    let it = program.data.get(usize::from(data))?;
+    let service = usize::from(it.service);
+    let state = &now.node.state.services[service];
+    let variables = &program.services[service];
+    let own = variables
+        .state
+        .iter()
+        .zip(&state.servers[usize::from(it.server.unwrap_or(0))]);
+    let shared = variables.shared.iter().zip(&state.shared);
+    own.chain(shared).find_map(|(variable, value)| match value {
+        Held::Counter(number) if variable.name == "bar" && is_used(program, service, variable) => {
+            Some(*number)
+        }
+        _ => None,
+    })
+}
+
+/// How many ticks the lease has left that this server has out.
+pub(super) fn lease_left(
+    program: &Program,
+    now: &Moment,
+    lock: LockId,
+    server: ServerId,
+) -> Option<Ticks> {
+    let service = usize::from(program.locks[usize::from(lock)].service);
+    let state = &now.node.state.services[service];
+    let all = state
+        .servers
+        .get(usize::from(server))
+        .into_iter()
+        .flatten()
+        .chain(&state.shared);
+    all.into_iter().find_map(|value| match value {
+        Held::Grant { to: Some(_), left } => *left,
+        _ => None,
+    })
+}
+
+/// The token of the latest grant of this server: its first counter.
+pub(super) fn count(program: &Program, now: &Moment, lock: LockId, server: ServerId) -> u16 {
+    let service = usize::from(program.locks[usize::from(lock)].service);
+    let state = &now.node.state.services[service];
+    let all = state
+        .servers
+        .get(usize::from(server))
+        .into_iter()
+        .flatten()
+        .chain(&state.shared);
+    all.into_iter()
+        .find_map(|value| match value {
+            Held::Counter(number) => Some(*number),
+            _ => None,
+        })
+        .unwrap_or(0)
+}
+
+/// The state that is meant.
+#[allow(
+    dead_code,
+    reason = "names the type that the functions above look into"
+)]
+type Looked = State;

@@ -1,0 +1,322 @@
+//! Steps and leases as programs read them, in the JSON of a report and of a trace alike.
+
+use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::world::{Answered, Observation};
+use serde::Serialize;
+
+use super::{LeaseInterval, Trace, clocks, describe_event};
+
+/// One step, told briefly.
+#[derive(Clone, Debug, Serialize)]
+pub struct StepView {
+    /// The absolute tick.
+    pub tick: u64,
+    /// What happens, in words.
+    pub event: String,
+    /// The first protected value after it.
+    pub value: String,
+    /// The properties that it violates, notes included.
+    pub violated: Vec<&'static str>,
+}
+
+/// One lease of one server.
+#[derive(Clone, Debug, Serialize)]
+pub struct LeaseView {
+    /// The server, from 1.
+    pub server: u16,
+    /// The client that it was granted to.
+    pub client: String,
+    /// The token of the grant, if it has one.
+    pub token: Option<u16>,
+    /// The lock.
+    pub lock: String,
+    /// The first tick that it covers.
+    pub start: u64,
+    /// The first tick that it does not cover any more; `None` if it has no end.
+    pub end: Option<u64>,
+}
+
+/// Something that an onlooker saw. Fields that say nothing about its kind are left out.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct ObservationView<'a> {
+    kind: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    client: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    server: Option<u16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    token: Option<u16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lease: Option<u16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answer: Option<bool>,
+    /// How far a clock is ahead of true time, or jumped.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticks: Option<i32>,
+    /// How fast a clock runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rate: Option<String>,
+    /// The lock, operation, value, fault … that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    what: Option<String>,
+}
+
+/// The steps of a trace.
+#[must_use]
+pub fn steps(trace: &Trace) -> Vec<StepView> {
+    let view = |(position, step): (usize, &super::Step)| StepView {
+        tick: step.tick,
+        event: describe_event(trace, position),
+        value: step
+            .after
+            .values
+            .first()
+            .map_or(String::new(), |value| trace.show(value)),
+        violated: step.violated.iter().map(Property::name).collect(),
+    };
+    trace.steps.iter().enumerate().map(view).collect()
+}
+
+/// The leases of a trace, in the order of the grants.
+#[must_use]
+pub fn leases(trace: &Trace) -> Vec<LeaseView> {
+    let view = |lease: &LeaseInterval| LeaseView {
+        server: u16::from(lease.server) + 1,
+        client: trace.program().clients[usize::from(lease.client)]
+            .name
+            .clone(),
+        token: lease.token,
+        lock: trace.program().locks[usize::from(lease.lock)].name.clone(),
+        start: lease.start,
+        end: lease.end,
+    };
+    let granted = trace.leases.iter().filter(|lease| !lease.is_copy);
+    granted.map(view).collect()
+}
+
+impl<'a> ObservationView<'a> {
+    /// The observation with the names of this program.
+    #[must_use]
+    pub fn of(program: &'a Program, observation: &Observation) -> ObservationView<'a> {
+        let of = |kind, client: ClientId| ObservationView {
+            kind,
+            client: Some(&program.clients[usize::from(client)].name),
+            ..ObservationView::default()
+        };
+        let by = |kind, thread: ThreadId| of(kind, program.client_of(thread));
+        let at = |kind, server: ServerId, client| ObservationView {
+            server: Some(u16::from(server) + 1),
+            ..of(kind, client)
+        };
+        let about = |what: &str, view: ObservationView<'a>| ObservationView {
+            what: Some(what.to_string()),
+            ..view
+        };
+        let lock = |lock: u8| program.locks[usize::from(lock)].name.as_str();
+        let data = |data: u8| program.data[usize::from(data)].name.as_str();
+        let alone = |kind| ObservationView {
+            kind,
+            ..ObservationView::default()
+        };
+        match observation {
+            Observation::Wanted(client, of_lock) => about(lock(*of_lock), of("asked", *client)),
+            Observation::Rests(client) => of("round-over", *client),
+            Observation::Called {
+                thread,
+                service,
+                operation,
+                server,
+                answer,
+                ..
+            } => {
+                let service = &program.services[usize::from(*service)];
+                let operation = &service.operations[usize::from(*operation)].name;
+                let client = program.client_of(*thread);
+                let view = ObservationView {
+                    answer: match answer {
+                        Answered::Yes => Some(true),
+                        Answered::No => Some(false),
+                        Answered::Silence | Answered::Later => None,
+                    },
+                    ..at("called", *server, client)
+                };
+                about(&format!("{}.{operation}", service.name), view)
+            }
+            Observation::Granted {
+                lock: of_lock,
+                server,
+                client,
+                lease,
+                ..
+            } => about(
+                lock(*of_lock),
+                ObservationView {
+                    lease: *lease,
+                    ..at("granted", *server, *client)
+                },
+            ),
+            Observation::Joined {
+                lock: of_lock,
+                server,
+                client,
+            } => about(lock(*of_lock), at("joined", *server, *client)),
+            Observation::Cleared {
+                lock: of_lock,
+                server,
+                client,
+                ..
+            } => about(lock(*of_lock), at("released", *server, *client)),
+            Observation::GivenBack {
+                lock: of_lock,
+                server,
+                client,
+                ..
+            } => about(lock(*of_lock), at("given-back", *server, *client)),
+            Observation::Expired {
+                lock: of_lock,
+                server,
+                client,
+            } => about(lock(*of_lock), at("expired", *server, *client)),
+            Observation::Held {
+                client,
+                lock: of_lock,
+                token,
+                ..
+            } => about(
+                lock(*of_lock),
+                ObservationView {
+                    token: *token,
+                    ..of("acquired", *client)
+                },
+            ),
+            Observation::Believes {
+                client,
+                lock: of_lock,
+                now,
+            } => about(
+                lock(*of_lock),
+                ObservationView {
+                    answer: Some(*now),
+                    ..of("believes", *client)
+                },
+            ),
+            Observation::Dropped(client, of_lock) => about(lock(*of_lock), of("dropped", *client)),
+            Observation::Idle(client, of_lock) => about(lock(*of_lock), of("idle", *client)),
+            Observation::Read(thread, of_data) => {
+                about(data(*of_data), by("read-accepted", *thread))
+            }
+            Observation::ReadRefused(thread, of_data) => {
+                about(data(*of_data), by("read-refused", *thread))
+            }
+            Observation::Wrote {
+                thread,
+                data: of_data,
+                ..
+            } => about(data(*of_data), by("write-accepted", *thread)),
+            Observation::WriteRefused(thread, of_data) => {
+                about(data(*of_data), by("write-refused", *thread))
+            }
+            Observation::Forgot(thread, of_data) => about(data(*of_data), by("forgot", *thread)),
+            Observation::Served(thread, of_data, _) => about(data(*of_data), by("served", *thread)),
+            Observation::Effect { thread, effect, .. } => about(
+                &program.effects[usize::from(*effect)],
+                by("effect", *thread),
+            ),
+            Observation::LookedAtTimer(thread, runs) => ObservationView {
+                answer: Some(*runs),
+                ..by("looked-at-clock", *thread)
+            },
+            Observation::Lost { thread, server, .. } => {
+                at("lost", *server, program.client_of(*thread))
+            }
+            Observation::Sent {
+                thread,
+                service,
+                operation,
+                server,
+                ..
+            } => {
+                let service = &program.services[usize::from(*service)];
+                let operation = &service.operations[usize::from(*operation)].name;
+                let view = at("sent", *server, program.client_of(*thread));
+                about(&format!("{}.{operation}", service.name), view)
+            }
+            Observation::Heard { thread, .. } => by("heard", *thread),
+            Observation::Doubled { letter, .. } => by("message-doubled", *letter),
+            Observation::Gone(letter) => by("message-over", *letter),
+            Observation::Renumbered { to, .. } => by("message-renumbered", *to),
+            Observation::Notified(client, notice) => about(
+                &program.notices[usize::from(*notice)].name,
+                of("notified", *client),
+            ),
+            Observation::TookNotice(client, notice) => about(
+                &program.notices[usize::from(*notice)].name,
+                of("took-notice", *client),
+            ),
+            Observation::Started(thread) => by("started", *thread),
+            Observation::Stopped(thread) => by("stopped", *thread),
+            Observation::Paused(it) => paused(program, "paused", *it),
+            Observation::Resumed(it) => paused(program, "resumed", *it),
+            Observation::Crashed(machine) => crashed(program, "crashed", *machine),
+            Observation::Restarted(machine) => crashed(program, "restarted", *machine),
+            Observation::CutOff(machine) => crashed(program, "cut-off", *machine),
+            Observation::Rejoined(machine) => crashed(program, "rejoined", *machine),
+            Observation::Acted { service, act, .. } => {
+                let service = &program.services[usize::from(*service)];
+                about(&service.acts[usize::from(*act)].name, alone("acted"))
+            }
+            Observation::Faulted { service, fault, .. } => {
+                let service = &program.services[usize::from(*service)];
+                about(&service.faults[usize::from(*fault)].name, alone("fault"))
+            }
+            Observation::ClockSet { clock, rate, ahead } => ObservationView {
+                ticks: Some(*ahead),
+                rate: Some(rate.to_string()),
+                ..about(&clocks::clock(program, *clock), alone("clock-set"))
+            },
+            Observation::Jumped { clock, by } => ObservationView {
+                ticks: Some(*by),
+                ..about(&clocks::clock(program, *clock), alone("jumped"))
+            },
+            Observation::Ticked => alone("ticked"),
+        }
+    }
+}
+
+fn crashed<'a>(program: &'a Program, kind: &'static str, machine: Machine) -> ObservationView<'a> {
+    let clients = super::crash::clients_of(program, machine);
+    let client = clients
+        .first()
+        .map(|client| program.clients[usize::from(*client)].name.as_str());
+    let (server, what) = match machine {
+        Machine::Node(_) => (None, None),
+        Machine::Server(service, server) => {
+            let service = &program.services[usize::from(service)].name;
+            (Some(u16::from(server) + 1), Some(service.clone()))
+        }
+    };
+    ObservationView {
+        kind,
+        client,
+        server,
+        what,
+        ..ObservationView::default()
+    }
+}
+
+fn paused<'a>(
+    program: &'a Program,
+    kind: &'static str,
+    it: fencepost_language::program::PauseOf,
+) -> ObservationView<'a> {
+    let clients = super::describe::clients_of(program, it);
+    let client = clients
+        .first()
+        .map(|client| program.clients[usize::from(*client)].name.as_str());
+    ObservationView {
+        kind,
+        client,
+        ..ObservationView::default()
+    }
+}
