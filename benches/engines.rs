@@ -7,9 +7,9 @@
 mod worlds;
 
 use divan::Bencher;
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::stock::Stock;
-use fencepost::search::{Engine, Limits, Reference, Task};
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::stateright_bfs::StaterightBfs;
+use fencepost_search::{Engine, Limits, Reference, Task};
 
 // The allocator is the same for all engines, and that of the program.
 #[global_allocator]
@@ -41,7 +41,7 @@ fn task(name: &str) -> Task {
 
 #[divan::bench(args = WORLDS, sample_count = 5)]
 fn stateright(bencher: Bencher<'_, '_>, world: &str) {
-    explore(bencher, world, &Stock { threads: 1 });
+    explore(bencher, world, &StaterightBfs { threads: 1 });
 }
 
 #[divan::bench(args = WORLDS, sample_count = 5)]

@@ -19,12 +19,12 @@ use std::net::TcpListener;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use fencepost::property::Property;
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::stock::ToTheEnd;
-use fencepost::search::swift::cluster::Cluster;
-use fencepost::search::{Engine, Limits, Reference, Task};
-use fencepost::world::Checked;
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::parallel::cluster::Cluster;
+use fencepost_search::stateright_bfs::ExhaustiveModel;
+use fencepost_search::{Engine, Limits, Reference, Task};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::Property;
 use stateright::{Checker, Model};
 
 // The allocator is the same for all engines, and that of the program.
@@ -226,8 +226,8 @@ struct Other {
 fn search(task: &Task, engine: &str, run: &str) -> Size {
     let threads = if engine.contains("2 threads") { 2 } else { 1 };
     if engine.starts_with("stateright") {
-        let checked = Checked::new(&task.program, task.asked);
-        let to_the_end = ToTheEnd::of(checked, Property::GrantOverlap);
+        let checked = Product::new(&task.program, task.asked);
+        let to_the_end = ExhaustiveModel::of(checked, Property::GrantOverlap);
         let checker = to_the_end.checker().threads(threads).spawn_bfs().join();
         return Size {
             states: checker.unique_state_count(),

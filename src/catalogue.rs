@@ -1,7 +1,7 @@
 //! The catalogue: the model files of `models/`, `models/study/` and `models/cases/`, compiled in.
 
 use fencepost_language::document::SpecError;
-use fencepost_language::document::words::{did_you_mean, quoted};
+use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 use fencepost_loader::origin::BUILT_IN;
 

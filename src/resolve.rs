@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use fencepost_language::document::SpecError;
-use fencepost_language::document::words::{did_you_mean, quoted};
+use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 
 use super::catalogue;

@@ -5,9 +5,9 @@
 #[path = "../../tests/common/mod.rs"]
 mod common;
 
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::Task;
-use fencepost::spec::Fencing;
+use fencepost_loader::Fencing;
+use fencepost_search::Task;
+use fencepost_semantics::property::{Property, PropertySet};
 
 /// A model that is measured, by name.
 pub struct World {

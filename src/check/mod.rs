@@ -3,20 +3,20 @@
 //! [`plan`] says which worlds are checked and what decides each of them; [`Run::of`] explores one
 //! world and holds what was found against that.
 
-mod mistake;
 mod plan;
 mod remedy;
+mod runtime_error;
 
 use std::collections::BTreeMap;
 
-pub use mistake::Mistake;
-pub use plan::{Job, Judge, PlanError, one_world, plan, rendered};
-pub use remedy::{Known, Remedy};
+pub use plan::{Job, PassCriterion, PlanError, one_world, plan, rendered};
+pub use remedy::{Remedy, VariantVerdicts};
+pub use runtime_error::RuntimeError;
 
 use fencepost_loader::{Expected, Model};
 use fencepost_search::{Counterexample, Engine, Failure, Limits, Outcome, Verdict};
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::Checked;
 use fencepost_trace::Trace;
 
 /// A world that was explored, and what became of each property.
@@ -29,7 +29,7 @@ pub struct Run {
     /// A row for each property asked, in the order of reports; none if the model makes a mistake.
     pub rows: Vec<Row>,
     /// The mistake of the model that ended the search: then nothing is known of its properties.
-    pub mistake: Option<Mistake>,
+    pub mistake: Option<RuntimeError>,
 }
 
 /// One property in one world.
@@ -40,12 +40,12 @@ pub struct Row {
     /// What is known of it.
     pub verdict: Verdict,
     /// What that means for the check.
-    pub standing: Standing,
+    pub standing: Status,
 }
 
 /// What a verdict means for the check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum Status {
     /// It is as it should be.
     Good,
     /// A property is violated that decides the check.
@@ -104,13 +104,13 @@ impl Run {
             let verdict = outcome.verdict(property, &bounds);
             let is_accepted = matches!(
                 (&verdict, &job.judge),
-                (Verdict::Unknown(_), Judge::Expectations(_))
+                (Verdict::Unknown(_), PassCriterion::Expectations(_))
             ) && outcome.cut_off.is_none()
                 && job.model.expected_unknown.contains(property);
             let standing = if is_accepted {
-                Standing::Good
+                Status::Good
             } else if job.only_warns(property, &verdict) {
-                Standing::Note
+                Status::Note
             } else {
                 job.judge.standing(&job.model, property, &verdict)
             };
@@ -131,7 +131,7 @@ impl Run {
 
     /// The run of a job whose model makes a mistake on the way.
     #[must_use]
-    pub fn mistaken(job: Job, mistake: Mistake) -> Run {
+    pub fn mistaken(job: Job, mistake: RuntimeError) -> Run {
         Run {
             job,
             outcome: Outcome::default(),
@@ -143,7 +143,7 @@ impl Run {
     /// The rows, each with its position, in the order in which people want to see what was found: notes
     /// come last.
     pub fn rows_by_weight(&self) -> impl Iterator<Item = (usize, &Row)> {
-        let is_note = |(_, row): &(usize, &Row)| row.standing == Standing::Note;
+        let is_note = |(_, row): &(usize, &Row)| row.standing == Status::Note;
         let rows = || self.rows.iter().enumerate();
         rows()
             .filter(move |row| !is_note(row))
@@ -168,7 +168,7 @@ impl Run {
     #[must_use]
     pub fn trace(&self, found: &Counterexample) -> Trace {
         let asked = self.job.asked.iter().copied().collect();
-        let checked = Checked::new(&self.job.model.program, asked);
+        let checked = Product::new(&self.job.model.program, asked);
         Trace::of_choices(&checked, &found.choices, found.loop_from)
     }
 
@@ -231,12 +231,12 @@ impl Job {
     /// See [`Run::is_warning`].
     fn only_warns(&self, property: Property, verdict: &Verdict) -> bool {
         let is_unrequested = match self.judge.standing(&self.model, property, verdict) {
-            Standing::NoExpectation => true,
-            Standing::Violated | Standing::Unknown => {
+            Status::NoExpectation => true,
+            Status::Violated | Status::Unknown => {
                 !self.asked_by_name && !self.model.expected.contains(property)
             }
-            Standing::Unexpected(_) => return self.expects_older_work_done(property, verdict),
-            Standing::Good | Standing::Finding | Standing::Note => false,
+            Status::Unexpected(_) => return self.expects_older_work_done(property, verdict),
+            Status::Good | Status::Finding | Status::Note => false,
         };
         is_unrequested
             && !self.model.format_asks(property)
@@ -246,7 +246,7 @@ impl Job {
     /// In format 2, `work-done` ignores an attempt that stays open, so a variant can expect it to hold although
     /// it expects a stuck lock.
     fn expects_older_work_done(&self, property: Property, verdict: &Verdict) -> bool {
-        let Judge::Expectations(expected) = &self.judge else {
+        let PassCriterion::Expectations(expected) = &self.judge else {
             return false;
         };
         let stuck = expected.get(&Property::StuckLock);
@@ -257,30 +257,28 @@ impl Job {
     }
 }
 
-impl Standing {
+impl Status {
     fn conclusion(self) -> Conclusion {
         match self {
-            Standing::Good | Standing::Finding | Standing::Note => Conclusion::Holds,
-            Standing::Unknown => Conclusion::Unknown,
-            Standing::Violated | Standing::Unexpected(_) | Standing::NoExpectation => {
-                Conclusion::Fails
-            }
+            Status::Good | Status::Finding | Status::Note => Conclusion::Holds,
+            Status::Unknown => Conclusion::Unknown,
+            Status::Violated | Status::Unexpected(_) | Status::NoExpectation => Conclusion::Fails,
         }
     }
 }
 
-impl Judge {
+impl PassCriterion {
     /// What this verdict on the model means under this judge.
-    fn standing(&self, model: &Model, property: Property, verdict: &Verdict) -> Standing {
+    fn standing(&self, model: &Model, property: Property, verdict: &Verdict) -> Status {
         match self {
-            Judge::Expectations(expected) => as_expected(expected, property, verdict),
-            Judge::Properties { deciding } => match verdict {
-                Verdict::Proved | Verdict::ProvedWithin(_) => Standing::Good,
-                Verdict::Reached(_) => Standing::Note,
-                Verdict::Violated(_) if deciding.contains(property) => Standing::Violated,
-                Verdict::Violated(_) if model.notes(property) => Standing::Note,
-                Verdict::Violated(_) => Standing::Finding,
-                Verdict::Unknown(_) => Standing::Unknown,
+            PassCriterion::Expectations(expected) => as_expected(expected, property, verdict),
+            PassCriterion::Properties { deciding } => match verdict {
+                Verdict::Proved | Verdict::ProvedWithin(_) => Status::Good,
+                Verdict::Reached(_) => Status::Note,
+                Verdict::Violated(_) if deciding.contains(property) => Status::Violated,
+                Verdict::Violated(_) if model.notes(property) => Status::Note,
+                Verdict::Violated(_) => Status::Finding,
+                Verdict::Unknown(_) => Status::Unknown,
             },
         }
     }
@@ -290,12 +288,12 @@ fn as_expected(
     expected: &BTreeMap<Property, Expected>,
     property: Property,
     verdict: &Verdict,
-) -> Standing {
+) -> Status {
     match (expected.get(&property), verdict) {
         // Nobody can expect what a limit did not let the search find out.
-        (_, Verdict::Unknown(_)) => Standing::Unknown,
-        (None, _) => Standing::NoExpectation,
-        (Some(expected), _) if expected.verdict.word() == verdict.word() => Standing::Good,
-        (Some(expected), _) => Standing::Unexpected(*expected),
+        (_, Verdict::Unknown(_)) => Status::Unknown,
+        (None, _) => Status::NoExpectation,
+        (Some(expected), _) if expected.verdict.word() == verdict.word() => Status::Good,
+        (Some(expected), _) => Status::Unexpected(*expected),
     }
 }

@@ -36,12 +36,12 @@ pub struct Job {
     /// Whether the properties were asked for by name.
     pub asked_by_name: bool,
     /// What decides the check.
-    pub judge: Judge,
+    pub judge: PassCriterion,
 }
 
 /// What decides whether a check succeeds.
 #[derive(Clone, Debug)]
-pub enum Judge {
+pub enum PassCriterion {
     /// The verdicts that the model file expects.
     Expectations(BTreeMap<Property, Expected>),
     /// The properties themselves: none of these may be violated.
@@ -180,7 +180,12 @@ impl Request<'_> {
             !property.is_note() && (!self.by_name.is_empty() || model.decides(*property))
         };
         let deciding = asked.iter().copied().filter(decides).collect();
-        Ok(self.job(variant, model, asked, Judge::Properties { deciding }))
+        Ok(self.job(
+            variant,
+            model,
+            asked,
+            PassCriterion::Properties { deciding },
+        ))
     }
 
     fn expected_worlds(&self) -> Result<Vec<Job>, PlanError> {
@@ -190,7 +195,7 @@ impl Request<'_> {
             let model = self.file.model(Some(&variant.name), &[])?;
             match self.asked_of(&model) {
                 Ok(asked) => {
-                    let judge = Judge::Expectations(variant.expect.clone());
+                    let judge = PassCriterion::Expectations(variant.expect.clone());
                     jobs.push(Job {
                         settings: self.file.settings(Some(&variant.name), &[])?,
                         ..self.job(Some(&variant.name), model, asked, judge)
@@ -229,7 +234,13 @@ impl Request<'_> {
         }
     }
 
-    fn job(&self, variant: Option<&str>, model: Model, asked: Vec<Property>, judge: Judge) -> Job {
+    fn job(
+        &self,
+        variant: Option<&str>,
+        model: Model,
+        asked: Vec<Property>,
+        judge: PassCriterion,
+    ) -> Job {
         let described = variant.and_then(|name| self.file.variant(name).ok());
         let (line, column) = described.map_or((1, 1), |variant| (variant.line, variant.column));
         Job {

@@ -17,7 +17,7 @@ pub struct Remedy {
 
 /// A variant, and what is known of it.
 #[derive(Clone, Debug)]
-pub struct Known<'a> {
+pub struct VariantVerdicts<'a> {
     /// What it sets.
     pub settings: &'a Settings,
     /// The properties that say something about it; nothing could violate the others.
@@ -28,17 +28,17 @@ pub struct Known<'a> {
     pub violated: PropertySet,
 }
 
-impl<'a> Known<'a> {
+impl<'a> VariantVerdicts<'a> {
     /// What a search has found.
     #[must_use]
-    pub fn found(run: &'a Run) -> Known<'a> {
+    pub fn found(run: &'a Run) -> VariantVerdicts<'a> {
         let rows = || run.rows.iter();
         let holds = rows().filter(|row| {
             let verdict = &row.verdict;
             matches!(verdict, Verdict::Proved | Verdict::ProvedWithin(_))
         });
         let violated = rows().filter(|row| matches!(row.verdict, Verdict::Violated(_)));
-        Known {
+        VariantVerdicts {
             settings: &run.job.settings,
             asked: rows().map(|row| row.property).collect(),
             holds: holds.map(|row| row.property).collect(),
@@ -48,13 +48,13 @@ impl<'a> Known<'a> {
 
     /// What a model file expects, which a check holds to be true.
     #[must_use]
-    pub fn expected(variant: &Variant, settings: &'a Settings) -> Known<'a> {
+    pub fn expected(variant: &Variant, settings: &'a Settings) -> VariantVerdicts<'a> {
         let of = |wanted: &[ExpectedVerdict]| {
             let expected = variant.expect.iter();
             let expected = expected.filter(|(_, expected)| wanted.contains(&expected.verdict));
             expected.map(|(property, _)| *property).collect()
         };
-        Known {
+        VariantVerdicts {
             settings,
             asked: variant.expect.keys().copied().collect(),
             holds: of(&[ExpectedVerdict::Proved, ExpectedVerdict::ProvedWithinBounds]),
@@ -65,10 +65,11 @@ impl<'a> Known<'a> {
     /// The settings that close a violation: each leads to a variant that is checked, in which the same can go
     /// wrong and the property holds. Those that cost something are told only if all do.
     #[must_use]
-    pub fn remedies(&self, property: Property, others: &[Known]) -> Vec<Remedy> {
-        let is_closed =
-            |other: &&Known| other.holds.contains(property) || !other.asked.contains(property);
-        let remedy = |other: &Known| {
+    pub fn remedies(&self, property: Property, others: &[VariantVerdicts]) -> Vec<Remedy> {
+        let is_closed = |other: &&VariantVerdicts| {
+            other.holds.contains(property) || !other.asked.contains(property)
+        };
+        let remedy = |other: &VariantVerdicts| {
             let mut changes = self.settings.changes_to(other.settings);
             let change = changes.pop_if(|change| !change.is_of_faults())?;
             changes.is_empty().then(|| Remedy {
@@ -86,7 +87,7 @@ impl<'a> Known<'a> {
     }
 
     /// What holds here, and is violated there.
-    fn lost_in(&self, other: &Known) -> Vec<Property> {
+    fn lost_in(&self, other: &VariantVerdicts) -> Vec<Property> {
         let lost = self.holds.iter();
         lost.filter(|it| other.violated.contains(*it)).collect()
     }

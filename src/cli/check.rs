@@ -6,13 +6,13 @@ use fencepost::check::{Conclusion, Job, Run, plan};
 use fencepost::report::human;
 use fencepost_semantics::property::Property;
 
+use super::errors::{all_wrong, wrong_plan};
 use super::invocation::invocation;
-use super::mistakes::{all_wrong, wrong_plan};
+use super::model_args::WorldArgs;
 use super::output::{emit, painted, wants_color};
 use super::outputs::Outputs;
 use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
-use super::world_args::WorldArgs;
 use super::{Outcome, Stop};
 
 /// Explore every schedule and say which promises hold
@@ -70,7 +70,7 @@ impl Check {
         };
         outputs.check_files(&jobs)?;
         let search = self.search.search()?;
-        let look = human::Look {
+        let look = human::ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };

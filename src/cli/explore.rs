@@ -10,15 +10,15 @@ use fencepost::explore::{self, Address, Listing, Server, Stateright};
 use fencepost::report::human;
 use fencepost_search::Limit;
 use fencepost_semantics::property::Property;
-use fencepost_trace::words;
+use fencepost_trace::explanation;
 use tempfile::TempDir;
 
 use super::check::properties;
+use super::errors::wrong_plan;
 use super::invocation::{default_address, invocation};
-use super::mistakes::wrong_plan;
+use super::model_args::{WorldArgs, one_model};
 use super::output::{complain, emit};
 use super::search_args::SearchArgs;
-use super::world_args::{WorldArgs, one_model};
 use super::{Outcome, Stop, ctrl_c};
 
 /// Walk through a world in a browser
@@ -67,12 +67,12 @@ impl Explore {
         };
         if run.outcome.cut_off == Some(Limit::Interrupted) {
             // Whoever stops it while it searches wants no server.
-            let look = human::Look::plain(invocation());
+            let look = human::ReportOptions::plain(invocation());
             emit(&human::report(std::slice::from_ref(&run), &look))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
         let explain = |property, found: &fencepost_search::Counterexample| {
-            words::explain(&run.trace(found), property)
+            explanation::explain(&run.trace(found), property)
         };
         let model = &run.job.model;
         let listing = Listing::new(model.line(), model, &run.outcome, explain);
@@ -90,7 +90,7 @@ impl Explore {
         // The search is over: from now on Ctrl-C ends the server.
         let stop = Arc::new(AtomicBool::new(false));
         ctrl_c::sets(Arc::clone(&stop), None);
-        let mut look = human::Look::plain(invocation());
+        let mut look = human::ReportOptions::plain(invocation());
         look.invocation.explorer = addr;
         // Nothing is lost if nobody reads this: the server runs on.
         let _ = emit(&human::exploring(&run, &look));

@@ -9,9 +9,9 @@ use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
 use fencepost_semantics::property::Property;
 
-use super::mistakes::wrong_plan;
+use super::errors::wrong_plan;
+use super::model_args::{WorldArgs, one_model};
 use super::output::emit;
-use super::world_args::{WorldArgs, one_model};
 use super::{Outcome, Stop, write};
 
 /// Write a model for another tool

@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use fencepost::report::door::Shown;
+use fencepost::report::sanitise::Sanitised;
 use fencepost_language::document::read;
 use fencepost_loader::SpecError;
 use fencepost_loader::formatted::{self, Difference, Formatted};
 
-use super::mistakes::{all_wrong, wrong};
+use super::errors::{all_wrong, wrong};
 use super::output::emit;
 use super::{Outcome, Stop, write};
 
@@ -118,8 +118,8 @@ impl Fmt {
 
 /// The text for standard output, which an editor puts in the place of the old one: it is shown as it is, or
 /// not at all.
-fn unchanged(text: &str) -> Result<Shown, Stop> {
-    let shown = Shown::plain(text);
+fn unchanged(text: &str) -> Result<Sanitised, Stop> {
+    let shown = Sanitised::plain(text);
     if shown.as_str() == text {
         return Ok(shown);
     }

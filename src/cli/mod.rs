@@ -3,12 +3,13 @@
 mod check;
 mod completions;
 mod ctrl_c;
+mod errors;
 mod explore;
 mod export;
 mod fmt;
 mod invocation;
 mod man;
-mod mistakes;
+mod model_args;
 mod models;
 mod new;
 mod outcome;
@@ -22,7 +23,6 @@ mod study;
 mod sweep;
 mod sweep_progress;
 mod trace_args;
-mod world_args;
 mod write;
 
 use std::process::ExitCode;

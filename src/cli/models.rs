@@ -3,14 +3,14 @@
 use clap::{Args, ValueEnum};
 use fencepost::catalogue;
 use fencepost::report::catalogue as report;
-use fencepost::report::door::Shown;
+use fencepost::report::sanitise::Sanitised;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::Property;
 
-use super::mistakes::{all_wrong, wrong};
+use super::errors::{all_wrong, wrong};
+use super::model_args::{WorldArgs, one_model};
 use super::output::emit;
-use super::world_args::{WorldArgs, one_model};
 use super::{Outcome, Stop};
 
 /// List the built-in models, or show one of them
@@ -61,7 +61,7 @@ impl Models {
             return emit(&self.made_of(name)?).map(|()| 0);
         }
         let text = match (self.name.as_deref(), self.format) {
-            (Some(name), None) => Shown::plain(catalogue::text(name).map_err(wrong)?),
+            (Some(name), None) => Sanitised::plain(catalogue::text(name).map_err(wrong)?),
             (None, format) => told(&catalogue::models(), format.unwrap_or(Format::Human))?,
             (Some(name), Some(format)) => {
                 catalogue::text(name).map_err(wrong)?;
@@ -99,12 +99,12 @@ impl Models {
     }
 }
 
-fn told(models: &[ModelFile], format: Format) -> Result<Shown, Stop> {
+fn told(models: &[ModelFile], format: Format) -> Result<Sanitised, Stop> {
     match format {
-        Format::Human => Ok(Shown::plain(&report::human(models))),
-        Format::Markdown => Ok(Shown::plain(&report::markdown(models))),
+        Format::Human => Ok(Sanitised::plain(&report::human(models))),
+        Format::Markdown => Ok(Sanitised::plain(&report::markdown(models))),
         Format::Json => report::json(models)
-            .map(|text| Shown::json(&text))
+            .map(|text| Sanitised::json(&text))
             .map_err(|error| Stop::Defect(format!("error: {error}"))),
     }
 }

@@ -1,6 +1,6 @@
 //! How a verb ends.
 
-use fencepost::report::door::Shown;
+use fencepost::report::sanitise::Sanitised;
 
 /// The exit code of a wrong command line or model file.
 pub(super) const WRONG_INPUT: u8 = 2;
@@ -10,7 +10,7 @@ pub(super) enum Stop {
     /// The command line or a model file is wrong; the message is complete.
     WrongInput(String),
     /// The same with its colours.
-    Mistake(Shown),
+    Mistake(Sanitised),
     /// Fencepost itself went wrong; the message is complete.
     Defect(String),
 }

@@ -8,8 +8,8 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
-use fencepost::report::door::Shown;
-use fencepost::report::human::Look;
+use fencepost::report::human::ReportOptions;
+use fencepost::report::sanitise::Sanitised;
 
 use super::outcome::{Stop, WRONG_INPUT};
 
@@ -29,17 +29,17 @@ pub(super) fn is_watched() -> bool {
 }
 
 /// A report that looks so, with its colours if it wants them.
-pub(super) fn painted(look: &Look, told: impl Fn(&Look) -> String) -> Shown {
-    let with = |color| Look {
+pub(super) fn painted(look: &ReportOptions, told: impl Fn(&ReportOptions) -> String) -> Sanitised {
+    let with = |color| ReportOptions {
         color,
         ..look.clone()
     };
-    Shown::painted(look.color, |color| told(&with(color)))
+    Sanitised::painted(look.color, |color| told(&with(color)))
 }
 
 /// Writes to standard output. A reader that has gone away is no error: the verdict stays what it is,
 /// and so does the exit code.
-pub(super) fn emit(text: impl Into<Shown>) -> Result<(), Stop> {
+pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), Stop> {
     write(text.into().as_str().as_bytes())
 }
 
@@ -65,7 +65,7 @@ fn write(bytes: &[u8]) -> Result<(), Stop> {
 }
 
 /// Writes a complete message to standard error. If nobody can read it, nothing is left to be done.
-pub(super) fn complain(message: impl Into<Shown>) {
+pub(super) fn complain(message: impl Into<Sanitised>) {
     let mut err = anstream::stderr().lock();
     let _ = writeln!(err, "{}", message.into().as_str().trim_end());
 }
@@ -79,7 +79,7 @@ pub(super) fn refuse(said: &clap::Error) -> ExitCode {
     };
     // clap repeats arguments as they are, and leaves out what looks like a colour if there is to be none.
     let escapes = std::env::args_os().any(|it| it.to_string_lossy().contains('\u{1b}'));
-    let shown = Shown::painted(color && !escapes, |color| match color {
+    let shown = Sanitised::painted(color && !escapes, |color| match color {
         true => text.ansi().to_string(),
         false => text.to_string(),
     });

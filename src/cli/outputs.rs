@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
 use fencepost::check::{Conclusion, Job, Run};
-use fencepost::report::door::Shown;
 use fencepost::report::files::place;
+use fencepost::report::sanitise::Sanitised;
 use fencepost::report::{github, human, json, junit};
 
 use super::output::{emit, painted};
@@ -194,9 +194,9 @@ impl Outputs {
         &self,
         runs: &[Run],
         conclusion: Conclusion,
-        look: &human::Look,
+        look: &human::ReportOptions,
     ) -> Result<(), Stop> {
-        let plain = human::Look::plain(look.invocation.clone());
+        let plain = human::ReportOptions::plain(look.invocation.clone());
         let mut files = Vec::new();
         for output in &self.0 {
             if let Some(file) = &output.file {
@@ -220,21 +220,23 @@ fn report(
     format: Format,
     runs: &[Run],
     conclusion: Conclusion,
-    look: &human::Look,
-) -> Result<Shown, Stop> {
+    look: &human::ReportOptions,
+) -> Result<Sanitised, Stop> {
     let invocation = &look.invocation;
     let defect = |error: &dyn std::fmt::Display| Stop::Defect(format!("error: {error}"));
     match format {
         Format::Human => Ok(painted(look, |look| human::report(runs, look))),
         Format::Json => json::report(runs, conclusion, invocation)
-            .map(|text| Shown::json(&text))
+            .map(|text| Sanitised::json(&text))
             .map_err(|error| defect(&error)),
         Format::Junit => junit::report(runs, invocation)
-            .map(|text| Shown::plain(&text))
+            .map(|text| Sanitised::plain(&text))
             .map_err(|error| defect(&error)),
         Format::Github => {
             let home = std::env::current_dir().unwrap_or_default();
-            Ok(Shown::annotations(&github::report(runs, &home, invocation)))
+            Ok(Sanitised::annotations(&github::report(
+                runs, &home, invocation,
+            )))
         }
     }
 }

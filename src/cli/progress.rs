@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use fencepost_search::{Limits, Watch};
+use fencepost_search::{Limits, ProgressHandle};
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
 use super::output::is_watched;
@@ -44,7 +44,7 @@ impl Drop for Progress {
     }
 }
 
-fn follow(watch: &Watch, is_over: &AtomicBool) {
+fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     let begin = Instant::now();
     let bar = ProgressBar::no_length();
     if let Ok(style) = ProgressStyle::with_template("{spinner} {msg}") {
@@ -60,7 +60,7 @@ fn follow(watch: &Watch, is_over: &AtomicBool) {
     bar.finish_and_clear();
 }
 
-fn line(watch: &Watch, elapsed: Duration) -> String {
+fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
     let states = watch.states.load(Ordering::Relaxed) as u64;
     let rate = states * 1000
         / u64::try_from(elapsed.as_millis())

@@ -6,10 +6,10 @@ use fencepost::report::{human, schedule as report};
 use fencepost::schedule::catalogue;
 
 use super::Outcome;
+use super::errors::{all_wrong, wrong};
 use super::invocation::invocation;
-use super::mistakes::{all_wrong, wrong};
+use super::model_args::Changes;
 use super::output::{emit, painted, wants_color};
-use super::world_args::Changes;
 
 /// Execute one written schedule and say what it violates
 ///
@@ -38,7 +38,7 @@ impl Run {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(all_wrong)?;
         let ran = file.run(&overrides).map_err(all_wrong)?;
-        let look = human::Look {
+        let look = human::ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };

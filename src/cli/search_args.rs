@@ -8,13 +8,15 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use clap::Args;
-use fencepost::check::{Conclusion, Job, Mistake, Run};
+use fencepost::check::{Conclusion, Job, Run, RuntimeError};
 use fencepost::report::human;
 use fencepost_language::document::read;
 use fencepost_loader::Model;
 use fencepost_search::fast::{Fast, Reductions};
-use fencepost_search::swift::cluster::{Cluster, Team};
-use fencepost_search::{Cause, Engine, Failure, Limits, Reference, Spent, Stock, Task};
+use fencepost_search::parallel::cluster::{Cluster, ClusterSession};
+use fencepost_search::{
+    Cause, Engine, Failure, Limits, Reference, SharedUsage, StaterightBfs, Task,
+};
 use fencepost_semantics::property::PropertySet;
 
 use super::output::complain;
@@ -79,7 +81,7 @@ pub(super) struct Search<'a> {
     limits: Limits,
     /// How many states were found in the worlds that are done.
     found: Cell<usize>,
-    team: Option<Team>,
+    team: Option<ClusterSession>,
 }
 
 impl Search<'_> {
@@ -126,7 +128,7 @@ impl Search<'_> {
             }
             Err(failure) => failure,
         };
-        match Mistake::of(&failure, &job.model) {
+        match RuntimeError::of(&failure, &job.model) {
             Some(mistake) => Ok(Some(Run::mistaken(job, mistake))),
             None => Err(told(&failure, &job.model)),
         }
@@ -249,7 +251,7 @@ impl SearchArgs {
             return Ok(None);
         };
         let wrong = |message: String| Stop::WrongInput(format!("error: {message}"));
-        let text = read::text(file, "the list of hosts").map_err(super::mistakes::wrong)?;
+        let text = read::text(file, "the list of hosts").map_err(super::errors::wrong)?;
         let cluster = Cluster::from_list(&text, process);
         cluster.map(Some).map_err(|failure| wrong(failure.message))
     }
@@ -262,7 +264,7 @@ impl SearchArgs {
             time: self.timeout.map(Duration::from_secs),
             interrupt: Some(Arc::clone(interrupt)),
             watch: Some(Arc::default()),
-            spent: Spent::default(),
+            spent: SharedUsage::default(),
         }
         .begun()
     }
@@ -283,7 +285,7 @@ impl SearchArgs {
     fn engine(&self, threads: usize) -> Box<dyn Engine + Sync> {
         match self.engine {
             Kind::Plain => Box::new(Reference),
-            Kind::Stateright => Box::new(Stock { threads }),
+            Kind::Stateright => Box::new(StaterightBfs { threads }),
             Kind::Fast => Box::new(Fast {
                 threads,
                 ..self.fast()

@@ -2,9 +2,9 @@
 
 use clap::Args;
 use fencepost::check::Conclusion;
-use fencepost::report::door::Shown;
 use fencepost::report::human;
-use fencepost::study::{self, Effort, Section, Untold};
+use fencepost::report::sanitise::Sanitised;
+use fencepost::study::{self, SearchOptions, Section, StudyError};
 use fencepost_search::Limit;
 
 use super::invocation::invocation;
@@ -35,14 +35,14 @@ pub(super) struct Study {
 
 impl Study {
     pub(super) fn run(&self) -> Outcome {
-        let look = human::Look {
+        let look = human::ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };
         let sections = self.sections()?;
         let search = self.search.alone("study")?;
         let limits = search.left();
-        let effort = Effort::new(&search, limits.clone());
+        let effort = SearchOptions::new(&search, limits.clone());
         let mut code = Conclusion::Holds.exit_code();
         for (position, section) in sections.into_iter().enumerate() {
             if position > 0 {
@@ -51,12 +51,12 @@ impl Study {
             let progress = Progress::show(&limits);
             let told = study::tell(section, &look, &effort);
             drop(progress);
-            if let Err(defect @ Untold::Defect(_)) = &told {
+            if let Err(defect @ StudyError::Defect(_)) = &told {
                 return Err(Stop::Defect(defect.to_string()));
             }
             emit(painted(&look, |look| study::heading(section, look)))?;
             match told {
-                Ok(told) => emit(Shown::ours(&told))?,
+                Ok(told) => emit(Sanitised::ours(&told))?,
                 Err(untold) => {
                     emit(&format!("{untold}.\n"))?;
                     code = Conclusion::Unknown.exit_code();
@@ -80,6 +80,9 @@ impl Study {
 }
 
 /// Whether no section after this one can be told either.
-fn is_for_all(untold: &Untold) -> bool {
-    matches!(untold, Untold::CutOff(Limit::Time(_) | Limit::Interrupted))
+fn is_for_all(untold: &StudyError) -> bool {
+    matches!(
+        untold,
+        StudyError::CutOff(Limit::Time(_) | Limit::Interrupted)
+    )
 }

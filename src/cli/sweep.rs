@@ -4,19 +4,19 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
-use fencepost::report::door::Shown;
+use fencepost::report::sanitise::Sanitised;
 use fencepost::sweep::{
-    self, Axis, CellFailure, Effort, Formula, Measured, Plan, Prediction, Target, picture,
+    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, Target, picture,
 };
 use fencepost_search::Limits;
 use fencepost_semantics::property::Property;
 
 use super::check::properties;
-use super::mistakes::{wrong, wrong_plan};
+use super::errors::{wrong, wrong_plan};
+use super::model_args::{WorldArgs, one_model};
 use super::output::{emit, emit_picture, wants_color};
 use super::search_args::{self, Cells, SearchArgs};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
-use super::world_args::{WorldArgs, one_model};
 use super::{Outcome, Stop};
 
 /// Explore every schedule for every value of one or two numbers of a model
@@ -82,17 +82,17 @@ pub(super) struct Sweep {
 }
 
 /// How one of the files is made.
-type Form = fn(&Measured) -> Result<Content, String>;
+type Form = fn(&SweepReport) -> Result<Content, String>;
 
 /// What is in one of the files.
 enum Content {
-    Text(Shown),
+    Text(Sanitised),
     Pixels(Vec<u8>),
 }
 
 impl Content {
     fn text(text: String) -> Content {
-        Content::Text(Shown::plain(&text))
+        Content::Text(Sanitised::plain(&text))
     }
 
     fn bytes(&self) -> &[u8] {
@@ -131,7 +131,7 @@ impl Sweep {
             }
         }
         if !is_shown {
-            emit(Shown::painted(wants_color(), |color| {
+            emit(Sanitised::painted(wants_color(), |color| {
                 sweep::report(&measured, color)
             }))?;
         }
@@ -192,7 +192,7 @@ impl Sweep {
             }),
             (&self.json, |measured| {
                 sweep::json(measured)
-                    .map(|text| Content::Text(Shown::json(&text)))
+                    .map(|text| Content::Text(Sanitised::json(&text)))
                     .map_err(told)
             }),
         ];
@@ -210,9 +210,9 @@ impl Sweep {
         prediction: Option<&Prediction>,
         cells: Cells,
         stop: &Arc<AtomicBool>,
-    ) -> Result<Measured, Stop> {
+    ) -> Result<SweepReport, Stop> {
         let progress = Progress::of(plan.cells());
-        let effort = Effort {
+        let effort = SweepOptions {
             engine: cells.engine.as_ref(),
             limits: cells.limits,
             threads: Some(cells.threads),
@@ -223,7 +223,7 @@ impl Sweep {
         progress.finish();
         let grid = grid.map_err(|wrong| failed(&wrong))?;
         let comparison = prediction.map(|prediction| prediction.compare(&grid));
-        Ok(Measured { grid, comparison })
+        Ok(SweepReport { grid, comparison })
     }
 }
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost::check::{Conclusion, Run};
-use fencepost::report::door::Shown;
-use fencepost::report::{Form, Invocation, files};
+use fencepost::report::sanitise::Sanitised;
+use fencepost::report::{Invocation, TraceFormat, files};
 
 use super::Stop;
 use super::output::{complain, emit};
@@ -48,12 +48,12 @@ pub(super) struct TraceArgs {
 }
 
 fn forms() -> PossibleValuesParser {
-    PossibleValuesParser::new(Form::ALL.iter().map(|form| form.name()))
+    PossibleValuesParser::new(TraceFormat::ALL.iter().map(|form| form.name()))
 }
 
 /// Where counterexamples go, checked before a search that may take long.
 pub(super) struct Destinations {
-    trace: Option<(Form, Target)>,
+    trace: Option<(TraceFormat, Target)>,
     report: Option<PathBuf>,
 }
 
@@ -72,7 +72,10 @@ impl TraceArgs {
             (Some(file), Some(form)) => {
                 let file = PathBuf::from(file);
                 write::check_file(&file)?;
-                Some((form, Target::File(file, is_one || form == Form::Html)))
+                Some((
+                    form,
+                    Target::File(file, is_one || form == TraceFormat::Html),
+                ))
             }
             (Some(file), None) => return Err(unknown_form(file)),
         };
@@ -83,9 +86,12 @@ impl TraceArgs {
         Ok(Destinations { trace, report })
     }
 
-    fn form(&self) -> Result<Option<Form>, Stop> {
-        let named = self.trace_format.as_deref().and_then(Form::from_name);
-        let of_file = || self.trace_out.as_deref().and_then(Form::of_file);
+    fn form(&self) -> Result<Option<TraceFormat>, Stop> {
+        let named = self
+            .trace_format
+            .as_deref()
+            .and_then(TraceFormat::from_name);
+        let of_file = || self.trace_out.as_deref().and_then(TraceFormat::of_file);
         Ok(named.or_else(of_file))
     }
 }
@@ -118,14 +124,14 @@ impl Destinations {
     }
 }
 
-fn print(form: Form, drawn: &[files::File]) -> Result<(), Stop> {
+fn print(form: TraceFormat, drawn: &[files::File]) -> Result<(), Stop> {
     match drawn {
         [] => {
             complain("note: there is no counterexample, so there is nothing to write");
             Ok(())
         }
         [one] => match form {
-            Form::Json | Form::Itf => emit(Shown::json(&one.content)),
+            TraceFormat::Json | TraceFormat::Itf => emit(Sanitised::json(&one.content)),
             _ => emit(&one.content),
         },
         several => Err(Stop::WrongInput(format!(
@@ -139,7 +145,12 @@ fn print(form: Form, drawn: &[files::File]) -> Result<(), Stop> {
 }
 
 /// Writes to the file, or to one beside it for each counterexample.
-fn put(form: Form, file: &Path, as_it_is: bool, drawn: Vec<files::File>) -> Result<(), Stop> {
+fn put(
+    form: TraceFormat,
+    file: &Path,
+    as_it_is: bool,
+    drawn: Vec<files::File>,
+) -> Result<(), Stop> {
     if drawn.is_empty() {
         complain(&format!(
             "note: there is no counterexample, so {} was not written",
@@ -157,13 +168,13 @@ fn put(form: Form, file: &Path, as_it_is: bool, drawn: Vec<files::File>) -> Resu
 }
 
 /// The names of the files without what they end with.
-fn stems(form: Form, files: &[files::File]) -> Vec<String> {
+fn stems(form: TraceFormat, files: &[files::File]) -> Vec<String> {
     let stem = |file: &files::File| file.name.trim_end_matches(form.extension()).to_string();
     files.iter().map(stem).collect()
 }
 
 /// `cex.svg` for `lost-update`: `cex-lost-update.svg`.
-fn beside(form: Form, file: &Path, stem: &str) -> PathBuf {
+fn beside(form: TraceFormat, file: &Path, stem: &str) -> PathBuf {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let end = if name.to_ascii_lowercase().ends_with(form.extension()) {
         name.len() - form.extension().len()
@@ -174,7 +185,7 @@ fn beside(form: Form, file: &Path, stem: &str) -> PathBuf {
 }
 
 fn unknown_form(file: &str) -> Stop {
-    let known = Form::ALL.map(|form| format!("{} for {}", form.extension(), form.name()));
+    let known = TraceFormat::ALL.map(|form| format!("{} for {}", form.extension(), form.name()));
     Stop::WrongInput(format!(
         "error: the name {file:?} does not say which form the counterexample is to have\n  \
          say it with --trace-format, or with the extension: {}",
@@ -194,15 +205,18 @@ mod tests {
     fn the_property_stands_before_the_extension() {
         let beside = |form, file: &str| beside(form, Path::new(file), "lost-update");
         assert_eq!(
-            beside(Form::Svg, "a/b.svg"),
+            beside(TraceFormat::Svg, "a/b.svg"),
             Path::new("a/b-lost-update.svg")
         );
         assert_eq!(
-            beside(Form::Itf, "b.itf.json"),
+            beside(TraceFormat::Itf, "b.itf.json"),
             Path::new("b-lost-update.itf.json")
         );
-        assert_eq!(beside(Form::Svg, "b.x"), Path::new("b-lost-update.x"));
-        assert_eq!(beside(Form::Svg, "b"), Path::new("b-lost-update"));
-        assert_eq!(beside(Form::Svg, ".b"), Path::new(".b-lost-update"));
+        assert_eq!(
+            beside(TraceFormat::Svg, "b.x"),
+            Path::new("b-lost-update.x")
+        );
+        assert_eq!(beside(TraceFormat::Svg, "b"), Path::new("b-lost-update"));
+        assert_eq!(beside(TraceFormat::Svg, ".b"), Path::new(".b-lost-update"));
     }
 }

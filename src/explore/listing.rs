@@ -3,7 +3,7 @@
 use fencepost_loader::Model;
 use fencepost_search::{Counterexample, Outcome, Verdict};
 use fencepost_semantics::property::Property;
-use fencepost_trace::harmless::json_in_html;
+use fencepost_trace::escape::json_in_html;
 use serde::Serialize;
 
 use super::address::fragment;

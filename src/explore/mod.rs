@@ -7,21 +7,21 @@
 //! forwards to a running [`Stateright`]. Inside, `http` is the transport, `routes` checks and dispatches
 //! requests, and `page`, `walk` and `account` make up the timeline.
 
-mod account;
 mod address;
 mod error;
+mod host;
 mod http;
 mod listing;
-mod names;
+mod navigation;
 mod page;
+mod path_view;
 mod routes;
 mod serve;
 mod stateright;
-mod walk;
 
 pub use address::{address, start, stateright_address, stateright_start};
 pub use error::ServeError;
+pub use host::Address;
 pub use listing::{Finding, Listing};
-pub use names::Address;
 pub use serve::Server;
 pub use stateright::Stateright;

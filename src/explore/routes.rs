@@ -3,11 +3,11 @@
 use hyper::{Method, StatusCode, header};
 
 use super::address::STATERIGHT_UI;
+use super::host::Names;
 use super::http::{self, Request, Response};
-use super::names::Names;
+use super::navigation::Walk;
 use super::page;
 use super::stateright::Stateright;
-use super::walk::Walk;
 
 const RUN_TO_COMPLETION: &str = "/.runtocompletion";
 

@@ -5,11 +5,11 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use fencepost_semantics::world::Checked;
+use fencepost_semantics::interpreter::Product;
 
-use super::names::{Address, Names};
+use super::host::{Address, Names};
+use super::navigation::Walk;
 use super::routes::Routes;
-use super::walk::Walk;
 use super::{Listing, ServeError, Stateright, http, page};
 
 /// The Explorer where it listens, before it has anything to show.
@@ -52,7 +52,7 @@ impl Server {
     /// If the operating system refuses the resources to run the server.
     pub fn serve(
         &self,
-        model: Checked,
+        model: Product,
         listing: &Listing,
         stop: &AtomicBool,
     ) -> Result<(), serde_json::Error> {
@@ -75,7 +75,7 @@ impl Server {
 
     fn run(
         &self,
-        model: Checked,
+        model: Product,
         stateright: Option<&Stateright>,
         listing: &Listing,
         stop: &AtomicBool,

@@ -3,11 +3,11 @@
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
-use crate::check::{Row, Run, Standing};
+use crate::check::{Row, Run, Status};
 
 /// Why the finding is no failure under this rule, and how to close it.
 pub(super) fn of_finding(run: &Run, row: &Row) -> Option<&'static str> {
-    let is_finding = matches!(row.standing, Standing::Finding | Standing::Note);
+    let is_finding = matches!(row.standing, Status::Finding | Status::Note);
     advice(row.property, run.job.model.fencing()?).filter(|_| is_finding)
 }
 

@@ -2,9 +2,11 @@
 
 use std::fmt;
 
-use fencepost_language::clocks::{Clock, ClockOf, Rate};
-use fencepost_language::document::words::counted;
-use fencepost_language::program::{Delay, Line, Lost, Machine, PauseOf, Program, ServiceId};
+use fencepost_language::clocks::{Clock, ClockOwner, Rate};
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::{
+    Delay, Instruction, LossKind, Machine, PauseTarget, Program, ServiceId,
+};
 use serde::Serialize;
 
 /// What a verdict assumes. `docs/json.md` describes the fields.
@@ -93,15 +95,16 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
     let mut lines = (0..)
         .take(program.threads.len())
         .flat_map(|it| program.lines_of(it));
-    let sends_read = lines.any(|line| matches!(line, Line::Send(call) if call.service == service && program.send_is_read(call)));
+    let sends_read = lines.any(|line| matches!(line, Instruction::Send(call) if call.service == service && program.send_is_read(call)));
     let mut losses = program.adversary.losses.iter();
     let spares_one = program.services[usize::from(service)].servers > 1
-        && losses
-            .any(|it| it.service == service && it.what != Lost::Nothing && it.budget != Some(0));
+        && losses.any(|it| {
+            it.service == service && it.what != LossKind::Nothing && it.budget != Some(0)
+        });
     let cancels = (0..).zip(&program.threads).any(|(thread, it)| {
-        let waits = |line: &Line| matches!(line, Line::Call(call) if call.service == service && program.callee(call).waits);
+        let waits = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits);
         let mut siblings = program.siblings(thread).flat_map(|other| program.lines_of(other));
-        program.lines_of(thread).any(waits) && siblings.any(|line| *line == Line::StopThread(it.number))
+        program.lines_of(thread).any(waits) && siblings.any(|line| *line == Instruction::StopThread(it.number))
     });
     let rules = [
         (sends_read, " and `send` counts as a read"),
@@ -145,9 +148,9 @@ fn faults_off(program: &Program) -> Vec<String> {
             "restarts",
             machines(program, |machine| adversary.can_restart(machine)),
         ),
-        ("lost requests", operations(program, Lost::Request)),
-        ("lost answers", operations(program, Lost::Answer)),
-        ("duplicates", operations(program, Lost::Nothing)),
+        ("lost requests", operations(program, LossKind::Request)),
+        ("lost answers", operations(program, LossKind::Answer)),
+        ("duplicates", operations(program, LossKind::Nothing)),
         ("reordering", reordering.collect()),
         ("partitions", machines(program, can_be_cut_off)),
     ];
@@ -181,8 +184,8 @@ fn pauses(program: &Program) -> Vec<Target> {
         .flat_map(|client| client.threads.clone());
     let target = |thread| {
         let scopes = [
-            PauseOf::Thread(thread),
-            PauseOf::Node(program.node_of(thread)),
+            PauseTarget::Thread(thread),
+            PauseTarget::Node(program.node_of(thread)),
         ];
         let mut rules = program.adversary.pauses.iter();
         let is_on =
@@ -204,7 +207,7 @@ fn machines(program: &Program, is_on: impl Fn(Machine) -> bool) -> Vec<Target> {
 }
 
 /// The operations of each service that has this message fault, and the other services as a whole.
-fn operations(program: &Program, fault: Lost) -> Vec<Target> {
+fn operations(program: &Program, fault: LossKind) -> Vec<Target> {
     let mut targets = Vec::new();
     for (id, service) in (0..).zip(&program.services) {
         let rules = program.adversary.losses.iter();
@@ -230,7 +233,7 @@ fn clock_faults(program: &Program) -> [(&'static str, Vec<Target>); 3] {
     let targets = |is_on: &dyn Fn(u8, &Clock) -> bool| {
         machines(program, |machine| {
             let is_own = |clock: &Clock| match machine {
-                Machine::Node(node) => clock.of == ClockOf::Node(node),
+                Machine::Node(node) => clock.of == ClockOwner::Node(node),
                 Machine::Server(service, _) => clock.of.is_of(service),
             };
             (0..=u8::MAX)

@@ -2,7 +2,7 @@
 
 use fencepost_language::document::Override;
 use fencepost_search::Counterexample;
-use fencepost_trace::{About, Trace, words};
+use fencepost_trace::{Metadata, Trace, explanation};
 
 use super::Invocation;
 use crate::check::{Row, Run};
@@ -45,14 +45,14 @@ impl<'a> Case<'a> {
     /// What went wrong, in words.
     #[must_use]
     pub fn explanation(&self) -> String {
-        words::explain(&self.trace, self.row.property)
+        explanation::explain(&self.trace, self.row.property)
     }
 
     /// Where it comes from.
     #[must_use]
-    pub fn about(&self, invocation: &Invocation) -> About {
+    pub fn about(&self, invocation: &Invocation) -> Metadata {
         let job = &self.run.job;
-        About {
+        Metadata {
             model: job.name.clone(),
             variant: job.variant.clone(),
             set: job.overrides.iter().map(Override::argument).collect(),

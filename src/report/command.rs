@@ -2,7 +2,7 @@
 
 use fencepost_language::document::Override;
 use fencepost_semantics::property::Property;
-use fencepost_trace::harmless::printable;
+use fencepost_trace::escape::printable;
 
 use crate::check::Job;
 

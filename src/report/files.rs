@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use super::stems::stems;
-use super::{Case, Form, Invocation, form, html, json};
+use super::file_names::stems;
+use super::{Case, Invocation, TraceFormat, html, json, trace_format};
 use crate::check::{Conclusion, Run};
 
 /// The page of a report.
@@ -56,7 +56,10 @@ pub fn everything(
             content: json::report(runs, conclusion, invocation)?,
         },
     ];
-    for form in Form::ALL.into_iter().filter(|form| *form != Form::Html) {
+    for form in TraceFormat::ALL
+        .into_iter()
+        .filter(|form| *form != TraceFormat::Html)
+    {
         files.extend(in_form(form, runs, invocation)?);
     }
     Ok(files)
@@ -66,8 +69,12 @@ pub fn everything(
 ///
 /// # Errors
 /// If the JSON library refuses a value, which none of ours gives it reason to.
-pub fn in_form(form: Form, runs: &[Run], invocation: &Invocation) -> serde_json::Result<Vec<File>> {
-    if form == Form::Html {
+pub fn in_form(
+    form: TraceFormat,
+    runs: &[Run],
+    invocation: &Invocation,
+) -> serde_json::Result<Vec<File>> {
+    if form == TraceFormat::Html {
         let content = html::page(runs, invocation)?;
         let name = PAGE.to_string();
         return Ok(vec![File { name, content }]);
@@ -75,7 +82,7 @@ pub fn in_form(form: Form, runs: &[Run], invocation: &Invocation) -> serde_json:
     let file = |(run, row): (&Run, _), stem: String| {
         let case = Case::of(run, row)?;
         let name = format!("{stem}{}", form.extension());
-        Some(form::draw(form, &case, invocation).map(|content| File { name, content }))
+        Some(trace_format::draw(form, &case, invocation).map(|content| File { name, content }))
     };
     let mut files = Vec::new();
     for (run, names) in runs.iter().zip(stems(runs)) {

@@ -1,13 +1,13 @@
 //! A counterexample as a person reads it: the timeline, the same in words, and how to see it again.
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_search::{Counterexample, Verdict};
-use fencepost_trace::{Trace, timeline, words};
+use fencepost_trace::{Trace, explanation, timeline};
 
 use super::advice;
-use super::look::{Look, WIDTH, ruled, wrapped};
-use super::paint::Paint;
-use crate::check::{Row, Run, Standing};
+use super::colour::Paint;
+use super::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::check::{Row, Run, Status};
 use crate::explore;
 
 /// The path that shows the verdict of this row, as a timeline and in words, without what leads back to
@@ -15,13 +15,13 @@ use crate::explore;
 pub(super) fn story(run: &Run, row: &Row) -> Option<String> {
     let trace = replayed(run, row)?;
     let drawing = timeline::draw(&trace, row.property, timeline::Style::default());
-    let words = wrapped(&words::explain(&trace, row.property), "", "");
+    let words = wrapped(&explanation::explain(&trace, row.property), "", "");
     Some(format!("{drawing}\n{words}\n"))
 }
 
 /// The path that shows the verdict of this row, in words; `None` if no path does.
 pub(super) fn explanation(run: &Run, row: &Row) -> Option<String> {
-    replayed(run, row).map(|trace| words::explain(&trace, row.property))
+    replayed(run, row).map(|trace| explanation::explain(&trace, row.property))
 }
 
 fn replayed(run: &Run, row: &Row) -> Option<Trace> {
@@ -30,7 +30,12 @@ fn replayed(run: &Run, row: &Row) -> Option<Trace> {
 }
 
 /// A violation in full. A note is told in words only, unless it was asked for by name.
-pub(super) fn finding(run: &Run, row: &Row, found: &Counterexample, look: &Look) -> String {
+pub(super) fn finding(
+    run: &Run,
+    row: &Row,
+    found: &Counterexample,
+    look: &ReportOptions,
+) -> String {
     if !is_drawn(run, row) {
         return note(run, row, found, look);
     }
@@ -39,12 +44,12 @@ pub(super) fn finding(run: &Run, row: &Row, found: &Counterexample, look: &Look)
 
 /// Whether there is a timeline of it.
 fn is_drawn(run: &Run, row: &Row) -> bool {
-    row.standing != Standing::Note || run.job.asked_by_name
+    row.standing != Status::Note || run.job.asked_by_name
 }
 
-fn note(run: &Run, row: &Row, found: &Counterexample, look: &Look) -> String {
+fn note(run: &Run, row: &Row, found: &Counterexample, look: &ReportOptions) -> String {
     let trace = run.trace(found);
-    let story = words::explain(&trace, row.property);
+    let story = explanation::explain(&trace, row.property);
     let command = look.invocation.check(&run.job, row.property);
     let heading = heading(
         row,
@@ -64,7 +69,12 @@ fn note(run: &Run, row: &Row, found: &Counterexample, look: &Look) -> String {
 }
 
 /// A counterexample in full: how it looks, what goes wrong in it, and how to get at it again.
-pub(super) fn counterexample(run: &Run, row: &Row, found: &Counterexample, look: &Look) -> String {
+pub(super) fn counterexample(
+    run: &Run,
+    row: &Row,
+    found: &Counterexample,
+    look: &ReportOptions,
+) -> String {
     let trace = run.trace(found);
     let style = timeline::Style {
         width: WIDTH,
@@ -73,7 +83,7 @@ pub(super) fn counterexample(run: &Run, row: &Row, found: &Counterexample, look:
     };
     let heading = heading(row, &title(run, row, &trace), look);
     let drawing = timeline::draw(&trace, row.property, style);
-    let story = wrapped(&words::explain(&trace, row.property), "", "");
+    let story = wrapped(&explanation::explain(&trace, row.property), "", "");
     let again = look.invocation.check(&run.job, row.property);
     let browse = look.invocation.explore(&run.job);
     let stateright = explore::stateright_address(look.invocation.explorer, found);
@@ -109,11 +119,11 @@ fn is_first(run: &Run, row: &Row) -> bool {
     first.is_some_and(|(_, first)| first.property == row.property)
 }
 
-fn heading(row: &Row, title: &str, look: &Look) -> String {
+fn heading(row: &Row, title: &str, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let heading = ruled(title);
     match row.standing {
-        Standing::Finding | Standing::Note => paint.note(&heading),
+        Status::Finding | Status::Note => paint.note(&heading),
         _ => paint.bad(&heading),
     }
 }

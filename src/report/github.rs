@@ -4,11 +4,11 @@
 use std::path::{Component, Path, PathBuf};
 
 use fencepost_loader::path_of;
-use fencepost_trace::harmless::printable;
+use fencepost_trace::escape::printable;
 
 use super::verdict::said;
 use super::{Invocation, finding};
-use crate::check::{Row, Run, Standing};
+use crate::check::{Row, Run, Status};
 
 /// The annotations on a whole check: an error for everything that fails it, a warning for what is
 /// unknown or newer than the file format, and nothing for the rest.
@@ -60,10 +60,10 @@ fn mistake(run: &Run, home: &Path) -> Option<String> {
 
 fn annotation(run: &Run, row: &Row, home: &Path, invocation: &Invocation) -> Option<String> {
     let command = match row.standing {
-        Standing::Violated | Standing::Unexpected(_) | Standing::NoExpectation => "error",
-        Standing::Unknown => "warning",
-        Standing::Note if run.is_warning(row) => "warning",
-        Standing::Good | Standing::Finding | Standing::Note => return None,
+        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => "error",
+        Status::Unknown => "warning",
+        Status::Note if run.is_warning(row) => "warning",
+        Status::Good | Status::Finding | Status::Note => return None,
     };
     let (line, column) = place(run, row);
     let file = path_from(home, path_of(&run.job.origin));
@@ -80,7 +80,7 @@ fn annotation(run: &Run, row: &Row, home: &Path, invocation: &Invocation) -> Opt
 /// Where the expectation stands that was not met, or else the world that the verdict is about.
 fn place(run: &Run, row: &Row) -> (usize, usize) {
     match row.standing {
-        Standing::Unexpected(expected) => (expected.line, expected.column),
+        Status::Unexpected(expected) => (expected.line, expected.column),
         _ => (run.job.line, run.job.column),
     }
 }

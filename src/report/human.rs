@@ -5,31 +5,31 @@ use std::fmt::Write as _;
 
 use super::assumptions::Assumptions;
 use super::finding::{counterexample, finding};
-pub use super::look::Look;
-use fencepost_language::document::words::{counted, grouped, listed};
+pub use super::options::ReportOptions;
+use fencepost_language::document::wording::{counted, grouped, listed};
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure, Verdict};
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::Checked;
-use fencepost_trace::harmless::printable;
+use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital, describe_event};
 
-use super::look::wrapped;
-use super::paint::Paint;
-use super::{remedies, untaken, verdict, warning};
-use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
+use super::colour::Paint;
+use super::options::wrapped;
+use super::{coverage, remedies, verdict, warning};
+use crate::check::{Conclusion, PassCriterion, Row, Run, RuntimeError, Status};
 use crate::explore;
 
 /// The report on one run. Runs of a whole model file are told briefly, and in full only where they
 /// are not as expected.
 #[must_use]
-pub fn run(run: &Run, look: &Look) -> String {
+pub fn run(run: &Run, look: &ReportOptions) -> String {
     if let Some(mistake) = &run.mistake {
         return mistaken(run, mistake, look);
     }
     let (mut text, indent) = match run.job.judge {
-        Judge::Expectations(_) => (expected_world(run, look), "    "),
-        Judge::Properties { .. } => (one_world(run, look), ""),
+        PassCriterion::Expectations(_) => (expected_world(run, look), "    "),
+        PassCriterion::Properties { .. } => (one_world(run, look), ""),
     };
     if let Some(message) = run.empty_check() {
         let message = wrapped(&format!("error: {message}"), indent, indent);
@@ -40,7 +40,7 @@ pub fn run(run: &Run, look: &Look) -> String {
 
 /// The whole report at once.
 #[must_use]
-pub fn report(runs: &[Run], look: &Look) -> String {
+pub fn report(runs: &[Run], look: &ReportOptions) -> String {
     let mut text = String::new();
     for (position, run) in runs.iter().enumerate() {
         let before = position.checked_sub(1).map(|before| &runs[before]);
@@ -51,7 +51,7 @@ pub fn report(runs: &[Run], look: &Look) -> String {
 
 /// The report on a run after that of another, with a heading if it is the first of its model.
 #[must_use]
-pub fn next_run(run: &Run, before: Option<&Run>, look: &Look) -> String {
+pub fn next_run(run: &Run, before: Option<&Run>, look: &ReportOptions) -> String {
     let same_model = before.is_some_and(|before| before.job.origin == run.job.origin);
     let gap = if before.is_some() && !same_model {
         "\n"
@@ -68,8 +68,8 @@ pub fn next_run(run: &Run, before: Option<&Run>, look: &Look) -> String {
 
 /// The line that introduces the runs of a model file that are held against expectations.
 #[must_use]
-pub fn model_heading(run: &Run, look: &Look) -> String {
-    if matches!(run.job.judge, Judge::Properties { .. }) {
+pub fn model_heading(run: &Run, look: &ReportOptions) -> String {
+    if matches!(run.job.judge, PassCriterion::Properties { .. }) {
         return String::new();
     }
     let paint = Paint { color: look.color };
@@ -82,11 +82,11 @@ pub fn model_heading(run: &Run, look: &Look) -> String {
 
 /// The line that ends a check of model files.
 #[must_use]
-pub fn summary(runs: &[Run], look: &Look) -> String {
+pub fn summary(runs: &[Run], look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let held: Vec<_> = runs
         .iter()
-        .filter(|run| matches!(run.job.judge, Judge::Expectations(_)))
+        .filter(|run| matches!(run.job.judge, PassCriterion::Expectations(_)))
         .collect();
     if held.is_empty() {
         return decided(runs);
@@ -110,7 +110,7 @@ pub fn summary(runs: &[Run], look: &Look) -> String {
 /// Which properties decide that a check fails in which the properties decide.
 fn decided(runs: &[Run]) -> String {
     let rows = runs.iter().flat_map(|run| &run.rows);
-    let violated = rows.filter(|row| row.standing == Standing::Violated);
+    let violated = rows.filter(|row| row.standing == Status::Violated);
     let names: Vec<&str> = violated.map(|row| row.property.name()).collect();
     if names.is_empty() {
         return String::new();
@@ -120,7 +120,7 @@ fn decided(runs: &[Run]) -> String {
 }
 
 /// How many verdicts are as expected.
-fn of_verdicts(held: &[&Run], look: &Look) -> String {
+fn of_verdicts(held: &[&Run], look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let rows = || held.iter().flat_map(|run| &run.rows);
     let warnings = held
@@ -129,9 +129,7 @@ fn of_verdicts(held: &[&Run], look: &Look) -> String {
         .count();
     let verdicts = rows().count() - warnings;
     let wrong = rows().filter(|row| is_wrong(row.standing)).count();
-    let unknown = rows()
-        .filter(|row| row.standing == Standing::Unknown)
-        .count();
+    let unknown = rows().filter(|row| row.standing == Status::Unknown).count();
     let of = format!(
         "{} in {}",
         counted(verdicts, "verdict"),
@@ -177,7 +175,7 @@ fn are(number: usize) -> &'static str {
 
 /// What `explore` says once the page can be opened.
 #[must_use]
-pub fn exploring(run: &Run, look: &Look) -> String {
+pub fn exploring(run: &Run, look: &ReportOptions) -> String {
     let addr = look.invocation.explorer;
     let mut text = format!(
         "Open {} in a browser. Ctrl-C ends it.\n",
@@ -208,7 +206,7 @@ pub fn failure(failure: &Failure, model: &Model) -> String {
             failure.message,
             path(failure, model).join(", ")
         ),
-        _ => match Mistake::of(failure, model) {
+        _ => match RuntimeError::of(failure, model) {
             Some(mistake) => mistake.render(false),
             None => format!("error: {failure}"),
         },
@@ -216,15 +214,15 @@ pub fn failure(failure: &Failure, model: &Model) -> String {
 }
 
 /// A world whose model makes a mistake: nothing is known of its properties.
-fn mistaken(run: &Run, mistake: &Mistake, look: &Look) -> String {
+fn mistaken(run: &Run, mistake: &RuntimeError, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let heading = match run.job.judge {
-        Judge::Expectations(_) => {
+        PassCriterion::Expectations(_) => {
             let variant = run.job.variant.as_deref().unwrap_or("as written");
             let variant = paint.strong(&printable(variant));
             format!("  {variant}: {}", paint.bad("A MISTAKE OF THE MODEL"))
         }
-        Judge::Properties { .. } => paint.strong(&title(run)),
+        PassCriterion::Properties { .. } => paint.strong(&title(run)),
     };
     format!("{heading}\n\n{}\n", mistake.render(look.color))
 }
@@ -238,7 +236,7 @@ fn title(run: &Run) -> String {
 
 /// The events that led there, in words.
 fn path(failure: &Failure, model: &Model) -> Vec<String> {
-    let checked = Checked::new(&model.program, PropertySet::EMPTY);
+    let checked = Product::new(&model.program, PropertySet::EMPTY);
     let trace = Trace::of_choices(&checked, &failure.choices, None);
     (0..trace.steps.len())
         .map(|position| describe_event(&trace, position))
@@ -246,7 +244,7 @@ fn path(failure: &Failure, model: &Model) -> Vec<String> {
 }
 
 /// How to see a schedule, for somebody who has only seen verdicts.
-fn how_to_see_one(held: &[&Run], look: &Look) -> String {
+fn how_to_see_one(held: &[&Run], look: &ReportOptions) -> String {
     let shown = held.iter().find_map(|run| {
         let row = run
             .rows
@@ -259,11 +257,11 @@ fn how_to_see_one(held: &[&Run], look: &Look) -> String {
     })
 }
 
-fn is_wrong(standing: Standing) -> bool {
-    matches!(standing, Standing::Unexpected(_) | Standing::NoExpectation)
+fn is_wrong(standing: Status) -> bool {
+    matches!(standing, Status::Unexpected(_) | Status::NoExpectation)
 }
 
-fn expected_world(run: &Run, look: &Look) -> String {
+fn expected_world(run: &Run, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let mut text = String::new();
     let variant = run.job.variant.as_deref().unwrap_or("as written");
@@ -312,8 +310,7 @@ fn expected_world(run: &Run, look: &Look) -> String {
             wrapped(&format!("unknown because {reason}"), "    ", "      ")
         );
     }
-    if run.outcome.cut_off.is_none() && run.rows.iter().any(|row| row.standing == Standing::Unknown)
-    {
+    if run.outcome.cut_off.is_none() && run.rows.iter().any(|row| row.standing == Status::Unknown) {
         text.push_str("    to accept this, expect \"unknown\" in the variant\n");
     }
     for row in &run.rows {
@@ -323,8 +320,8 @@ fn expected_world(run: &Run, look: &Look) -> String {
 }
 
 /// What the variant would have to expect, ready to be pasted, if it leaves anything out.
-fn missing_expectations(run: &Run, look: &Look) -> String {
-    let is_missing = |row: &&Row| row.standing == Standing::NoExpectation;
+fn missing_expectations(run: &Run, look: &ReportOptions) -> String {
+    let is_missing = |row: &&Row| row.standing == Status::NoExpectation;
     let missing = run.rows.iter().filter(is_missing).count();
     if missing == 0 {
         return String::new();
@@ -367,16 +364,16 @@ fn named(word: &str, rows: &[&Row]) -> String {
 }
 
 /// What was expected instead, and the counterexample if there is one.
-fn disappointment(run: &Run, row: &Row, look: &Look) -> String {
+fn disappointment(run: &Run, row: &Row, look: &ReportOptions) -> String {
     let origin = printable(&run.job.origin);
     let paint = Paint { color: look.color };
     let mut text = match row.standing {
-        Standing::Unexpected(expected) => {
+        Status::Unexpected(expected) => {
             let said = format!("{origin}:{}: {}", expected.line, verdict::said(run, row));
             format!("    {}\n", paint.bad(&wrapped(&said, "", "    ")))
         }
         // What would have to be expected is said once, for all of them.
-        Standing::NoExpectation => String::new(),
+        Status::NoExpectation => String::new(),
         _ => return String::new(),
     };
     if let Some(found) = row.verdict.counterexample() {
@@ -385,7 +382,7 @@ fn disappointment(run: &Run, row: &Row, look: &Look) -> String {
     text
 }
 
-fn one_world(run: &Run, look: &Look) -> String {
+fn one_world(run: &Run, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let mut text = String::new();
     let _ = writeln!(text, "{}", paint.strong(&title(run)));
@@ -408,16 +405,14 @@ fn one_world(run: &Run, look: &Look) -> String {
 }
 
 /// One property: its name, the verdict, and what that means.
-fn verdict_line(run: &Run, row: &Row, look: &Look) -> String {
+fn verdict_line(run: &Run, row: &Row, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let name = format!("{:<18}", row.property.name());
     let padded = format!("{:<21}", row.verdict.word());
     let word = match row.standing {
-        Standing::Good => paint.good(&padded),
-        Standing::Violated | Standing::Unexpected(_) | Standing::NoExpectation => {
-            paint.bad(&padded)
-        }
-        Standing::Finding | Standing::Note | Standing::Unknown => paint.note(&padded),
+        Status::Good => paint.good(&padded),
+        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => paint.bad(&padded),
+        Status::Finding | Status::Note | Status::Unknown => paint.note(&padded),
     };
     verdict_columns(&name, &word, &meaning(run, row))
 }
@@ -452,7 +447,7 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
                 None => promise.to_string(),
             }
         }
-        Verdict::Violated(_) if row.standing == Standing::Finding => {
+        Verdict::Violated(_) if row.standing == Status::Finding => {
             format!(
                 "{} (beyond what this rule promises)",
                 row.property.violation()
@@ -469,7 +464,7 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
 
 /// What the search never took.
 fn never_taken(run: &Run) -> String {
-    let lines = untaken::lines(run);
+    let lines = coverage::lines(run);
     if lines.is_empty() {
         return String::new();
     }

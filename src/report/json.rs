@@ -5,8 +5,8 @@ use fencepost_trace::view::{self, LeaseView, StepView};
 use serde::Serialize;
 
 use super::assumptions::Assumptions;
-use super::{Case, Invocation, untaken, warning};
-use crate::check::{Conclusion, Judge, Mistake, Row, Run, Standing};
+use super::{Case, Invocation, coverage, warning};
+use crate::check::{Conclusion, PassCriterion, Row, Run, RuntimeError, Status};
 use crate::explore;
 
 /// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
@@ -120,8 +120,8 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
         bounds: run.outcome.bounds(&run.job.model),
         assumptions: Assumptions::of(&run.job.model.program),
         judged_by: match run.job.judge {
-            Judge::Expectations(_) => "expectations",
-            Judge::Properties { .. } => "properties",
+            PassCriterion::Expectations(_) => "expectations",
+            PassCriterion::Properties { .. } => "properties",
         },
         states: outcome.states,
         transitions: outcome.transitions,
@@ -131,7 +131,7 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
         cut_off: outcome.cut_off.map(|limit| limit.to_string()),
         mistake: run.mistake.as_ref().map(mistake_view),
         empty_check: run.empty_check(),
-        never_taken: untaken::lines(run),
+        never_taken: coverage::lines(run),
         properties: run
             .rows
             .iter()
@@ -140,7 +140,7 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
     }
 }
 
-fn mistake_view(mistake: &Mistake) -> MistakeView<'_> {
+fn mistake_view(mistake: &RuntimeError) -> MistakeView<'_> {
     let place = mistake.error.line_and_column();
     MistakeView {
         message: mistake.error.title(),
@@ -154,8 +154,8 @@ fn mistake_view(mistake: &Mistake) -> MistakeView<'_> {
 fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> PropertyView<'a> {
     let property = row.property;
     let expected = match &run.job.judge {
-        Judge::Expectations(expected) => expected.get(&property),
-        Judge::Properties { .. } => None,
+        PassCriterion::Expectations(expected) => expected.get(&property),
+        PassCriterion::Properties { .. } => None,
     };
     PropertyView {
         name: property.name(),
@@ -170,7 +170,7 @@ fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> Pro
         expected: expected
             .map(|expected| expected.verdict.word())
             .or_else(|| {
-                (matches!(run.job.judge, Judge::Expectations(_))
+                (matches!(run.job.judge, PassCriterion::Expectations(_))
                     && run.job.model.expected_unknown.contains(property))
                 .then_some("unknown")
             }),
@@ -187,15 +187,15 @@ fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> Pro
     }
 }
 
-fn standing(standing: Standing) -> &'static str {
+fn standing(standing: Status) -> &'static str {
     match standing {
-        Standing::Good => "good",
-        Standing::Violated => "violated",
-        Standing::Finding => "finding",
-        Standing::Note => "note",
-        Standing::Unknown => "unknown",
-        Standing::Unexpected(_) => "unexpected",
-        Standing::NoExpectation => "no-expectation",
+        Status::Good => "good",
+        Status::Violated => "violated",
+        Status::Finding => "finding",
+        Status::Note => "note",
+        Status::Unknown => "unknown",
+        Status::Unexpected(_) => "unexpected",
+        Status::NoExpectation => "no-expectation",
     }
 }
 

@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
-use fencepost_trace::harmless::printable;
+use fencepost_trace::escape::printable;
 use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
 use super::verdict::said;
 use super::{Invocation, finding, wrapped};
-use crate::check::{Mistake, Row, Run, Standing};
+use crate::check::{Row, Run, RuntimeError, Status};
 
 /// The report on a whole check, with a line break at its end.
 ///
@@ -54,7 +54,7 @@ fn empty_check(run: &Run) -> Option<TestCase> {
 }
 
 /// A world whose model makes a mistake has one case, which says so.
-fn mistaken(run: &Run, mistake: &Mistake) -> TestCase {
+fn mistaken(run: &Run, mistake: &RuntimeError) -> TestCase {
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
     status.set_type("mistake");
     status.set_message(clean(mistake.error.title()));
@@ -99,11 +99,9 @@ fn world_name(run: &Run) -> String {
 
 fn status(run: &Run, row: &Row, invocation: &Invocation) -> TestCaseStatus {
     let kind = match row.standing {
-        Standing::Good | Standing::Finding | Standing::Note => return TestCaseStatus::success(),
-        Standing::Violated | Standing::Unexpected(_) | Standing::NoExpectation => {
-            NonSuccessKind::Failure
-        }
-        Standing::Unknown => NonSuccessKind::Error,
+        Status::Good | Status::Finding | Status::Note => return TestCaseStatus::success(),
+        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => NonSuccessKind::Failure,
+        Status::Unknown => NonSuccessKind::Error,
     };
     let mut status = TestCaseStatus::non_success(kind);
     status.set_type(row.verdict.word());
@@ -115,8 +113,8 @@ fn status(run: &Run, row: &Row, invocation: &Invocation) -> TestCaseStatus {
 /// Where, which world, the timeline and what went wrong, and how to see it again.
 fn details(run: &Run, row: &Row, invocation: &Invocation) -> String {
     let line = match row.standing {
-        Standing::Unexpected(expected) => format!(":{}", expected.line),
-        Standing::NoExpectation => format!(":{}", run.job.line),
+        Status::Unexpected(expected) => format!(":{}", expected.line),
+        Status::NoExpectation => format!(":{}", run.job.line),
         _ => String::new(),
     };
     let story = finding::story(run, row).map(|story| format!("\n{story}"));

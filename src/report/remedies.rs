@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_semantics::property::Property;
-use fencepost_trace::harmless::printable;
+use fencepost_trace::escape::printable;
 
-use super::look::wrapped;
-use crate::check::{Known, Remedy, Run};
+use super::options::wrapped;
+use crate::check::{Remedy, Run, VariantVerdicts};
 
 /// For each variant with violations, what closes them, and what nothing closes; nothing if variants of
 /// several models were checked, or only one.
@@ -15,7 +15,7 @@ pub(super) fn section(runs: &[&Run]) -> String {
     if runs.len() < 2 || !of_one_model {
         return String::new();
     }
-    let known: Vec<_> = runs.iter().map(|run| Known::found(run)).collect();
+    let known: Vec<_> = runs.iter().map(|run| VariantVerdicts::found(run)).collect();
     let mut closed = String::new();
     let mut open: BTreeMap<Property, usize> = BTreeMap::new();
     for (run, of) in runs.iter().zip(&known) {
@@ -37,7 +37,10 @@ pub(super) fn section(runs: &[&Run]) -> String {
 }
 
 /// The violated properties, by what closes them.
-fn by_ways(of: &Known, others: &[Known]) -> BTreeMap<Vec<Remedy>, Vec<Property>> {
+fn by_ways(
+    of: &VariantVerdicts,
+    others: &[VariantVerdicts],
+) -> BTreeMap<Vec<Remedy>, Vec<Property>> {
     let mut by_ways: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for property in of.violated.iter() {
         let ways = of.remedies(property, others);

@@ -5,14 +5,14 @@ use std::fmt::Write as _;
 
 use fencepost_language::document::{Override, SpecError};
 use fencepost_semantics::property::Property;
-use fencepost_trace::{timeline, words};
+use fencepost_trace::{explanation, timeline};
 
 use super::Invocation;
 use super::advice::advice;
+use super::colour::Paint;
 use super::human::verdict_columns;
-use super::look::{Look, WIDTH, ruled, wrapped};
-use super::paint::Paint;
-use crate::schedule::{Ran, ScheduleFile};
+use super::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::schedule::{Execution, ScheduleFile};
 
 /// The command that explores every schedule of the model in which this one was run; `overrides` are what the
 /// command line changes.
@@ -22,7 +22,7 @@ use crate::schedule::{Ran, ScheduleFile};
 pub fn search(
     file: &ScheduleFile,
     overrides: &[Override],
-    ran: &Ran,
+    ran: &Execution,
     invocation: &Invocation,
 ) -> Result<String, SpecError> {
     let changes = whole(file.overrides(overrides)?, ran);
@@ -32,7 +32,13 @@ pub fn search(
 /// The report on one run. `name` is what the command line calls the schedule; `search` is the command that
 /// explores all others.
 #[must_use]
-pub fn run(name: &str, file: &ScheduleFile, search: &str, ran: &Ran, look: &Look) -> String {
+pub fn run(
+    name: &str,
+    file: &ScheduleFile,
+    search: &str,
+    ran: &Execution,
+    look: &ReportOptions,
+) -> String {
     format!(
         "{}\n{}\nThe value at the end is {}.\n\n{}{}\n{}\n\n  {search}\n",
         heading(name, file, ran, look),
@@ -49,7 +55,7 @@ const CLAIM: &str = "This is one schedule. A violation on it is real; that somet
                      on it proves nothing about any other schedule. To explore them all:";
 
 /// The changes, the fencing rule among them: a model checked without any is checked in all its variants.
-fn whole(mut overrides: Vec<Override>, ran: &Ran) -> Vec<Override> {
+fn whole(mut overrides: Vec<Override>, ran: &Execution) -> Vec<Override> {
     let key = "resource.fencing";
     if let Some(fencing) = ran.model.fencing()
         && !overrides.iter().any(|set| set.argument().starts_with(key))
@@ -59,7 +65,7 @@ fn whole(mut overrides: Vec<Override>, ran: &Ran) -> Vec<Override> {
     overrides
 }
 
-fn heading(name: &str, file: &ScheduleFile, ran: &Ran, look: &Look) -> String {
+fn heading(name: &str, file: &ScheduleFile, ran: &Execution, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let mut text = format!("{}\n", paint.strong(&format!("{name}, a written schedule")));
     for line in [&file.summary, &file.source].into_iter().flatten() {
@@ -70,7 +76,7 @@ fn heading(name: &str, file: &ScheduleFile, ran: &Ran, look: &Look) -> String {
     text
 }
 
-fn drawing(ran: &Ran, look: &Look) -> String {
+fn drawing(ran: &Execution, look: &ReportOptions) -> String {
     let style = timeline::Style {
         width: WIDTH,
         color: look.color,
@@ -79,12 +85,12 @@ fn drawing(ran: &Ran, look: &Look) -> String {
     timeline::draw_marked(&ran.trace, ran.violations(), style)
 }
 
-fn verdicts(ran: &Ran, look: &Look) -> String {
+fn verdicts(ran: &Execution, look: &ReportOptions) -> String {
     let asked = ran.asked.iter();
     asked.map(|property| verdict(ran, property, look)).collect()
 }
 
-fn verdict(ran: &Ran, property: Property, look: &Look) -> String {
+fn verdict(ran: &Execution, property: Property, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let name = format!("{:<18}", property.name());
     let Some(tick) = ran.violated_at(property).first().copied() else {
@@ -111,7 +117,7 @@ fn verdict(ran: &Ran, property: Property, look: &Look) -> String {
 }
 
 /// How the run violates what it violates, in words: one story for all that happens in the same tick.
-fn stories(ran: &Ran, look: &Look) -> String {
+fn stories(ran: &Execution, look: &ReportOptions) -> String {
     let mut by_tick: BTreeMap<u64, Vec<Property>> = BTreeMap::new();
     for property in ran.violations().iter() {
         if let Some(tick) = ran.violated_at(property).first() {
@@ -125,7 +131,7 @@ fn stories(ran: &Ran, look: &Look) -> String {
 }
 
 /// The story of the first of these properties, which stands for all of them.
-fn story(ran: &Ran, properties: &[Property], look: &Look) -> String {
+fn story(ran: &Execution, properties: &[Property], look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let deciding = ran.deciding_violations();
     let decides = properties
@@ -139,7 +145,9 @@ fn story(ran: &Ran, properties: &[Property], look: &Look) -> String {
         paint.note(&title)
     };
     let first = properties.first().copied();
-    let story = first.map_or(String::new(), |first| words::explain(&ran.trace, first));
+    let story = first.map_or(String::new(), |first| {
+        explanation::explain(&ran.trace, first)
+    });
     let advice = first
         .and_then(|first| advice(first, ran.model.fencing()?))
         .filter(|_| !decides)

@@ -1,7 +1,7 @@
 //! A verdict in one sentence, the same in every report.
 
 use super::warning;
-use crate::check::{Row, Run, Standing};
+use crate::check::{Row, Run, Status};
 
 /// What became of the property, and why that is no success if it is none. No full stop.
 pub(super) fn said(run: &Run, row: &Row) -> String {
@@ -11,21 +11,21 @@ pub(super) fn said(run: &Run, row: &Row) -> String {
     let name = row.property.name();
     let word = row.verdict.word();
     match row.standing {
-        Standing::Unexpected(expected) => {
+        Status::Unexpected(expected) => {
             format!(
                 "{name} is {word}, but \"{}\" is expected",
                 expected.verdict.word()
             )
         }
-        Standing::NoExpectation => format!(
+        Status::NoExpectation => format!(
             "{name} is {word}, and variant `{}` expects nothing of it; add {name} = \"{word}\" to its \
              `expect` if that is right",
             run.job.variant.as_deref().unwrap_or_default(),
         ),
-        Standing::Violated => format!("{name} is {word}: {}", row.property.violation()),
+        Status::Violated => format!("{name} is {word}: {}", row.property.violation()),
 
-        Standing::Unknown => format!("{name} is {word}: {}", why_unknown(run, row)),
-        Standing::Good | Standing::Finding | Standing::Note => match run.vacuity(row) {
+        Status::Unknown => format!("{name} is {word}: {}", why_unknown(run, row)),
+        Status::Good | Status::Finding | Status::Note => match run.vacuity(row) {
             Some(hollow) => format!("{name} is {word}, but {hollow}"),
             None => format!("{name} is {word}"),
         },

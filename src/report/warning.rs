@@ -2,18 +2,19 @@
 
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
-use fencepost_trace::harmless::printable;
+use fencepost_trace::escape::printable;
 
-use super::look::{Look, wrapped};
-use super::paint::Paint;
-use crate::check::{Judge, Row, Run};
+use super::colour::Paint;
+use super::options::{ReportOptions, wrapped};
+use crate::check::{PassCriterion, Row, Run};
 
 /// The warning for one row, without a full stop.
 pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
     if !run.is_warning(row) {
         return None;
     }
-    if matches!(&run.job.judge, Judge::Expectations(all) if all.contains_key(&row.property)) {
+    if matches!(&run.job.judge, PassCriterion::Expectations(all) if all.contains_key(&row.property))
+    {
         return Some(format!(
             "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",
             row.property.name(),
@@ -36,7 +37,7 @@ pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
 }
 
 /// All warnings of a run for the text report, with the expectations in one block to paste.
-pub(super) fn section(run: &Run, look: &Look) -> String {
+pub(super) fn section(run: &Run, look: &ReportOptions) -> String {
     let paragraph = |message: &str| {
         let text = format!(
             "warning: {}:{}: {message}",
@@ -68,7 +69,7 @@ pub(super) fn section(run: &Run, look: &Look) -> String {
 
 /// The line to add to expect this verdict, if one can be added.
 fn expectation(run: &Run, row: &Row) -> Option<String> {
-    let can_expect = matches!(&run.job.judge, Judge::Expectations(all) if !all.contains_key(&row.property))
+    let can_expect = matches!(&run.job.judge, PassCriterion::Expectations(all) if !all.contains_key(&row.property))
         && !matches!(row.verdict, Verdict::Unknown(_));
     can_expect.then(|| format!("{} = \"{}\"", row.property.name(), row.verdict.word()))
 }

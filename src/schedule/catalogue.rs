@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use fencepost_language::document::SpecError;
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
 use super::ScheduleFile;
 use crate::catalogue as models;

@@ -2,23 +2,23 @@
 
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Node;
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, SpecError};
 use fencepost_language::program::ClientId;
 use fencepost_loader::{Arrival, Model};
 
 use super::keys;
-use super::places::ClientPlaces;
-use super::plan::{Course, Free, Stop};
+use super::locations::ClientPlaces;
+use super::plan::{ClientSchedule, FreeRunning, Pause};
 use super::step::{self, LATEST};
 
 /// The course of one client, and where it is written.
 pub(super) struct Written {
     pub client: ClientId,
-    pub course: Course,
+    pub course: ClientSchedule,
     pub places: ClientPlaces,
     /// Where its name stands.
-    pub name: fencepost_language::document::text::Place,
+    pub name: fencepost_language::document::text::Location,
 }
 
 /// Reads one client of the world; nothing if it has no name, or one that the model does not know.
@@ -67,7 +67,7 @@ fn written_steps(
     model: &Model,
     client: ClientId,
     errors: &mut Errors,
-) -> (Course, ClientPlaces) {
+) -> (ClientSchedule, ClientPlaces) {
     for key in ["arrives", "rounds", "pauses"] {
         if let Some(other) = fields.optional(key) {
             let title = format!("a client has either `steps` or `{key}`");
@@ -81,7 +81,7 @@ fn written_steps(
     let steps = step::read_all(field, &model.program, client, errors);
     let (steps, nodes): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
     places.steps = nodes;
-    (Course::Steps(steps), places)
+    (ClientSchedule::Steps(steps), places)
 }
 
 fn free(
@@ -89,7 +89,7 @@ fn free(
     arrival: Arrival,
     mut places: ClientPlaces,
     errors: &mut Errors,
-) -> (Course, ClientPlaces) {
+) -> (ClientSchedule, ClientPlaces) {
     let arrives = match (fields.optional("arrives"), arrival) {
         (None, Arrival::At(tick)) => Some(tick),
         _ => errors.take(fields.required("arrives")).and_then(|field| {
@@ -102,12 +102,12 @@ fn free(
     let arrives = arrives.map_or(0, u64::from);
     let pauses = fields.optional("pauses");
     let pauses = pauses.map(|field| pauses_of(&field, arrives, &mut places, errors));
-    let free = Free {
+    let free = FreeRunning {
         arrives,
         rounds: rounds.unwrap_or(1),
         pauses: pauses.unwrap_or_default(),
     };
-    (Course::Free(free), places)
+    (ClientSchedule::Free(free), places)
 }
 
 fn pauses_of(
@@ -115,8 +115,8 @@ fn pauses_of(
     arrives: u64,
     places: &mut ClientPlaces,
     errors: &mut Errors,
-) -> Vec<Stop> {
-    let mut pauses: Vec<Stop> = Vec::new();
+) -> Vec<Pause> {
+    let mut pauses: Vec<Pause> = Vec::new();
     let nodes = errors.take(field.list("pauses, as in `[{ from = 2, to = 16 }]`"));
     for node in nodes.unwrap_or_default() {
         let Some(stop) = pause(&field.path, node, errors) else {
@@ -148,12 +148,12 @@ fn pauses_of(
     pauses
 }
 
-fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Stop> {
+fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Pause> {
     let fields = errors.fields(path, "", node, keys::PAUSE)?;
     let from = fields.required("from");
     let from = errors.take(from.and_then(|field| field.whole(0..=LATEST)));
     let Some(field) = fields.optional("to") else {
-        return from.map(|from| Stop {
+        return from.map(|from| Pause {
             from: from.into(),
             to: None,
         });
@@ -168,18 +168,18 @@ fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Stop> {
         );
         return None;
     }
-    Some(Stop {
+    Some(Pause {
         from: from.into(),
         to: Some(to.into()),
     })
 }
 
 /// Whether the pause begins after the other is over and the client has acted in between.
-fn is_after(stop: Stop, before: Stop) -> bool {
+fn is_after(stop: Pause, before: Pause) -> bool {
     before.to.is_some_and(|to| to < stop.from)
 }
 
-fn interval(stop: Stop) -> String {
+fn interval(stop: Pause) -> String {
     match stop.to {
         Some(to) => format!("[{}, {to})", stop.from),
         None => format!("[{}, no end)", stop.from),

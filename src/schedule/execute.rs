@@ -2,11 +2,11 @@
 
 use fencepost_language::program::{ClientId, Ticks};
 use fencepost_loader::Model;
+use fencepost_semantics::interpreter::{Event, Product, ThreadStatus};
 use fencepost_semantics::property::PropertySet;
-use fencepost_semantics::world::{Checked, Event, Stands};
 
-use super::obstacle::{Obstacle, Spot, Trouble};
-use super::plan::{Course, Intent, Plan};
+use super::obstacle::{Obstacle, SchedulePart, Trouble};
+use super::plan::{ClientSchedule, Intent, Plan};
 use super::walk::Walk;
 
 /// A run that has not ended before this tick does not end. The longest lease, the latest arrival and
@@ -24,7 +24,7 @@ const MOST_TICKS: u64 = 50_000;
 /// # Errors
 /// If the model does not allow what the plan says, or if the run does not end.
 pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
-    let checked = Checked::new(&model.program, PropertySet::EMPTY);
+    let checked = Product::new(&model.program, PropertySet::EMPTY);
     let mut walk = Walk {
         node: checked.initial(),
         checked,
@@ -90,21 +90,21 @@ impl Walk<'_> {
     fn turn(&mut self, client: ClientId) -> Result<(), Obstacle> {
         let is_away = matches!(
             self.stands(client),
-            Stands::Away | Stands::Coming(_) | Stands::Done
+            ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done
         );
         if !self.is_up(client) {
             return self.is_down(client);
         }
         match self.intent(client) {
             Intent::Absent => self.absent(client),
-            Intent::Asleep(position) => self.asleep(client, Spot::Pause(position)),
+            Intent::Asleep(position) => self.asleep(client, SchedulePart::Pause(position)),
             Intent::Gap if is_away => Ok(()),
             Intent::Gap if self.is_in_a_call(client) => {
                 self.goes_on(client);
                 Ok(())
             }
             Intent::Gap => self.asleep(client, self.gap(client)),
-            Intent::Act => self.act(client, Spot::Client),
+            Intent::Act => self.act(client, SchedulePart::Client),
             Intent::Take(position) => match self.as_a_timeline_says(client, position) {
                 Some(act) => {
                     self.happen(act);
@@ -112,7 +112,7 @@ impl Walk<'_> {
                 }
                 None => {
                     self.is_next(client, position)?;
-                    self.act(client, Spot::Step(position))
+                    self.act(client, SchedulePart::Step(position))
                 }
             },
         }
@@ -127,11 +127,11 @@ impl Walk<'_> {
             0 => Trouble::HasArrived,
             _ => Trouble::BeginsAgain,
         };
-        Err(self.obstacle(client, Spot::Client, trouble))
+        Err(self.obstacle(client, SchedulePart::Client, trouble))
     }
 
     /// The client is paused in this tick: it stops now, or has stopped before.
-    fn asleep(&mut self, client: ClientId, spot: Spot) -> Result<(), Obstacle> {
+    fn asleep(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
         let pause = Event::Pause(self.node_of(client));
         if self.is_paused(client) {
             return Ok(());
@@ -151,14 +151,14 @@ impl Walk<'_> {
     }
 
     /// Whether the pause of this spot began earlier and the model has ended it.
-    fn has_woken_by_itself(&self, client: ClientId, spot: Spot) -> bool {
+    fn has_woken_by_itself(&self, client: ClientId, spot: SchedulePart) -> bool {
         let before = self
             .tick
             .checked_sub(1)
             .map(|tick| self.intent_at(client, tick));
         match (spot, before) {
-            (Spot::Pause(now), Some(Intent::Asleep(before))) => now == before,
-            (Spot::Pause(_), _) => false,
+            (SchedulePart::Pause(now), Some(Intent::Asleep(before))) => now == before,
+            (SchedulePart::Pause(_), _) => false,
             // A gap begins right after a step, so one tick later it has begun.
             (_, Some(Intent::Gap)) => true,
             _ => false,
@@ -167,18 +167,22 @@ impl Walk<'_> {
 
     fn no_pause(&self, client: ClientId) -> Trouble {
         match self.stands(client) {
-            Stands::Away | Stands::Coming(_) if self.rounds_done[usize::from(client)] == 0 => {
+            ThreadStatus::Away | ThreadStatus::Coming(_)
+                if self.rounds_done[usize::from(client)] == 0 =>
+            {
                 Trouble::PausedBeforeArrival
             }
-            Stands::Away | Stands::Coming(_) | Stands::Done => Trouble::PausedAfterEnd,
-            Stands::Next(_) if self.model.has_pauses() && !self.model.is_pausable(client) => {
+            ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => {
+                Trouble::PausedAfterEnd
+            }
+            ThreadStatus::Next(_) if self.model.has_pauses() && !self.model.is_pausable(client) => {
                 Trouble::NotPausable
             }
-            Stands::Next(_) => Trouble::NoPausesLeft,
+            ThreadStatus::Next(_) => Trouble::NoPausesLeft,
         }
     }
 
-    fn act(&mut self, client: ClientId, spot: Spot) -> Result<(), Obstacle> {
+    fn act(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
         // The first way to act reaches every server.
         let own = self.thread_of(client);
         let act = self
@@ -190,8 +194,8 @@ impl Walk<'_> {
                 self.happen(act);
                 Ok(())
             }
-            None if spot == Spot::Client && self.has_no_step(client) => Ok(()),
-            None if spot == Spot::Client && self.has_ended(client) => Ok(()),
+            None if spot == SchedulePart::Client && self.has_no_step(client) => Ok(()),
+            None if spot == SchedulePart::Client && self.has_ended(client) => Ok(()),
             None => Err(self.obstacle(client, spot, self.no_act(client))),
         }
     }
@@ -220,15 +224,15 @@ impl Walk<'_> {
 
     /// Whether the client's program has come to its end, and knows no rounds.
     fn has_ended(&self, client: ClientId) -> bool {
-        self.stands(client) == Stands::Done && self.rounds_done[usize::from(client)] == 0
+        self.stands(client) == ThreadStatus::Done && self.rounds_done[usize::from(client)] == 0
     }
 
     /// For how many ticks more the client waits between two steps, as its program says.
     fn waits(&self, client: ClientId) -> Ticks {
         let own = &self.node.state.threads[usize::from(self.thread_of(client))];
         match self.stands(client) {
-            Stands::Next(_) => own.left,
-            Stands::Away | Stands::Coming(_) | Stands::Done => 0,
+            ThreadStatus::Next(_) => own.left,
+            ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => 0,
         }
     }
 
@@ -236,7 +240,7 @@ impl Walk<'_> {
     fn is_down(&self, client: ClientId) -> Result<(), Obstacle> {
         match self.intent(client) {
             Intent::Take(position) => {
-                Err(self.obstacle(client, Spot::Step(position), Trouble::IsDown))
+                Err(self.obstacle(client, SchedulePart::Step(position), Trouble::IsDown))
             }
             _ => Ok(()),
         }
@@ -244,9 +248,9 @@ impl Walk<'_> {
 
     fn no_act(&self, client: ClientId) -> Trouble {
         match self.stands(client) {
-            Stands::Coming(ticks) => Trouble::ArrivesLater(self.tick + u64::from(ticks)),
-            Stands::Next(_) if self.is_in_a_call(client) => Trouble::Waits,
-            Stands::Next(_) if self.waits(client) > 0 => {
+            ThreadStatus::Coming(ticks) => Trouble::ArrivesLater(self.tick + u64::from(ticks)),
+            ThreadStatus::Next(_) if self.is_in_a_call(client) => Trouble::Waits,
+            ThreadStatus::Next(_) if self.waits(client) > 0 => {
                 Trouble::WaitsUntil(self.tick + u64::from(self.waits(client)))
             }
             _ => Trouble::RoundsAreOver,
@@ -254,15 +258,15 @@ impl Walk<'_> {
     }
 
     fn is_next(&self, client: ClientId, position: usize) -> Result<(), Obstacle> {
-        let Course::Steps(steps) = &self.plan.courses[usize::from(client)] else {
+        let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return Ok(());
         };
         let step = steps[position].step.clone();
         let next = match self.stands(client) {
-            Stands::Next(label) => label,
-            Stands::Away => self.label_after_arrival(client),
+            ThreadStatus::Next(label) => label,
+            ThreadStatus::Away => self.label_after_arrival(client),
             // It cannot act at all, whichever step it is.
-            Stands::Coming(_) | Stands::Done => return Ok(()),
+            ThreadStatus::Coming(_) | ThreadStatus::Done => return Ok(()),
         };
         if next == step {
             return Ok(());
@@ -272,7 +276,7 @@ impl Walk<'_> {
         }
         Err(self.obstacle(
             client,
-            Spot::Step(position),
+            SchedulePart::Step(position),
             Trouble::NotNext { step, next },
         ))
     }
@@ -292,18 +296,18 @@ impl Walk<'_> {
         }
         let others = others.into_boxed_slice();
         let trouble = Trouble::DoesOther { what, next, others };
-        Err(self.obstacle(client, Spot::Step(position), trouble))
+        Err(self.obstacle(client, SchedulePart::Step(position), trouble))
     }
 
     /// The written step after which nothing is written for this tick.
-    fn gap(&self, client: ClientId) -> Spot {
-        let Course::Steps(steps) = &self.plan.courses[usize::from(client)] else {
-            return Spot::Client;
+    fn gap(&self, client: ClientId) -> SchedulePart {
+        let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
+            return SchedulePart::Client;
         };
         steps
             .iter()
             .rposition(|written| written.tick < self.tick)
-            .map_or(Spot::Client, Spot::Step)
+            .map_or(SchedulePart::Client, SchedulePart::Step)
     }
 
     /// Whether every client has finished, all that is written has happened, and no message is under way.
@@ -317,7 +321,7 @@ impl Walk<'_> {
     /// Whether nothing is left for the client to do after this tick.
     fn has_finished(&self, client: ClientId) -> bool {
         let course = &self.plan.courses[usize::from(client)];
-        matches!(course, Course::Free(_)) && self.has_ended(client)
+        matches!(course, ClientSchedule::Free(_)) && self.has_ended(client)
             || course.is_over(self.tick + 1, self.rounds_done[usize::from(client)])
     }
 
@@ -325,7 +329,11 @@ impl Walk<'_> {
     fn no_end(&self) -> Obstacle {
         let mut clients = self.model.client_ids();
         let client = clients.find(|client| !self.has_finished(*client));
-        self.obstacle(client.unwrap_or_default(), Spot::Client, Trouble::NoEnd)
+        self.obstacle(
+            client.unwrap_or_default(),
+            SchedulePart::Client,
+            Trouble::NoEnd,
+        )
     }
 
     /// A pause that was to begin after its client had finished would silently be left out.
@@ -334,11 +342,15 @@ impl Walk<'_> {
             return Ok(());
         }
         for client in self.model.client_ids() {
-            let Course::Free(free) = &self.plan.courses[usize::from(client)] else {
+            let ClientSchedule::Free(free) = &self.plan.courses[usize::from(client)] else {
                 continue;
             };
             if let Some(late) = free.pauses.iter().position(|stop| stop.from > self.tick) {
-                return Err(self.obstacle(client, Spot::Pause(late), Trouble::PausedAfterEnd));
+                return Err(self.obstacle(
+                    client,
+                    SchedulePart::Pause(late),
+                    Trouble::PausedAfterEnd,
+                ));
             }
         }
         Ok(())

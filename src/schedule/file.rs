@@ -4,17 +4,19 @@ use std::path::Path;
 
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::text::Text;
-use fencepost_language::document::words::quoted;
-use fencepost_language::document::{Errors, Override, Place, SpecError, kind, read, setting, toml};
+use fencepost_language::document::text::SourceText;
+use fencepost_language::document::wording::quoted;
+use fencepost_language::document::{
+    Errors, Location, Override, SpecError, file_kind, overrides, read, toml,
+};
 use fencepost_language::program::ClientId;
 use fencepost_loader::{Arrival, Model, ModelFile};
 
 use super::client::{self, Written};
-use super::places::{ClientPlaces, Places};
-use super::plan::{Course, Plan};
+use super::locations::{ClientPlaces, Places};
+use super::plan::{ClientSchedule, Plan};
 use super::step::LATEST;
-use super::{Ran, happenings, keys, model};
+use super::{Execution, events, keys, model};
 
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
@@ -54,8 +56,8 @@ impl ScheduleFile {
         text: &str,
         directory: Option<&Path>,
     ) -> Result<ScheduleFile, Vec<SpecError>> {
-        let document = toml::parse(&Text::file(origin, text)).map_err(|error| vec![error])?;
-        kind::no_model(&document).map_err(|error| vec![error])?;
+        let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
+        file_kind::no_model(&document).map_err(|error| vec![error])?;
         let mut errors = Errors::default();
         let Some(fields) = fields(&document, &mut errors) else {
             return Err(errors.sorted());
@@ -68,7 +70,7 @@ impl ScheduleFile {
         };
         let (summary, source) = (words("summary"), words("source"));
         let set = fields.optional("set");
-        let set = errors.take(set.map_or(Ok(Vec::new()), |set| setting::settings(&set)));
+        let set = errors.take(set.map_or(Ok(Vec::new()), |set| overrides::settings(&set)));
         let model = errors.take(fields.required("model"));
         let model = model.map(|field| model::read(&field, directory));
         let (Some(Ok(model)), Some(set)) = (&model, &set) else {
@@ -108,10 +110,11 @@ impl ScheduleFile {
     ///
     /// # Errors
     /// If an override does not fit, or if the model does not allow what is written.
-    pub fn run(&self, overrides: &[Override]) -> Result<Ran, Vec<SpecError>> {
+    pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
         let (plan, places) = self.plan_with_places(&model)?;
-        Ran::of(model.clone(), &plan).map_err(|obstacle| vec![places.mistake(&obstacle, &model)])
+        Execution::of(model.clone(), &plan)
+            .map_err(|obstacle| vec![places.mistake(&obstacle, &model)])
     }
 
     /// Everything that is changed in the model, as overrides: what the schedule sets, then these.
@@ -137,7 +140,12 @@ impl ScheduleFile {
             .map(|field| field.whole(1..=LATEST));
         let mut plan = Plan {
             order: order(fields.optional("first").as_ref(), model, &mut errors),
-            courses: model.program.clients.iter().map(|_| Course::Away).collect(),
+            courses: model
+                .program
+                .clients
+                .iter()
+                .map(|_| ClientSchedule::Away)
+                .collect(),
             happens: Vec::new(),
             until: errors.take(until.transpose()).flatten().map(u64::from),
         };
@@ -148,7 +156,7 @@ impl ScheduleFile {
             happens: Vec::new(),
         };
         if let Some(field) = fields.optional("happens") {
-            let written = happenings::read_all(&field, &mut errors);
+            let written = events::read_all(&field, &mut errors);
             (plan.happens, places.happens) = written.into_iter().unzip();
         }
         let written = errors.take(fields.required("client"));
@@ -249,13 +257,13 @@ fn nothing_after_the_end(plan: &Plan, places: &Places, errors: &mut Errors) {
     }
     for (course, places) in plan.courses.iter().zip(&places.clients) {
         let late = match course {
-            Course::Away => None,
-            Course::Free(free) => {
+            ClientSchedule::Away => None,
+            ClientSchedule::Free(free) => {
                 let pauses = free.pauses.iter().zip(&places.pauses);
                 let late = pauses.filter(|(stop, _)| stop.from >= until);
                 late.map(|(stop, place)| (stop.from, place)).next()
             }
-            Course::Steps(steps) => {
+            ClientSchedule::Steps(steps) => {
                 let steps = steps.iter().zip(&places.steps);
                 let late = steps.filter(|(step, _)| step.tick >= until);
                 late.map(|(step, place)| (step.tick, place)).next()
@@ -267,7 +275,7 @@ fn nothing_after_the_end(plan: &Plan, places: &Places, errors: &mut Errors) {
     }
 }
 
-fn never_reached(tick: u64, until: u64, place: &Place) -> SpecError {
+fn never_reached(tick: u64, until: u64, place: &Location) -> SpecError {
     let title = format!("tick {tick} is not before the end of the run, `until = {until}`");
     SpecError::at(place, title, "never reached")
 }

@@ -2,7 +2,7 @@
 //!
 //! A search looks at every schedule of a world. Here a person writes down one, and it is executed as
 //! a path of the same world: in every state the written event is looked up among
-//! [`World::events`](fencepost_semantics::world::World::events), and what is not among them is a mistake in the
+//! [`World::events`](fencepost_semantics::interpreter::Interpreter::events), and what is not among them is a mistake in the
 //! schedule. There is no second implementation of the protocol, and nothing can be written that a
 //! search would not find.
 //!
@@ -10,24 +10,24 @@
 //! cannot), `ran` (what can be asked of the path), then `file` and the readers beneath it (from TOML to
 //! a plan), and [`catalogue`].
 
+mod background;
 pub mod catalogue;
 mod client;
+mod events;
 mod execute;
+mod execution;
 mod file;
-mod happenings;
 mod keys;
-mod meanwhile;
+mod locations;
 mod model;
 mod obstacle;
-mod places;
 mod plan;
-mod ran;
 mod step;
-mod told;
+mod timeline_steps;
 mod walk;
 
 pub use execute::execute;
+pub use execution::Execution;
 pub use file::ScheduleFile;
-pub use obstacle::{Obstacle, Spot};
-pub use plan::{Course, Free, Happening, Plan, Stop, WrittenStep};
-pub use ran::Ran;
+pub use obstacle::{Obstacle, SchedulePart};
+pub use plan::{ClientSchedule, FreeRunning, Pause, Plan, ScheduledEvent, ScheduledStep};

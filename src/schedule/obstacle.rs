@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use fencepost_language::document::words::{counted, quoted};
+use fencepost_language::document::wording::{counted, quoted};
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
+use fencepost_semantics::interpreter::{Event, ModelError, Product};
 use fencepost_semantics::property::PropertySet;
-use fencepost_semantics::world::{Checked, Event, ModelError};
 use fencepost_trace::{Trace, describe_event};
 
 /// What keeps a schedule from being a path of its world.
@@ -17,7 +17,7 @@ pub struct Obstacle {
     /// The absolute tick at which it shows.
     pub tick: u64,
     /// What of the schedule is wrong.
-    pub spot: Spot,
+    pub spot: SchedulePart,
     pub(super) trouble: Trouble,
     /// The last thing that the client did before.
     pub(super) last: Option<String>,
@@ -25,7 +25,7 @@ pub struct Obstacle {
 
 /// A part of a client's course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Spot {
+pub enum SchedulePart {
     /// The client as a whole.
     Client,
     /// The pause with this position.
@@ -82,7 +82,7 @@ pub(super) enum Trouble {
 impl Obstacle {
     /// The model makes a mistake while these events are replayed.
     pub(super) fn of_model(model: &Model, events: &[Event], error: &ModelError) -> Obstacle {
-        let checked = Checked::new(&model.program, PropertySet::EMPTY);
+        let checked = Product::new(&model.program, PropertySet::EMPTY);
         let ticks = Trace::replay(&checked, &events[..events.len().saturating_sub(1)], None);
         Obstacle {
             client: 0,
@@ -90,7 +90,7 @@ impl Obstacle {
                 .ok()
                 .and_then(|trace| Some(trace.steps.last()?.tick))
                 .unwrap_or(0),
-            spot: Spot::Client,
+            spot: SchedulePart::Client,
             trouble: Trouble::Mistake(error.to_string()),
             last: None,
         }
@@ -98,7 +98,7 @@ impl Obstacle {
 
     /// "tick 12: B asks and is denied": what the client did last on this path.
     pub(super) fn last_deed(model: &Model, path: &[Event], client: ClientId) -> Option<String> {
-        let checked = Checked::new(&model.program, PropertySet::EMPTY);
+        let checked = Product::new(&model.program, PropertySet::EMPTY);
         let trace = Trace::replay(&checked, path, None).ok()?;
         let position = trace
             .steps
@@ -175,17 +175,17 @@ impl Obstacle {
             (Trouble::NotNext { next, .. } | Trouble::DoesOther { next, .. }, _) => {
                 format!("`{}` comes first", next)
             }
-            (Trouble::TooLong, Spot::Step(_)) => {
+            (Trouble::TooLong, SchedulePart::Step(_)) => {
                 "the pause after this step is too long".to_string()
             }
             (Trouble::TooLong, _) => "too long".to_string(),
-            (Trouble::NotPausable | Trouble::NoPausesLeft, Spot::Step(_)) => {
+            (Trouble::NotPausable | Trouble::NoPausesLeft, SchedulePart::Step(_)) => {
                 "nothing is written for the tick after this one, so it would be a pause".to_string()
             }
-            (_, Spot::Pause(_)) => "this pause".to_string(),
-            (_, Spot::Step(_)) => "this step".to_string(),
-            (_, Spot::Happening(_)) => "not possible then".to_string(),
-            (_, Spot::Client) => "this client".to_string(),
+            (_, SchedulePart::Pause(_)) => "this pause".to_string(),
+            (_, SchedulePart::Step(_)) => "this step".to_string(),
+            (_, SchedulePart::Happening(_)) => "not possible then".to_string(),
+            (_, SchedulePart::Client) => "this client".to_string(),
         }
     }
 

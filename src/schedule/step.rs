@@ -2,11 +2,11 @@
 
 use fencepost_language::document::fields::{Field, must_be};
 use fencepost_language::document::node::Node;
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::document::{Errors, Place, SpecError};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::{ClientId, Program};
 
-use super::plan::WrittenStep;
+use super::plan::ScheduledStep;
 
 /// The latest tick that can be written.
 pub(super) const LATEST: u16 = 10_000;
@@ -17,14 +17,14 @@ pub(super) fn read_all(
     program: &Program,
     client: ClientId,
     errors: &mut Errors,
-) -> Vec<(WrittenStep, Place)> {
+) -> Vec<(ScheduledStep, Location)> {
     let Some(nodes) = errors.take(field.list("steps")) else {
         return Vec::new();
     };
     if nodes.is_empty() {
         errors.push(field.must_be("a list of at least one step"));
     }
-    let mut steps: Vec<(WrittenStep, Place)> = Vec::new();
+    let mut steps: Vec<(ScheduledStep, Location)> = Vec::new();
     for node in nodes {
         let Some(written) = errors.take(read(node, program, client)) else {
             continue;
@@ -46,7 +46,7 @@ pub(super) fn read_all(
     steps
 }
 
-fn read(node: &Node, program: &Program, client: ClientId) -> Result<WrittenStep, SpecError> {
+fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledStep, SpecError> {
     let no_step = || must_be("a step", "a tick and a step, as in `\"16 write\"`", node);
     let text = node.text().ok_or_else(no_step)?;
     let (tick, name) = text.trim().split_once(' ').ok_or_else(no_step)?;
@@ -55,7 +55,7 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<WrittenStep,
         let title = format!("a tick must be a whole number from 0 to {LATEST}, not {tick}");
         return Err(SpecError::at(&node.place, title, ""));
     }
-    Ok(WrittenStep {
+    Ok(ScheduledStep {
         tick,
         step: step(name.trim(), node, program, client)?,
     })

@@ -1,18 +1,18 @@
 //! A path of the world that is being walked along a plan.
 
-use fencepost_language::program::{ClientId, Machine, PauseOf, Sender, ThreadId};
+use fencepost_language::program::{ClientId, Machine, PauseTarget, Sender, ThreadId};
 use fencepost_loader::Model;
-use fencepost_semantics::world::{Checked, Event, Node, Observation, Stands};
+use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState, ThreadStatus};
 
-use super::obstacle::{Obstacle, Spot, Trouble};
+use super::obstacle::{Obstacle, SchedulePart, Trouble};
 use super::plan::{Intent, Plan};
 
 /// Where the walk is, and how it came there.
 pub(super) struct Walk<'a> {
     pub(super) model: &'a Model,
-    pub(super) checked: Checked,
+    pub(super) checked: Product,
     pub(super) plan: &'a Plan,
-    pub(super) node: Node,
+    pub(super) node: ProductState,
     pub(super) tick: u64,
     /// How many rounds each client has finished.
     pub(super) rounds_done: Vec<u16>,
@@ -32,11 +32,11 @@ impl Walk<'_> {
             .start
     }
 
-    pub(super) fn node_of(&self, client: ClientId) -> PauseOf {
-        PauseOf::Node(self.model.program.clients[usize::from(client)].node)
+    pub(super) fn node_of(&self, client: ClientId) -> PauseTarget {
+        PauseTarget::Node(self.model.program.clients[usize::from(client)].node)
     }
 
-    pub(super) fn stands(&self, client: ClientId) -> Stands {
+    pub(super) fn stands(&self, client: ClientId) -> ThreadStatus {
         self.node
             .state
             .stands(&self.model.program, self.thread_of(client))
@@ -124,7 +124,8 @@ impl Walk<'_> {
         if let Some(client) = client
             && !rested.contains(&client)
             && was_under_way
-            && (self.is_at_first_step(client) == Some(true) || self.stands(client) == Stands::Away)
+            && (self.is_at_first_step(client) == Some(true)
+                || self.stands(client) == ThreadStatus::Away)
         {
             self.rounds_done[usize::from(client)] += 1;
         }
@@ -134,12 +135,17 @@ impl Walk<'_> {
     /// Whether the next step of the client is the first of a round; nothing if it has to come yet.
     fn is_at_first_step(&self, client: ClientId) -> Option<bool> {
         match self.stands(client) {
-            Stands::Next(label) => Some(label == self.label_after_arrival(client)),
-            Stands::Away | Stands::Coming(_) | Stands::Done => None,
+            ThreadStatus::Next(label) => Some(label == self.label_after_arrival(client)),
+            ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => None,
         }
     }
 
-    pub(super) fn obstacle(&self, client: ClientId, spot: Spot, trouble: Trouble) -> Obstacle {
+    pub(super) fn obstacle(
+        &self,
+        client: ClientId,
+        spot: SchedulePart,
+        trouble: Trouble,
+    ) -> Obstacle {
         Obstacle {
             client,
             tick: self.tick,

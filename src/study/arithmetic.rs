@@ -1,15 +1,15 @@
 //! Section 6.2: why every number of the run has to be what it is.
 
 use fencepost_language::program::ClientId;
-use fencepost_semantics::world::Event;
+use fencepost_semantics::interpreter::Event;
 use fencepost_trace::{Trace, describe_event};
 
-use super::Untold;
-use super::lab::{A, B, Experiment};
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table};
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
-pub(super) fn tell() -> Result<String, Untold> {
+pub(super) fn tell() -> Result<String, StudyError> {
     let ran = Experiment::guide()?.run()?;
     let ticks = table(
         &["tick", "what happens", "the lock is held by"],
@@ -25,7 +25,7 @@ pub(super) fn tell() -> Result<String, Untold> {
 }
 
 /// The ticks in which somebody takes a step, and those at the end of A's lease.
-fn by_tick(ran: &Ran) -> Vec<Vec<String>> {
+fn by_tick(ran: &Execution) -> Vec<Vec<String>> {
     let end = ran.lease(A).and_then(|lease| lease.end);
     let is_told = |tick: u64| Some(tick) == end || Some(tick + 1) == end;
     (0..=ran.trace.last_tick())
@@ -61,7 +61,7 @@ fn deeds(trace: &Trace, tick: u64) -> Vec<String> {
     told.collect()
 }
 
-fn holder(ran: &Ran, tick: u64) -> String {
+fn holder(ran: &Execution, tick: u64) -> String {
     let holders = ran.trace.holders_at(0, tick);
     let names = holders
         .iter()
@@ -72,16 +72,16 @@ fn holder(ran: &Ran, tick: u64) -> String {
     }
 }
 
-fn written(ran: &Ran, client: ClientId) -> Result<u64, Untold> {
+fn written(ran: &Execution, client: ClientId) -> Result<u64, StudyError> {
     let write = ran.wrote_at(client);
     write
         .map(|(tick, _)| tick)
-        .ok_or_else(|| Untold::defect("a write is missing"))
+        .ok_or_else(|| StudyError::defect("a write is missing"))
 }
 
 /// The sums that lead from the numbers of the model to those of the run.
-fn sums(ran: &Ran) -> Result<Vec<Vec<String>>, Untold> {
-    let none = || Untold::defect("a lease is missing");
+fn sums(ran: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
+    let none = || StudyError::defect("a lease is missing");
     let (a, b) = (
         ran.lease(A).ok_or_else(none)?,
         ran.lease(B).ok_or_else(none)?,

@@ -1,16 +1,16 @@
 //! Section 6.1: the run that corrupts the value.
 
 use fencepost_semantics::property::Property;
-use fencepost_trace::words;
+use fencepost_trace::explanation;
 
-use super::Untold;
-use super::lab::Experiment;
+use super::StudyError;
+use super::experiment::Experiment;
 use super::table::{paragraph, timeline_of};
-use crate::report::human::Look;
+use crate::report::human::ReportOptions;
 
-pub(super) fn tell(look: &Look) -> Result<String, Untold> {
+pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
     let ran = Experiment::guide()?.run()?;
-    let story = words::explain(&ran.trace, Property::StaleOverwrite);
+    let story = explanation::explain(&ran.trace, Property::StaleOverwrite);
     let said = format!(
         "The value ends as {}, the work of a client without a lock on top of the work of a client \
          with one. The list of leases is the defence of the lock service: it never promised the lock \

@@ -2,15 +2,15 @@
 
 use fencepost_trace::describe_event;
 
-use super::Untold;
-use super::lab::{A, Experiment};
+use super::StudyError;
+use super::experiment::{A, Experiment};
 use super::table::{paragraph, timeline_of};
-use crate::report::human::Look;
-use crate::schedule::Ran;
+use crate::report::human::ReportOptions;
+use crate::schedule::Execution;
 
 /// A line for each event of the run: its tick, and the event as a sentence.
 #[must_use]
-pub(super) fn log(ran: &Ran) -> Vec<String> {
+pub(super) fn log(ran: &Execution) -> Vec<String> {
     let steps = ran.trace.steps.iter().enumerate();
     steps
         .map(|(position, step)| {
@@ -28,7 +28,7 @@ pub(super) fn differences(one: &[String], other: &[String]) -> Vec<usize> {
         .collect()
 }
 
-pub(super) fn tell(look: &Look) -> Result<String, Untold> {
+pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
     let unfenced = Experiment::guide()?.run()?;
     let fenced = Experiment::guide()?.with("resource.fencing", "on").run()?;
     let (before, after) = (log(&unfenced), log(&fenced));
@@ -52,7 +52,7 @@ pub(super) fn tell(look: &Look) -> Result<String, Untold> {
     Ok(text)
 }
 
-fn said(unfenced: &Ran, fenced: &Ran) -> String {
+fn said(unfenced: &Execution, fenced: &Execution) -> String {
     let leases = if unfenced.trace.leases == fenced.trace.leases {
         "The leases are the same to the tick: the fence is in the resource, and the lock service knows \
          nothing of it."

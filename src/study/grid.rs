@@ -3,10 +3,10 @@
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
-use super::Untold;
-use super::lab::{B, Experiment};
-use super::search::{Effort, Question};
-use crate::schedule::Ran;
+use super::StudyError;
+use super::experiment::{B, Experiment};
+use super::search::{Question, SearchOptions};
+use crate::schedule::Execution;
 
 /// The lengths of a lease in the guide's grid, in ticks.
 pub const TTLS: [u16; 10] = [1, 3, 5, 10, 13, 15, 17, 25, 40, 1000];
@@ -40,7 +40,7 @@ pub struct Cell {
 ///
 /// # Errors
 /// If the built-in schedule does not work.
-pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Ran, Untold> {
+pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Execution, StudyError> {
     let guide = Experiment::guide()?;
     let (from, _) = guide.pause_of_a()?;
     guide
@@ -54,7 +54,7 @@ pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Ran, Untold> {
 ///
 /// # Errors
 /// As [`run`].
-pub fn written(fencing: Fencing) -> Result<Vec<Cell>, Untold> {
+pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
     cells(|ttl, pause| {
         let ran = run(ttl, pause, fencing)?;
         let violated = |property| ran.violations().contains(property);
@@ -67,7 +67,7 @@ pub fn written(fencing: Fencing) -> Result<Vec<Cell>, Untold> {
 ///
 /// # Errors
 /// If the built-in model does not work, or a search is cut off.
-pub fn searched(fencing: Fencing, effort: &Effort<'_>) -> Result<Vec<Cell>, Untold> {
+pub fn searched(fencing: Fencing, effort: &SearchOptions<'_>) -> Result<Vec<Cell>, StudyError> {
     cells(|ttl, pause| search(ttl, pause, fencing, effort))
 }
 
@@ -79,8 +79,8 @@ pub fn search(
     ttl: u16,
     pause: u16,
     fencing: Fencing,
-    effort: &Effort<'_>,
-) -> Result<Outcome, Untold> {
+    effort: &SearchOptions<'_>,
+) -> Result<Outcome, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let found = effort.explore(&question(ttl, pause, fencing), &asked)?;
     Ok(outcome(|property| found.violations.contains_key(&property)))
@@ -99,9 +99,9 @@ pub(super) fn question(ttl: u16, pause: u16, fencing: Fencing) -> Question {
 ///
 /// # Errors
 /// If the built-in schedule does not work.
-pub fn b_comes() -> Result<u64, Untold> {
+pub fn b_comes() -> Result<u64, StudyError> {
     let asked = Experiment::guide()?.run()?.asked_at(B);
-    asked.ok_or_else(|| Untold::defect("B does not come"))
+    asked.ok_or_else(|| StudyError::defect("B does not come"))
 }
 
 /// The guide's inequality for its grid (section 6.5): the pause outlasts both the lease and the time
@@ -135,7 +135,9 @@ fn outcome(violated: impl Fn(Property) -> bool) -> Outcome {
     }
 }
 
-fn cells(outcome: impl Fn(u16, u16) -> Result<Outcome, Untold>) -> Result<Vec<Cell>, Untold> {
+fn cells(
+    outcome: impl Fn(u16, u16) -> Result<Outcome, StudyError>,
+) -> Result<Vec<Cell>, StudyError> {
     let all = TTLS
         .into_iter()
         .flat_map(|ttl| PAUSES.into_iter().map(move |pause| (ttl, pause)));

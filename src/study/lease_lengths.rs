@@ -1,21 +1,21 @@
 //! Section 6.5: other lengths of the lease and of the pause.
 
 use fencepost_loader::Fencing;
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::Checked;
-use fencepost_trace::{Trace, words};
+use fencepost_trace::{Trace, explanation};
 
-use super::Untold;
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
 use super::grid::{self, Cell, Outcome, PAUSES, TTLS, count};
-use super::lab::{A, B, Experiment};
-use super::search::Effort;
+use super::search::SearchOptions;
 use super::table::{or_none, paragraph, table, write_of, yes};
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
 /// The lengths of a lease in the first table: the guide's, and those in between where it matters.
 const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];
 
-pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
+pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let written = grid::written(Fencing::Off)?;
     let searched = grid::searched(Fencing::Off, effort)?;
     let parts = [
@@ -44,11 +44,11 @@ pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
 }
 
 /// The guide's run with this lease.
-fn run(ttl: u16) -> Result<Ran, Untold> {
+fn run(ttl: u16) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.ttl", ttl).run()
 }
 
-fn by_ttl() -> Result<String, Untold> {
+fn by_ttl() -> Result<String, StudyError> {
     let titles = [
         "ttl",
         "B acquires",
@@ -114,7 +114,7 @@ fn agreeing(
 }
 
 /// The guide's inequality, held against each cell.
-fn formula(written: &[Cell]) -> Result<String, Untold> {
+fn formula(written: &[Cell]) -> Result<String, StudyError> {
     let comes = grid::b_comes()?;
     let agreeing = agreeing(
         written,
@@ -132,7 +132,7 @@ fn formula(written: &[Cell]) -> Result<String, Untold> {
 }
 
 /// The inequalities of the searched grid, held against each cell.
-fn boundaries(searched: &[Cell]) -> Result<String, Untold> {
+fn boundaries(searched: &[Cell]) -> Result<String, StudyError> {
     let comes = grid::b_comes()?;
     let stale = agreeing(
         searched,
@@ -178,7 +178,11 @@ fn difference(written: &[Cell], searched: &[Cell]) -> String {
 }
 
 /// How many cells of each kind there are under each rule.
-fn by_rule(written: &[Cell], searched: &[Cell], effort: &Effort<'_>) -> Result<String, Untold> {
+fn by_rule(
+    written: &[Cell],
+    searched: &[Cell],
+    effort: &SearchOptions<'_>,
+) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for rule in [Fencing::Off, Fencing::On, Fencing::Reads] {
         let (guide, all) = match rule {
@@ -208,7 +212,7 @@ fn by_rule(written: &[Cell], searched: &[Cell], effort: &Effort<'_>) -> Result<S
 }
 
 /// The first cell in which only an update is lost, told with fencing on.
-fn boundary(searched: &[Cell], effort: &Effort<'_>) -> Result<String, Untold> {
+fn boundary(searched: &[Cell], effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let only_lost = |cell: &&Cell| cell.outcome == Outcome::LostUpdate && cell.ttl == 10;
     let Some(cell) = searched.iter().find(only_lost) else {
         return Ok(String::new());
@@ -219,12 +223,12 @@ fn boundary(searched: &[Cell], effort: &Effort<'_>) -> Result<String, Untold> {
         return Ok(String::new());
     };
     let model = question.model()?;
-    let checked = Checked::new(&model.program, found.asked);
+    let checked = Product::new(&model.program, found.asked);
     let trace = Trace::of_choices(&checked, &example.choices, example.loop_from);
     Ok(paragraph(&format!(
         "With fencing on, ttl {}, pause {}: {}",
         cell.ttl,
         cell.pause,
-        words::explain(&trace, Property::LostUpdate)
+        explanation::explain(&trace, Property::LostUpdate)
     )))
 }

@@ -9,9 +9,10 @@
 
 mod arithmetic;
 mod corrupted;
+mod error;
+pub mod experiment;
 mod fenced;
 pub mod grid;
-pub mod lab;
 mod lease_lengths;
 mod no_expiry;
 mod questions;
@@ -21,9 +22,8 @@ mod section;
 mod servers;
 mod strict;
 mod table;
-mod untold;
 mod vanishing;
 
-pub use search::Effort;
+pub use error::StudyError;
+pub use search::SearchOptions;
 pub use section::{Section, UnknownSection, heading, tell};
-pub use untold::Untold;

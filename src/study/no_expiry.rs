@@ -2,17 +2,17 @@
 
 use fencepost_semantics::property::Property;
 
-use super::Untold;
-use super::lab::{A, B, Experiment};
-use super::search::{Effort, Question};
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
+use super::search::{Question, SearchOptions};
 use super::table::{NONE, or_none, paragraph, table, yes};
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
 /// Where a run is cut off in which somebody asks for ever.
 const CUT: u64 = 100;
 
 /// The run of 6.1 with leases that expire or never do, and with A coming back or not.
-fn run(expires: bool, a_returns: bool) -> Result<Ran, Untold> {
+fn run(expires: bool, a_returns: bool) -> Result<Execution, StudyError> {
     let guide = Experiment::guide()?;
     let (from, to) = guide.pause_of_a()?;
     let expiry = if expires { "clock" } else { "never" };
@@ -23,7 +23,7 @@ fn run(expires: bool, a_returns: bool) -> Result<Ran, Untold> {
         .run()
 }
 
-pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
+pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for (expires, returns) in [(true, true), (true, false), (false, true), (false, false)] {
         rows.push(row(&run(expires, returns)?, expires, returns));
@@ -52,7 +52,7 @@ pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
     ))
 }
 
-fn row(ran: &Ran, expires: bool, returns: bool) -> Vec<String> {
+fn row(ran: &Execution, expires: bool, returns: bool) -> Vec<String> {
     let leases = if expires { "expire" } else { "never expire" };
     let back = ran.wrote_at(A).map(|(tick, _)| tick).filter(|_| returns);
     vec![
@@ -74,7 +74,7 @@ fn times(count: usize) -> String {
 }
 
 /// What every schedule of the two worlds says.
-fn searched(effort: &Effort<'_>) -> Result<String, Untold> {
+fn searched(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [
         Property::StaleOverwrite,
         Property::LostUpdate,

@@ -1,19 +1,19 @@
 //! Section 9: the seven questions, with answers that are computed.
 
 use fencepost_loader::Fencing;
+use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::Observation;
 use fencepost_trace::{Step, Trace};
 
+use super::experiment::{A, B, Experiment};
 use super::grid::{self, PAUSES, TTLS};
-use super::lab::{A, B, Experiment};
-use super::search::{Effort, Question};
+use super::search::{Question, SearchOptions};
 use super::table::{table, write_of};
-use super::{Untold, recheck, servers};
+use super::{StudyError, recheck, servers};
 use crate::report::wrapped;
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
-pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
+pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let answers = [
         holder()?,
         half_open()?,
@@ -44,7 +44,7 @@ fn answered(question: &str, answer: &str) -> String {
     ) + "\n"
 }
 
-fn holder() -> Result<String, Untold> {
+fn holder() -> Result<String, StudyError> {
     let ran = Experiment::guide()?.run()?;
     let tick = ran.wrote_at(A).map_or(0, |(tick, _)| tick);
     let holders = ran.trace.holders_at(0, tick);
@@ -68,7 +68,7 @@ fn holder() -> Result<String, Untold> {
 }
 
 /// How many requests to the lock service A makes between its grant and its write at this tick.
-fn asks_after(ran: &Ran, tick: u64) -> usize {
+fn asks_after(ran: &Execution, tick: u64) -> usize {
     let steps = ran.trace.steps.iter();
     let program = &ran.model.program;
     let until_write = steps.filter(|step| step.is_step_of(program, A) && step.tick <= tick);
@@ -84,7 +84,7 @@ fn asks_after(ran: &Ran, tick: u64) -> usize {
     until_write.filter(asks_the_lock).count().saturating_sub(1)
 }
 
-fn half_open() -> Result<String, Untold> {
+fn half_open() -> Result<String, StudyError> {
     let mut runs = servers::COUNTS
         .into_iter()
         .map(servers::run)
@@ -119,8 +119,8 @@ fn touches(trace: &Trace) -> bool {
     })
 }
 
-fn shorter_lease() -> Result<String, Untold> {
-    let acquired = |ttl: u16| -> Result<Option<u64>, Untold> {
+fn shorter_lease() -> Result<String, StudyError> {
+    let acquired = |ttl: u16| -> Result<Option<u64>, StudyError> {
         let ran = Experiment::guide()?.with("lock.ttl", ttl).run()?;
         Ok(ran.acquired_at(B))
     };
@@ -141,7 +141,7 @@ fn shorter_lease() -> Result<String, Untold> {
     ))
 }
 
-fn when_a_check_helps(effort: &Effort<'_>) -> Result<String, Untold> {
+fn when_a_check_helps(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let (from, to) = Experiment::guide()?.pause_of_a()?;
     let mut helps = Vec::new();
     for check in from..=to {
@@ -172,7 +172,7 @@ fn when_a_check_helps(effort: &Effort<'_>) -> Result<String, Untold> {
     ))
 }
 
-fn fenced_value() -> Result<String, Untold> {
+fn fenced_value() -> Result<String, StudyError> {
     let fenced = Experiment::guide()?.with("resource.fencing", "on");
     let once = fenced.clone().run()?;
     let again = fenced.a_rounds(2).run()?;
@@ -187,7 +187,7 @@ fn fenced_value() -> Result<String, Untold> {
     ))
 }
 
-fn perfect_lock(effort: &Effort<'_>) -> Result<String, Untold> {
+fn perfect_lock(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [
         Property::GrantOverlap,
         Property::DoubleGrant,
@@ -211,7 +211,7 @@ fn perfect_lock(effort: &Effort<'_>) -> Result<String, Untold> {
 }
 
 /// The rules a store can have, and what they come to.
-fn without_tokens(effort: &Effort<'_>) -> Result<String, Untold> {
+fn without_tokens(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let mut rows = Vec::new();
     for (store, variant, rule) in [

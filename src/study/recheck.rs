@@ -1,21 +1,21 @@
 //! Section 7.2: ask the lock service once more before the write.
 
+use fencepost_semantics::interpreter::{Observation, Response};
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::{Answered, Observation};
 use fencepost_trace::Step;
 
-use super::Untold;
-use super::lab::{A, Experiment};
-use super::search::{Effort, Question};
+use super::StudyError;
+use super::experiment::{A, Experiment};
+use super::search::{Question, SearchOptions};
 use super::table::{NONE, paragraph, table, write_of, yes};
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
 /// The ticks at which A asks: the guide's, and the first at which its lease is over.
 const CHECKS: [u64; 5] = [2, 5, 9, 10, 16];
 
 /// The run of 6.1 with A asking at this tick, which lies between its read and its write. The pause is
 /// cut in two by the step it takes to ask; what comes after the answer comes when the pause is over.
-pub(super) fn run(check: u64) -> Result<Ran, Untold> {
+pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
     let guide = Experiment::guide()?;
     let (from, to) = guide.pause_of_a()?;
     let program = r#"["acquire", "read", "check", "write", "release"]"#;
@@ -30,7 +30,7 @@ pub(super) fn run(check: u64) -> Result<Ran, Untold> {
 }
 
 /// What the lock service answered.
-pub(super) fn answer(ran: &Ran) -> Option<bool> {
+pub(super) fn answer(ran: &Execution) -> Option<bool> {
     let program = &ran.model.program;
     let checks = |service: u8, operation: u8| {
         let operations = &program.services[usize::from(service)].operations;
@@ -46,7 +46,7 @@ pub(super) fn answer(ran: &Ran) -> Option<bool> {
                 ..
             } => {
                 let is_a = program.threads[usize::from(*thread)].client == A;
-                (is_a && checks(*service, *operation)).then_some(*answer == Answered::Yes)
+                (is_a && checks(*service, *operation)).then_some(*answer == Response::Yes)
             }
             _ => None,
         });
@@ -62,7 +62,7 @@ pub(super) fn answer(ran: &Ran) -> Option<bool> {
     Some(yes >= usize::from(ran.model.quorum()))
 }
 
-pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
+pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for check in CHECKS {
         let ran = run(check)?;
@@ -95,7 +95,7 @@ pub(super) fn tell(effort: &Effort<'_>) -> Result<String, Untold> {
     ))
 }
 
-fn searched(effort: &Effort<'_>) -> Result<String, Untold> {
+fn searched(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let worlds = [
         ("the client, right before the write", "before-the-write"),

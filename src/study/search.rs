@@ -8,7 +8,7 @@ use fencepost_loader::{Model, first};
 use fencepost_search::{Engine, Limits, Outcome};
 use fencepost_semantics::property::Property;
 
-use super::Untold;
+use super::StudyError;
 use crate::catalogue;
 
 /// A model to be searched: a model of the catalogue, a variant of it, and changes.
@@ -34,27 +34,27 @@ impl Question {
         self
     }
 
-    pub(super) fn model(&self) -> Result<Model, Untold> {
-        let missing = || Untold::defect(format!("there is no model {}", self.model));
+    pub(super) fn model(&self) -> Result<Model, StudyError> {
+        let missing = || StudyError::defect(format!("there is no model {}", self.model));
         let file = catalogue::get(self.model).ok_or_else(missing)?;
         Ok(file.model(self.variant, &self.overrides).map_err(first)?)
     }
 }
 
 /// How the searches of the sections are done, and when they stop.
-pub struct Effort<'a> {
+pub struct SearchOptions<'a> {
     engine: &'a dyn Engine,
     limits: Limits,
     /// How many states were found so far.
     found: Cell<usize>,
 }
 
-impl<'a> Effort<'a> {
+impl<'a> SearchOptions<'a> {
     /// Searches with this engine. The limits are those of all searches together, and the time begins now
     /// unless it has begun.
     #[must_use]
-    pub fn new(engine: &'a dyn Engine, limits: Limits) -> Effort<'a> {
-        Effort {
+    pub fn new(engine: &'a dyn Engine, limits: Limits) -> SearchOptions<'a> {
+        SearchOptions {
             engine,
             limits: limits.begun(),
             found: Cell::new(0),
@@ -66,17 +66,17 @@ impl<'a> Effort<'a> {
         &self,
         question: &Question,
         asked: &[Property],
-    ) -> Result<Outcome, Untold> {
+    ) -> Result<Outcome, StudyError> {
         let asked = asked.iter().copied().collect();
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
         if let Some(limit) = limits.is_over(Instant::now()) {
-            return Err(Untold::CutOff(limit));
+            return Err(StudyError::CutOff(limit));
         }
         let outcome = fencepost_search::explore(self.engine, &question.model()?, asked, &limits)?;
         self.found.set(self.found.get() + outcome.states);
         match outcome.cut_off {
-            Some(limit) => Err(Untold::CutOff(limit)),
+            Some(limit) => Err(StudyError::CutOff(limit)),
             None => Ok(outcome),
         }
     }
@@ -86,7 +86,7 @@ impl<'a> Effort<'a> {
         &self,
         question: &Question,
         asked: &[Property],
-    ) -> Result<Vec<&'static str>, Untold> {
+    ) -> Result<Vec<&'static str>, StudyError> {
         let outcome = self.explore(question, asked)?;
         let bounds = question.model()?.bounds();
         let word = |property: &Property| outcome.verdict(*property, &bounds).word();

@@ -3,11 +3,11 @@
 use std::fmt;
 
 use super::{
-    Effort, Untold, arithmetic, corrupted, fenced, lease_lengths, no_expiry, questions, recheck,
-    servers, strict, vanishing,
+    SearchOptions, StudyError, arithmetic, corrupted, fenced, lease_lengths, no_expiry, questions,
+    recheck, servers, strict, vanishing,
 };
-use crate::report::human::Look;
-use crate::report::paint::Paint;
+use crate::report::colour::Paint;
+use crate::report::human::ReportOptions;
 use crate::report::ruled;
 
 /// A section of the study guide.
@@ -102,7 +102,7 @@ pub struct UnknownSection(String);
 
 impl fmt::Display for UnknownSection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let asked = fencepost_language::document::words::quoted(&self.0);
+        let asked = fencepost_language::document::wording::quoted(&self.0);
         writeln!(f, "error: there is no section {asked}; the sections are")?;
         for section in Section::ALL {
             writeln!(f, "  {:<3}  {}", section.number(), section.title())?;
@@ -115,7 +115,7 @@ impl std::error::Error for UnknownSection {}
 
 /// The heading of a section, with an empty line below it.
 #[must_use]
-pub fn heading(section: Section, look: &Look) -> String {
+pub fn heading(section: Section, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let heading = ruled(&format!("{}  {}", section.number(), section.title()));
     format!("{}\n\n", paint.strong(&heading))
@@ -125,7 +125,11 @@ pub fn heading(section: Section, look: &Look) -> String {
 ///
 /// # Errors
 /// If a built-in schedule or model does not work, or a search is cut off.
-pub fn tell(section: Section, look: &Look, effort: &Effort<'_>) -> Result<String, Untold> {
+pub fn tell(
+    section: Section,
+    look: &ReportOptions,
+    effort: &SearchOptions<'_>,
+) -> Result<String, StudyError> {
     match section {
         Section::NoExpiry => no_expiry::tell(effort),
         Section::Corrupted => corrupted::tell(look),

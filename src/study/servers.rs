@@ -2,23 +2,23 @@
 
 use fencepost_semantics::property::Property;
 
-use super::Untold;
-use super::lab::{A, B, Experiment};
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table, write_of, yes};
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
 /// The numbers of lock servers that are tried: those of the catalogue's `server-counts`.
 pub(super) const COUNTS: [u8; 6] = [1, 2, 3, 5, 9, 51];
 
 /// The run of 6.1 with so many lock servers.
-pub(super) fn run(servers: u8) -> Result<Ran, Untold> {
+pub(super) fn run(servers: u8) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.servers", servers).run()
 }
 
-pub(super) fn tell() -> Result<String, Untold> {
+pub(super) fn tell() -> Result<String, StudyError> {
     let runs = COUNTS.map(run).into_iter().collect::<Result<Vec<_>, _>>()?;
     let outcomes: Vec<_> = runs.iter().map(outcome).collect();
-    let row = |(ran, outcome): (&Ran, &Vec<String>)| {
+    let row = |(ran, outcome): (&Execution, &Vec<String>)| {
         let mut row = vec![
             ran.model.servers().to_string(),
             ran.model.quorum().to_string(),
@@ -50,7 +50,7 @@ pub(super) fn tell() -> Result<String, Untold> {
 }
 
 /// Everything about the run but the number of servers.
-fn outcome(ran: &Ran) -> Vec<String> {
+fn outcome(ran: &Execution) -> Vec<String> {
     vec![
         lease_of(ran, A),
         lease_of(ran, B),

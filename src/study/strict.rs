@@ -3,20 +3,20 @@
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
-use super::Untold;
-use super::lab::{A, Experiment};
+use super::StudyError;
+use super::experiment::{A, Experiment};
 use super::table::{paragraph, table, yes};
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
 /// The run of 6.1 under this rule.
-pub(super) fn late_write(rule: Fencing) -> Result<Ran, Untold> {
+pub(super) fn late_write(rule: Fencing) -> Result<Execution, StudyError> {
     Experiment::guide()?
         .with("resource.fencing", rule.name())
         .run()
 }
 
 /// A alone, never paused, writing twice under one lease.
-pub(super) fn two_writes(rule: Fencing) -> Result<Ran, Untold> {
+pub(super) fn two_writes(rule: Fencing) -> Result<Execution, StudyError> {
     Experiment::guide()?
         .without_b()
         .a_paused(&[])
@@ -28,7 +28,7 @@ pub(super) fn two_writes(rule: Fencing) -> Result<Ran, Untold> {
         .run()
 }
 
-pub(super) fn tell() -> Result<String, Untold> {
+pub(super) fn tell() -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for (case, run) in [
         ("A's late write", late_write as fn(Fencing) -> _),
@@ -48,7 +48,7 @@ pub(super) fn tell() -> Result<String, Untold> {
     Ok(format!("{}\n{}", table(&titles, rows), paragraph(said)))
 }
 
-fn row(case: &str, refuses: &str, ran: &Ran) -> Vec<String> {
+fn row(case: &str, refuses: &str, ran: &Execution) -> Vec<String> {
     let writes: Vec<_> = ran
         .writes(A)
         .into_iter()

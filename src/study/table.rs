@@ -5,7 +5,7 @@ use fencepost_language::program::ClientId;
 use fencepost_trace::timeline;
 
 use crate::report::wrapped;
-use crate::schedule::Ran;
+use crate::schedule::Execution;
 
 /// A table in plain text: titles, a rule, rows. Columns of numbers are flush right.
 pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {
@@ -51,7 +51,7 @@ pub(super) fn paragraph(text: &str) -> String {
 }
 
 /// The tick of the client's first write, with a word if it was refused; a dash if there is none.
-pub(super) fn write_of(ran: &Ran, client: ClientId) -> String {
+pub(super) fn write_of(ran: &Execution, client: ClientId) -> String {
     match ran.wrote_at(client) {
         Some((tick, true)) => tick.to_string(),
         Some((tick, false)) => format!("{tick} refused"),
@@ -60,7 +60,7 @@ pub(super) fn write_of(ran: &Ran, client: ClientId) -> String {
 }
 
 /// The lease of a client as the server kept it: "[12, 15)", or a dash.
-pub(super) fn lease_of(ran: &Ran, client: ClientId) -> String {
+pub(super) fn lease_of(ran: &Execution, client: ClientId) -> String {
     ran.lease(client)
         .map_or(NONE.to_string(), |lease| match lease.end {
             Some(end) => format!("[{}, {end})", lease.start),
@@ -69,7 +69,7 @@ pub(super) fn lease_of(ran: &Ran, client: ClientId) -> String {
 }
 
 /// The timeline of a run, all that it violates marked.
-pub(super) fn timeline_of(ran: &Ran, color: bool, legend: bool) -> String {
+pub(super) fn timeline_of(ran: &Execution, color: bool, legend: bool) -> String {
     let style = timeline::Style {
         width: crate::report::WIDTH,
         color,

@@ -3,22 +3,22 @@
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
-use super::Untold;
+use super::StudyError;
+use super::experiment::Experiment;
 use super::grid::{self, Outcome, count};
-use super::lab::Experiment;
 use super::table::{paragraph, timeline_of};
-use crate::report::human::Look;
-use crate::schedule::Ran;
+use crate::report::human::ReportOptions;
+use crate::schedule::Execution;
 
 /// The tick in which B comes when nobody else wants the lock during A's pause.
 const LATE: u64 = 100;
 
 /// The run of 6.1 with B coming long after A has finished.
-pub(super) fn idle() -> Result<Ran, Untold> {
+pub(super) fn idle() -> Result<Execution, StudyError> {
     Experiment::guide()?.b_arrives(LATE).run()
 }
 
-pub(super) fn tell(look: &Look) -> Result<String, Untold> {
+pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
     let fenced = grid::written(Fencing::On)?;
     let stale = count(&fenced, Outcome::StaleOverwrite);
     let idle = idle()?;

@@ -3,8 +3,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::document::{NUMERIC_KEYS, Override, Place, Quantity, SpecError, Text};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::{
+    Location, NUMERIC_KEYS, Override, Quantity, SourceText, SpecError,
+};
 use fencepost_loader::ModelFile;
 
 /// What an axis looks like, for messages.
@@ -16,7 +18,7 @@ pub struct Axis {
     quantity: Quantity,
     values: Vec<u16>,
     step: u16,
-    text: Arc<Text>,
+    text: Arc<SourceText>,
     /// Where in the text the key stands.
     key_span: Range<usize>,
     /// Where the numbers stand.
@@ -48,7 +50,7 @@ impl Axis {
     }
 
     fn read(argument: &str, numbers: &Numbers<'_>) -> Result<Axis, SpecError> {
-        let text = Text::argument("AXIS", argument);
+        let text = SourceText::argument("AXIS", argument);
         let Some(equals) = argument.find('=') else {
             return Err(Reader::of(&text).shapeless(0..argument.len(), "there is no `=`"));
         };
@@ -114,13 +116,13 @@ impl Axis {
 
     /// The override that gives a world this value of the axis.
     pub(super) fn setting(&self, value: u16) -> Override {
-        let place = Place::new(&self.text, self.range_span.clone());
+        let place = Location::new(&self.text, self.range_span.clone());
         Override::number(self.key(), self.key_place(), value, place)
     }
 
     /// Where the key was written.
-    pub(super) fn key_place(&self) -> Place {
-        Place::new(&self.text, self.key_span.clone())
+    pub(super) fn key_place(&self) -> Location {
+        Location::new(&self.text, self.key_span.clone())
     }
 }
 
@@ -187,11 +189,11 @@ impl<'a> Numbers<'a> {
 }
 
 struct Reader<'a> {
-    text: &'a Arc<Text>,
+    text: &'a Arc<SourceText>,
 }
 
 impl<'a> Reader<'a> {
-    fn of(text: &'a Arc<Text>) -> Reader<'a> {
+    fn of(text: &'a Arc<SourceText>) -> Reader<'a> {
         Reader { text }
     }
 
@@ -199,8 +201,8 @@ impl<'a> Reader<'a> {
         &self.text.content[span]
     }
 
-    fn place(&self, span: Range<usize>) -> Place {
-        Place::new(self.text, span)
+    fn place(&self, span: Range<usize>) -> Location {
+        Location::new(self.text, span)
     }
 
     /// The span without the blanks at its ends.

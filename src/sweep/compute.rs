@@ -14,7 +14,7 @@ use super::grid::{Cell, Grid};
 use super::plan::Plan;
 
 /// How much may be spent on a sweep, and who is told how far it is.
-pub struct Effort<'a> {
+pub struct SweepOptions<'a> {
     /// How a cell is explored.
     pub engine: &'a (dyn Engine + Sync),
     /// When to stop, for all cells together; the verdicts are unknown of those that it comes to.
@@ -43,7 +43,7 @@ impl Plan {
     ///
     /// # Errors
     /// If the world of a cell panics.
-    pub fn compute(&self, effort: &Effort<'_>) -> Result<Grid, CellFailure> {
+    pub fn compute(&self, effort: &SweepOptions<'_>) -> Result<Grid, CellFailure> {
         let pool = Pool {
             plan: self,
             effort,
@@ -72,7 +72,7 @@ impl Plan {
     }
 }
 
-impl Effort<'_> {
+impl SweepOptions<'_> {
     fn thread_count(&self) -> usize {
         let cores = || thread::available_parallelism().ok();
         self.threads.or_else(cores).map_or(1, NonZeroUsize::get)
@@ -99,7 +99,7 @@ fn count_in_order(cells: &mut [Cell], limits: &Limits) {
 
 struct Pool<'a> {
     plan: &'a Plan,
-    effort: &'a Effort<'a>,
+    effort: &'a SweepOptions<'a>,
     limits: Limits,
     /// Why no further cell was begun, if that is so.
     stopped: OnceLock<Limit>,

@@ -1,6 +1,6 @@
 //! What was found: a cell for each combination of values.
 
-use fencepost_language::document::words::grouped;
+use fencepost_language::document::wording::grouped;
 use fencepost_loader::Fencing;
 use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertySet};

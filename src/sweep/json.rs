@@ -6,7 +6,7 @@ use fencepost_semantics::property::Property;
 use serde::Serialize;
 
 use super::boundary::{Shape, boundaries};
-use super::{Axis, Comparison, Grid, Measured};
+use super::{Axis, Comparison, Grid, SweepReport};
 
 /// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
 /// not change it.
@@ -16,7 +16,7 @@ pub const FORMAT: u32 = 1;
 ///
 /// # Errors
 /// If the JSON library refuses a value, which none of ours gives it reason to.
-pub fn json(measured: &Measured) -> Result<String, serde_json::Error> {
+pub fn json(measured: &SweepReport) -> Result<String, serde_json::Error> {
     let grid = &measured.grid;
     let subject = &grid.subject;
     let view = SweepView {

@@ -25,13 +25,13 @@ mod ticks;
 
 pub use axis::Axis;
 pub use compare::{Comparison, Prediction};
-pub use compute::{CellFailure, Effort};
+pub use compute::{CellFailure, SweepOptions};
 pub use csv::csv;
 pub use formula::Formula;
 pub use grid::{Cell, Grid, Kind};
 pub use json::{FORMAT, json};
 pub use plan::{MOST_CELLS, Plan};
-pub use report::{Measured, report};
+pub use report::{SweepReport, report};
 pub use target::{Target, TargetError};
 
 /// The model that a sweep is about when none is named.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_language::document::words::{counted, grouped};
+use fencepost_language::document::wording::{counted, grouped};
 
 use super::{Comparison, Grid, sentences};
 use crate::check::Conclusion;
@@ -10,14 +10,14 @@ use crate::report::{Paint, WIDTH, wrapped};
 
 /// A sweep and what a formula said of it.
 #[derive(Clone, Debug)]
-pub struct Measured {
+pub struct SweepReport {
     /// What was found.
     pub grid: Grid,
     /// Where a formula differs from it, if there was one.
     pub comparison: Option<Comparison>,
 }
 
-impl Measured {
+impl SweepReport {
     /// How it ended. A sweep measures, so violations do not fail it; a formula that is wrong does.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
@@ -34,7 +34,7 @@ impl Measured {
 
 /// The grid, what it means, and what became of the formula.
 #[must_use]
-pub fn report(measured: &Measured, color: bool) -> String {
+pub fn report(measured: &SweepReport, color: bool) -> String {
     let grid = &measured.grid;
     let paint = Paint { color };
     let title = wrapped(&format!("Sweep of {}", grid.title()), "", "  ");

@@ -1,6 +1,6 @@
 //! What a sweep has found, in sentences.
 
-use fencepost_language::document::words::{counted, grouped};
+use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::{Property, PropertySet};
 

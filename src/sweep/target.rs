@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use fencepost_language::document::harmless;
-use fencepost_language::document::words::for_a_shell;
+use fencepost_language::document::wording::for_a_shell;
 use tempfile::NamedTempFile;
 
 use crate::report::files::place;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use fencepost::report::Invocation;
 use fencepost::report::human::Look;
-use fencepost::search::{Fast, Limit, Limits};
 use fencepost::study::{Effort, Section, Untold, tell};
+use fencepost_search::{Fast, Limit, Limits};
 
 use crate::process::{fencepost, stderr, stdout};
 use crate::server::Server;

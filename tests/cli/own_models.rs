@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Output;
 
-use fencepost::spec::catalogue;
+use fencepost::catalogue;
 use serde_json::Value;
 
 use crate::process::{command, fencepost, stderr, stdout};

@@ -56,8 +56,8 @@ fn the_commands_of_the_table_run() {
 #[test]
 #[ignore = "exhaustive"]
 fn the_table_of_what_decides_is_true() {
-    use fencepost::property::Property;
-    use fencepost::spec::Fencing;
+    use fencepost_loader::Fencing;
+    use fencepost_semantics::property::Property;
 
     for rule in Fencing::ALL {
         let row = README.lines().find(|line| {

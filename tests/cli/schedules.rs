@@ -6,10 +6,10 @@ use std::fmt::Write;
 use std::path::Path;
 
 use fencepost::check::rendered;
-use fencepost::property::PropertySet;
 use fencepost::schedule::{Plan, Ran, ScheduleFile, catalogue};
-use fencepost::spec::{Override, SpecError};
-use fencepost::world::{Checked, Event};
+use fencepost_loader::{Override, SpecError};
+use fencepost_semantics::interpreter::{Event, Product};
+use fencepost_semantics::property::PropertySet;
 use proptest::prelude::*;
 
 use crate::common::effort::cases;
@@ -504,7 +504,7 @@ fn is_a_path(plan: &Plan, file: &ScheduleFile, overrides: &[Override]) -> bool {
     let Ok(events) = fencepost::schedule::execute(&model, plan) else {
         return true;
     };
-    let checked = Checked::new(&model.program, PropertySet::EMPTY);
+    let checked = Product::new(&model.program, PropertySet::EMPTY);
     let mut node = checked.initial();
     events.into_iter().all(|event| {
         let possible = checked.events(&node).contains(&event);

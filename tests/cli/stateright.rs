@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use fencepost::explore::{self, Listing};
-use fencepost::property::PropertySet;
-use fencepost::spec::Fencing;
-use fencepost::world::Checked;
+use fencepost_loader::Fencing;
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::PropertySet;
 use serde_json::Value;
 
 use crate::server::{Server, browse, command, request, send};
@@ -264,7 +264,7 @@ fn a_model_can_come_from_a_pipe() {
 #[test]
 fn without_stateright_the_library_redirects_its_links_to_the_timeline() {
     let model = crate::common::study_guide(Fencing::Off);
-    let checked = Checked::new(&model.program, PropertySet::EMPTY);
+    let checked = Product::new(&model.program, PropertySet::EMPTY);
     let listing = Listing {
         world: model.line(),
         findings: Vec::new(),

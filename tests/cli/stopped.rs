@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use fencepost::spec::Fencing;
+use fencepost_loader::Fencing;
 use tempfile::TempDir;
 
 use crate::common::{short_form, workers};

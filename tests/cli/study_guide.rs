@@ -2,18 +2,18 @@
 //!
 //! The figures are computed from runs of the world; the code of the sections has no part in it.
 
-use fencepost::language::program::{ClientId, PauseOf};
-use fencepost::property::Property;
 use fencepost::report::Invocation;
-use fencepost::report::human::Look;
-use fencepost::schedule::Ran;
-use fencepost::search::{Fast, Limits};
-use fencepost::spec::Fencing;
+use fencepost::report::human::ReportOptions;
+use fencepost::schedule::Execution;
+use fencepost::study::experiment::{A, B, Experiment};
 use fencepost::study::grid::{self, Outcome};
-use fencepost::study::lab::{A, B, Experiment};
-use fencepost::study::{Effort, Section, heading, tell};
-use fencepost::trace::{LeaseInterval, describe_event};
-use fencepost::world::{Answered, Event, Observation, Stands};
+use fencepost::study::{SearchOptions, Section, heading, tell};
+use fencepost_language::program::{ClientId, PauseTarget};
+use fencepost_loader::Fencing;
+use fencepost_search::{Fast, Limits};
+use fencepost_semantics::interpreter::{Event, Observation, Response, ThreadStatus};
+use fencepost_semantics::property::Property;
+use fencepost_trace::{LeaseInterval, describe_event};
 
 use crate::common::effort::sample;
 
@@ -36,14 +36,14 @@ fn guide() -> Experiment {
     Experiment::guide().unwrap()
 }
 
-fn fenced() -> Ran {
+fn fenced() -> Execution {
     guide().with("resource.fencing", "on").run().unwrap()
 }
 
 /// The guide's grid with every schedule searched.
 fn searched(rule: Fencing) -> Vec<grid::Cell> {
     let fast = Fast::default();
-    grid::searched(rule, &Effort::new(&fast, Limits::default())).unwrap()
+    grid::searched(rule, &SearchOptions::new(&fast, Limits::default())).unwrap()
 }
 
 fn shown<T: std::fmt::Debug>(found: Option<T>) -> String {
@@ -51,7 +51,7 @@ fn shown<T: std::fmt::Debug>(found: Option<T>) -> String {
 }
 
 /// The lease of the client as every server kept it.
-fn lease(ran: &Ran, client: ClientId) -> String {
+fn lease(ran: &Execution, client: ClientId) -> String {
     let mut leases: Vec<_> = ran
         .trace
         .leases
@@ -69,7 +69,7 @@ fn interval(lease: &LeaseInterval) -> String {
 }
 
 /// Who holds the lock at this tick, by name.
-fn holder(ran: &Ran, tick: u64) -> String {
+fn holder(ran: &Execution, tick: u64) -> String {
     let holders = ran.trace.holders_at(0, tick);
     let names: Vec<_> = holders
         .iter()
@@ -82,14 +82,14 @@ fn holder(ran: &Ran, tick: u64) -> String {
     }
 }
 
-fn is_stale(ran: &Ran) -> bool {
+fn is_stale(ran: &Execution) -> bool {
     ran.violations().contains(Property::StaleOverwrite)
 }
 
 /// A line for each event.
-fn log(ran: &Ran) -> Vec<String> {
+fn log(ran: &Execution) -> Vec<String> {
     let steps = ran.trace.steps.iter().enumerate();
-    let line = |(position, step): (usize, &fencepost::trace::Step)| {
+    let line = |(position, step): (usize, &fencepost_trace::Step)| {
         let event = describe_event(&ran.trace, position);
         format!("{}: {event}", step.tick)
     };
@@ -127,8 +127,8 @@ fn the_corrupted_run_has_the_figures_of_the_guide() {
         let seen = ran.trace.steps.iter().filter(|step| step.seen_at() == tick);
         let seen = seen.flat_map(|step| &step.seen);
         let words = seen.filter_map(|seen| match seen {
-            Observation::Paused(PauseOf::Node(node)) => Some(format!("Paused({node})")),
-            Observation::Resumed(PauseOf::Node(node)) => Some(format!("Resumed({node})")),
+            Observation::Paused(PauseTarget::Node(node)) => Some(format!("Paused({node})")),
+            Observation::Resumed(PauseTarget::Node(node)) => Some(format!("Resumed({node})")),
             _ => None,
         });
         format!("[{}]", words.collect::<Vec<_>>().join(", "))
@@ -407,7 +407,7 @@ fn without_a_competitor_the_value_is_right_and_the_write_unlocked() {
 }
 
 /// The run of 6.1 with A asking the lock service at this tick.
-fn asking_at(check: u64) -> Ran {
+fn asking_at(check: u64) -> Execution {
     guide()
         .with(
             "client.A.program",
@@ -423,7 +423,7 @@ fn asking_at(check: u64) -> Ran {
 fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
     // Of all that A calls only the check changes nothing and carries no answer but yes or no; it is
     // named after the step.
-    let answer = |ran: &Ran| {
+    let answer = |ran: &Execution| {
         let operations = &ran.model.program.services[0].operations;
         let check = operations
             .iter()
@@ -436,7 +436,7 @@ fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
                 operation,
                 answer,
                 ..
-            } if Some(usize::from(*operation)) == check => Some(*answer == Answered::Yes),
+            } if Some(usize::from(*operation)) == check => Some(*answer == Response::Yes),
             _ => None,
         })
     };
@@ -469,8 +469,8 @@ fn the_comparison_matters_for_two_writes_under_one_lease_only() {
             .run()
             .unwrap()
     };
-    let writes = |ran: &Ran| format!("{:?}", ran.writes(A));
-    let refused = |ran: &Ran| {
+    let writes = |ran: &Execution| format!("{:?}", ran.writes(A));
+    let refused = |ran: &Execution| {
         ran.violations()
             .contains(Property::FalseRejection)
             .to_string()
@@ -518,21 +518,26 @@ fn no_run_of_the_grid_has_overlapping_leases() {
 }
 
 /// Whether no client is in the middle of a round, and none is paused.
-fn is_over(ran: &Ran) -> bool {
+fn is_over(ran: &Execution) -> bool {
     let program = &ran.model.program;
     let state = &ran.trace.steps.last().unwrap().after.node.state;
     let mut clients = ran.model.client_ids();
-    let rests = |client| matches!(state.stands(program, client), Stands::Away | Stands::Done);
+    let rests = |client| {
+        matches!(
+            state.stands(program, client),
+            ThreadStatus::Away | ThreadStatus::Done
+        )
+    };
     state.paused.is_empty() && clients.all(rests)
 }
 
 fn told(section: Section) -> String {
-    let look = Look::plain(Invocation {
+    let look = ReportOptions::plain(Invocation {
         program: "fencepost".to_string(),
         explorer: std::net::SocketAddr::from(([127, 0, 0, 1], 3000)),
     });
     let fast = Fast::default();
-    let effort = Effort::new(&fast, Limits::default());
+    let effort = SearchOptions::new(&fast, Limits::default());
     heading(section, &look) + &tell(section, &look, &effort).unwrap()
 }
 

@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
+use fencepost::catalogue;
 use fencepost::report::catalogue as report;
-use fencepost::spec::catalogue;
 use serde_json::Value;
 
 use crate::process::fencepost;

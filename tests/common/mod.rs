@@ -11,10 +11,11 @@ pub use fencepost_test_support::effort;
 
 use std::sync::Arc;
 
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::{self, Limits, Outcome, Reference, Task};
-use fencepost::spec::{Fencing, Model, ModelFile, Override, catalogue};
-use fencepost::world::Checked;
+use fencepost::catalogue;
+use fencepost_loader::{Fencing, Model, ModelFile, Override};
+use fencepost_search::{Limits, Outcome, Reference, Task};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
 /// Two clients that loop for ever, five servers, leases of ten ticks, any pause (study guide, 4).
@@ -118,13 +119,13 @@ pub fn max_states(states: usize) -> Limits {
 }
 
 /// The interpreter with the monitors of every property that a transition can violate.
-pub fn checked(model: &Model) -> Checked {
-    Checked::new(&model.program, violable(model))
+pub fn checked(model: &Model) -> Product {
+    Product::new(&model.program, violable(model))
 }
 
 /// Explores the whole space with every property that says something.
 pub fn explore(model: &Model) -> Outcome {
-    search::explore(&Reference, model, asked_of(model), &Limits::default())
+    fencepost_search::explore(&Reference, model, asked_of(model), &Limits::default())
         .expect("the model makes no mistake")
 }
 

@@ -7,12 +7,13 @@
     reason = "every test file uses its own part of this"
 )]
 
-use fencepost::check::{Row, Run, Standing, plan};
-use fencepost::property::Property;
+use fencepost::catalogue;
+use fencepost::check::{Row, Run, Status, plan};
 use fencepost::report::Invocation;
-use fencepost::search::{Counterexample, Fast, Limits, Outcome, Verdict};
-use fencepost::spec::{Override, catalogue};
-use fencepost::world::Checked;
+use fencepost_loader::Override;
+use fencepost_search::{Counterexample, Fast, Limits, Outcome, Verdict};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::Property;
 
 /// How the program is called in these tests.
 pub fn invocation() -> Invocation {
@@ -61,11 +62,11 @@ pub fn hostile() -> Run {
 pub fn wandering(settings: &[&str], steps: usize) -> Run {
     let mut run = checked("study-guide", settings);
     let asked = run.job.asked.iter().copied().collect();
-    let found = walk(&Checked::new(&run.job.model.program, asked), steps);
+    let found = walk(&Product::new(&run.job.model.program, asked), steps);
     let row = Row {
         property: Property::UnlockedWrite,
         verdict: Verdict::Reached(found),
-        standing: Standing::Note,
+        standing: Status::Note,
     };
     run.outcome = Outcome {
         violations: Default::default(),
@@ -76,7 +77,7 @@ pub fn wandering(settings: &[&str], steps: usize) -> Run {
 }
 
 /// A path on which clients do all that they can.
-fn walk(model: &Checked, steps: usize) -> Counterexample {
+fn walk(model: &Product, steps: usize) -> Counterexample {
     let mut node = model.initial();
     let mut choices = Vec::new();
     for step in 0..steps {

@@ -4,13 +4,13 @@
 //! A stateright run asks one property, and beside it something that is never true, so that it does
 //! not stop at the first discovery.
 
-use fencepost::property::PropertySet;
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::stock::ToTheEnd;
-use fencepost::search::swift::cross_checked;
-use fencepost::search::{Engine, Limits, Outcome, Reference, Stock};
-use fencepost::spec::{Fencing, Model as Spec};
-use fencepost::world::Checked;
+use fencepost_loader::{Fencing, Model as Spec};
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::parallel::cross_checked;
+use fencepost_search::stateright_bfs::ExhaustiveModel;
+use fencepost_search::{Engine, Limits, Outcome, Reference, StaterightBfs};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::PropertySet;
 use proptest::prelude::*;
 use stateright::{Checker, Model};
 
@@ -27,7 +27,7 @@ fn compare(model: &Spec) -> bool {
         if ours.lagged.is_some() {
             return false;
         }
-        let to_the_end = ToTheEnd::of(Checked::new(&model.program, asked), property);
+        let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked), property);
         let theirs = to_the_end.checker().spawn_bfs().join();
         let name = property.name();
         assert_eq!(
@@ -78,7 +78,7 @@ fn the_fast_search_on_the_whole_catalogue() {
             continue;
         }
         compared += usize::from(ours.lagged.is_none());
-        let theirs = Stock { threads: 2 }
+        let theirs = StaterightBfs { threads: 2 }
             .explore(&task, &Limits::default())
             .unwrap();
         assert_eq!(told(&ours), told(&theirs), "{name}");

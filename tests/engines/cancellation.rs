@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost::search::{self, Engine, Fast, Limit, Limits, Outcome, Reference, Stock, Verdict};
-use fencepost::spec::Model;
+use fencepost_loader::Model;
+use fencepost_search::{Engine, Fast, Limit, Limits, Outcome, Reference, StaterightBfs, Verdict};
 
 use crate::common::{asked_of, model};
 
@@ -33,13 +33,13 @@ fn assert_all_stop(limits: &Limits, limit: Limit) {
     };
     let engines: [&dyn Engine; 4] = [
         &Reference,
-        &Stock { threads: 2 },
+        &StaterightBfs { threads: 2 },
         &Fast::default(),
         &parallel,
     ];
     for engine in engines {
         assert_unknown(
-            &search::explore(engine, &model, asked_of(&model), limits).unwrap(),
+            &fencepost_search::explore(engine, &model, asked_of(&model), limits).unwrap(),
             limit,
         );
     }
@@ -84,7 +84,7 @@ fn a_memory_limit_ends_a_step() {
 #[ignore = "exhaustive"]
 fn a_step_too_wide_for_the_transition_cache_is_still_explored() {
     let model = wide(16);
-    let outcome = search::explore(
+    let outcome = fencepost_search::explore(
         &Fast::default(),
         &model,
         asked_of(&model),

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use fencepost::property::Property;
-use fencepost::search::{self, Engine, Fast, Limits, Outcome, Reference, Verdict};
-use fencepost::spec::{Model, ModelFile, Override, catalogue};
+use fencepost::catalogue;
+use fencepost_loader::{Model, ModelFile, Override};
+use fencepost_search::{Engine, Fast, Limits, Outcome, Reference, Verdict};
+use fencepost_semantics::property::Property;
 
 use crate::common::effort::{sample, scale};
 use crate::common::{asked_of, max_states};
@@ -13,7 +14,7 @@ use crate::process::{fencepost, stderr, stdout};
 
 /// What a complete search with the interpreter says of every property that can be asked of this model.
 fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
-    let outcome = search::explore(engine, model, asked_of(model), &Limits::default());
+    let outcome = fencepost_search::explore(engine, model, asked_of(model), &Limits::default());
     of_outcome(model, &outcome.expect("the model makes no mistake"))
 }
 
@@ -66,7 +67,7 @@ fn small_variants_meet_their_expectations() {
         let file = catalogue::get(name).unwrap();
         for variant in &file.variants {
             let model = file.model(Some(&variant.name), &[]).unwrap();
-            let found = search::explore(
+            let found = fencepost_search::explore(
                 &Fast::default(),
                 &model,
                 asked_of(&model),

@@ -2,11 +2,11 @@
 //! same states, the same transitions, the same verdicts and the same counterexamples, with any number of
 //! threads, with reductions and without.
 
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::swift::cross_checked;
-use fencepost::search::{self, Engine, Limits, Outcome, Reference};
-use fencepost::spec::{Fencing, Model};
+use fencepost_loader::{Fencing, Model};
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::parallel::cross_checked;
+use fencepost_search::{Engine, Limits, Outcome, Reference};
+use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
 use crate::common::effort::{cases, scale};
@@ -23,7 +23,7 @@ fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
         threads,
         reductions,
     };
-    cross_checked(|| search::explore(&engine, model, asked_of(model), &Limits::default()))
+    cross_checked(|| fencepost_search::explore(&engine, model, asked_of(model), &Limits::default()))
         .expect("the model makes no mistake")
 }
 
@@ -34,11 +34,12 @@ fn reference(model: &Model, most: usize) -> Option<Outcome> {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    let probed = search::explore(&probe, model, asked_of(model), &max_states(most + most / 4));
+    let probed =
+        fencepost_search::explore(&probe, model, asked_of(model), &max_states(most + most / 4));
     if probed.is_ok_and(|it| it.cut_off.is_some()) {
         return None;
     }
-    let found = search::explore(&Reference, model, asked_of(model), &max_states(most))
+    let found = fencepost_search::explore(&Reference, model, asked_of(model), &max_states(most))
         .expect("the model makes no mistake");
     found.cut_off.is_none().then_some(found)
 }

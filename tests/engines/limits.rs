@@ -4,13 +4,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::{
-    self, Cause, Counterexample, Engine, Limit, Limits, Outcome, Reference, Stock, Watch,
+use fencepost_loader::{Fencing, Model};
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::{
+    Cause, Counterexample, Engine, Limit, Limits, Outcome, ProgressHandle, Reference, StaterightBfs,
 };
-use fencepost::spec::{Fencing, Model};
-use fencepost::world::Checked;
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::common::effort::scale;
 use crate::common::{asked_of, model, short_form, study_guide, task, workers};
@@ -26,12 +26,13 @@ fn fast(model: &Model, limits: &Limits, threads: usize) -> Outcome {
         threads,
         reductions: Reductions::NONE,
     };
-    search::explore(&engine, model, asked_of(model), limits).expect("the model makes no mistake")
+    fencepost_search::explore(&engine, model, asked_of(model), limits)
+        .expect("the model makes no mistake")
 }
 
 /// The path can be walked, and its last event violates the property.
 fn shows(model: &Model, property: Property, counterexample: &Counterexample) -> bool {
-    let checked = Checked::new(&model.program, asked_of(model));
+    let checked = Product::new(&model.program, asked_of(model));
     let mut node = checked.initial();
     for choice in &counterexample.choices {
         let event = checked.events(&node)[*choice].clone();
@@ -109,7 +110,7 @@ fn an_interruption() {
         ..Limits::default()
     };
     stops_at(&limits, Limit::Interrupted);
-    let others: [&dyn Engine; 2] = [&Reference, &Stock { threads: 2 }];
+    let others: [&dyn Engine; 2] = [&Reference, &StaterightBfs { threads: 2 }];
     for engine in others {
         let large = large();
         let found = engine.explore(&task(&large, asked_of(&large)), &limits);
@@ -129,7 +130,7 @@ fn a_time_for_stateright() {
     let asked = [Property::GrantOverlap, Property::StaleOverwrite];
     let task = task(&large(), asked.into_iter().collect::<PropertySet>());
     let begin = Instant::now();
-    let found = Stock { threads: 1 }
+    let found = StaterightBfs { threads: 1 }
         .explore(&task, &limits)
         .expect("no mistake");
     assert!(begin.elapsed() < Duration::from_secs(60));
@@ -149,7 +150,7 @@ fn stateright_keeps_what_it_found_before_it_was_stopped() {
             time: Some(Duration::from_millis(time)),
             ..Limits::default()
         };
-        let found = Stock { threads: 2 }.explore(&task(&model, asked), &limits);
+        let found = StaterightBfs { threads: 2 }.explore(&task(&model, asked), &limits);
         let found = found.expect("no panic");
         assert!(found.cut_off.is_some(), "there is more than that");
         found.violations.get(&Property::UnlockedWrite).cloned()
@@ -235,7 +236,7 @@ fn a_watch_tells_how_far_a_search_is() {
     let model = large();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
-        let watch = Arc::new(Watch::default());
+        let watch = Arc::new(ProgressHandle::default());
         let limits = Limits {
             states: Some(scale(3_000, 20_000)),
             watch: Some(Arc::clone(&watch)),

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use fencepost::language::program::Program;
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::{self, Engine, Fast, Limits, Reference, Task};
-use fencepost::spec::{Fencing, Model};
+use fencepost_language::program::Program;
+use fencepost_loader::{Fencing, Model};
+use fencepost_search::{Engine, Fast, Limits, Reference, Task};
+use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
 use crate::common::effort::cases;
@@ -74,7 +74,7 @@ fn a_counter_that_starts_anew_repeats_its_tokens() {
     let asked: PropertySet = [Property::TokenOrder].into_iter().collect();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
-        let found = search::explore(engine, &model, asked, &Limits::default());
+        let found = fencepost_search::explore(engine, &model, asked, &Limits::default());
         let found = found.expect("the model makes no mistake");
         assert_eq!(violated(&found), asked);
         assert_eq!(found.bounds, ["lock.first, lock.last counts up to 15"]);

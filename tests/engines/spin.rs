@@ -9,12 +9,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
-use fencepost::export::{self, Head};
-use fencepost::language::program::Program;
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::fast::Reductions;
-use fencepost::search::{self, Engine, Fast, Limits, Reference, Task};
-use fencepost::spec::{Model, ModelFile, Override, catalogue};
+use fencepost::catalogue;
+use fencepost_language::program::Program;
+use fencepost_loader::{Model, ModelFile, Override};
+use fencepost_promela::Head;
+use fencepost_search::fast::Reductions;
+use fencepost_search::{Engine, Fast, Limits, Reference, Task};
+use fencepost_semantics::property::{Property, PropertySet};
 
 /// Where clients show a token that was never raised.
 const UNRAISED: [&str; 1] = ["token-that-never-rises-as-reported"];
@@ -33,7 +34,7 @@ fn asked_of(model: &Model) -> PropertySet {
         .into_iter()
         .filter(|property| model.not_asked(*property).is_none())
         .collect();
-    search::walks(asked).remove(0)
+    fencepost_search::walks(asked).remove(0)
 }
 
 /// What an engine finds; numbers that are no ranks are bounded first.
@@ -138,7 +139,7 @@ fn difference(name: &str, model: &Model, engine: &dyn Engine) -> Option<String> 
         source: "a test".to_owned(),
         counts: Some((ours.states, ours.transitions)),
     };
-    let text = export::promela(&program, asked, &head).unwrap();
+    let text = fencepost_promela::promela(&program, asked, &head).unwrap();
     let theirs = counted_by_spin(&written(name, &text), ours.states);
     println!("{name}: {theirs:?}");
     let is_bounded = text.contains("cut_off_");
@@ -444,7 +445,7 @@ fn some_models_cannot_be_exported() {
     ];
     for (model, reason) in refused {
         let model = model.unwrap();
-        let text = export::promela(&model.program, asked_of(&model), &Head::default());
+        let text = fencepost_promela::promela(&model.program, asked_of(&model), &Head::default());
         let told = text.unwrap_err().to_string();
         assert!(told.contains(reason), "{told}");
     }
@@ -455,7 +456,8 @@ fn some_models_cannot_be_exported() {
 #[ignore = "needs spin and cc"]
 fn a_property_is_an_assertion_if_asked_for() {
     let model = guide().model(None, &[]).unwrap();
-    let text = export::promela(&model.program, asked_of(&model), &Head::default()).unwrap();
+    let text =
+        fencepost_promela::promela(&model.program, asked_of(&model), &Head::default()).unwrap();
     let place = written("guide-asserted", &text);
     let said = verified(&place, &["-DCHECK_STALE_OVERWRITE"], &["-m1000000"]);
     assert!(said.contains("assertion violated"), "{said}");

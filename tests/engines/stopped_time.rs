@@ -1,9 +1,9 @@
 //! A reachable state from which time can never pass is a model error, in every engine.
 
-use fencepost::check::Mistake;
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::{self, Engine, Failure, Limits, Reference, Stock};
-use fencepost::spec::Model;
+use fencepost::check::RuntimeError;
+use fencepost_loader::Model;
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::{Engine, Failure, Limits, Reference, StaterightBfs};
 
 use crate::common::{asked_of, model};
 
@@ -26,10 +26,10 @@ fn text(service: &str, client: &str, tables: &str) -> String {
 /// The failure on which all engines agree, or `None` if all complete their search.
 fn failure(model: &Model) -> Option<Failure> {
     let run = |engine: &dyn Engine| {
-        search::explore(engine, model, asked_of(model), &Limits::default()).err()
+        fencepost_search::explore(engine, model, asked_of(model), &Limits::default()).err()
     };
     let plain = run(&Reference);
-    assert_eq!(run(&Stock { threads: 2 }), plain);
+    assert_eq!(run(&StaterightBfs { threads: 2 }), plain);
     for (threads, reductions) in [
         (1, Reductions::NONE),
         (1, Reductions::ALL),
@@ -48,7 +48,7 @@ fn failure(model: &Model) -> Option<Failure> {
 
 fn assert_stops(model: &Model, phrases: &[&str]) -> Failure {
     let failure = failure(model).expect("time stops");
-    let report = Mistake::of(&failure, model).unwrap().render(false);
+    let report = RuntimeError::of(&failure, model).unwrap().render(false);
     for phrase in ["no time can pass", "--> test.toml:"].iter().chain(phrases) {
         assert!(report.contains(phrase), "{phrase} in {report}");
     }

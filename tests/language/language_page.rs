@@ -3,9 +3,9 @@
 
 use std::fs;
 
-use fencepost::property::Property;
-use fencepost::search::{self, Fast, Limits, Outcome};
-use fencepost::spec::{Model, ModelFile, Override};
+use fencepost_loader::{Model, ModelFile, Override};
+use fencepost_search::{Fast, Limits, Outcome};
+use fencepost_semantics::property::Property;
 
 use crate::common::{asked_of, explore, model};
 
@@ -66,8 +66,8 @@ fn one_pause_is_enough_to_lose_an_update() {
     let first = model(whole("first"));
     let found = explore(&first);
     let counterexample = &found.violations[&Property::LostUpdate];
-    let checked = fencepost::world::Checked::new(&first.program, found.asked);
-    let trace = fencepost::trace::Trace::of_choices(&checked, &counterexample.choices, None);
+    let checked = fencepost_semantics::interpreter::Product::new(&first.program, found.asked);
+    let trace = fencepost_trace::Trace::of_choices(&checked, &counterexample.choices, None);
     assert_eq!(trace.faults().to_string(), "1 pause");
 }
 
@@ -83,7 +83,7 @@ fn every_expectation_of_the_pages_is_met() {
             let model = file
                 .model(Some(&variant.name), &[])
                 .unwrap_or_else(|mistakes| panic!("{}", mistakes[0]));
-            let outcome = search::explore(
+            let outcome = fencepost_search::explore(
                 &Fast::default(),
                 &model,
                 asked_of(&model),

@@ -6,9 +6,8 @@
 use std::fmt::Write;
 use std::fs;
 
-use fencepost::spec::{
-    Arrival, ExpectedVerdict, Fencing, Model, ModelFile, Override, SpecError, resolve,
-};
+use fencepost::resolve;
+use fencepost_loader::{Arrival, ExpectedVerdict, Fencing, Model, ModelFile, Override, SpecError};
 use proptest::prelude::*;
 
 use crate::common::effort::cases;

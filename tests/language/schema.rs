@@ -1,6 +1,7 @@
 //! The JSON Schema of model files: it says what the parser says, as far as a schema can.
 
-use fencepost::spec::{ModelFile, catalogue, schema};
+use fencepost::catalogue;
+use fencepost_loader::{ModelFile, schema};
 use jsonschema::Validator;
 use serde_json::Value;
 use toml::de::{DeTable, DeValue};

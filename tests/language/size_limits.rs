@@ -1,7 +1,7 @@
 //! Oversized programs get one error that names a documented limit, and large ones keep their meaning.
 
-use fencepost::property::Property;
-use fencepost::spec::ModelFile;
+use fencepost_loader::ModelFile;
+use fencepost_semantics::property::Property;
 
 use crate::common;
 

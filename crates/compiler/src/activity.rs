@@ -1,6 +1,6 @@
 //! What each thread is doing in a compiled state, for fairness and for the liveness properties.
 
-use fencepost_semantics::world::signal::Activity;
+use fencepost_semantics::interpreter::signal::Activity;
 
 use super::kind::Ready;
 use super::layout::{CALL_YES, LETTER_YES};

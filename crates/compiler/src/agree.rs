@@ -7,10 +7,10 @@
 use std::sync::Arc;
 
 use fencepost_language::program::{
-    Answer, Base, Call, CodeId, Domain, Expr, Line, Machine, Place, Program, Service, ServiceId,
-    Type, Variable, Whom,
+    Base, Call, CallTarget, CodeId, Domain, Expr, Instruction, Machine, Place, Program, ReplyMode,
+    Service, ServiceId, Type, Variable,
 };
-use fencepost_language::resolve::walk::each_expr;
+use fencepost_language::resolve::visit::each_expr;
 use fencepost_semantics::property::can_come_twice;
 
 use super::like::{uses_domain, uses_type};
@@ -41,7 +41,7 @@ pub(super) fn merged(program: &Arc<Program>) -> (Arc<Program>, Vec<u8>) {
         lock.quorum = scaled(lock.quorum, weight);
     }
     for line in merged.codes.iter_mut().flat_map(|code| &mut code.lines) {
-        if let Line::Call(call) | Line::Send(call) = line {
+        if let Instruction::Call(call) | Instruction::Send(call) = line {
             call.enough = scaled(call.enough, weights[usize::from(call.service)]);
         }
     }
@@ -108,13 +108,13 @@ fn calls(program: &Program) -> impl Iterator<Item = &Call> {
         .iter()
         .flat_map(|code| &code.lines)
         .filter_map(|line| match line {
-            Line::Call(call) | Line::Send(call) => Some(call),
+            Instruction::Call(call) | Instruction::Send(call) => Some(call),
             _ => None,
         })
 }
 
 fn goes_to_all(call: &Call) -> bool {
-    call.to == Whom::All && call.answer != Answer::Each
+    call.to == CallTarget::All && call.answer != ReplyMode::Each
 }
 
 /// Whether an operation does the same at every server that holds the same, one after the other: it makes
@@ -135,37 +135,38 @@ fn is_same_everywhere(program: &Program, code: CodeId) -> bool {
 /// Whether an operation changes locks no more than once. A promise that is made and taken back at one server
 /// before the next is asked never stands at several; made and taken back at all of them at once it would.
 fn promises_once(program: &Program, code: CodeId) -> bool {
-    let is_promise =
-        |line: &Line| set_place(line).is_some_and(|place| matches!(place.ty, Type::Grant(_)));
+    let is_promise = |line: &Instruction| {
+        set_place(line).is_some_and(|place| matches!(place.ty, Type::Grant(_)))
+    };
     !can_come_twice(&program.codes[usize::from(code)], is_promise)
 }
 
-fn changes_others(line: &Line) -> bool {
+fn changes_others(line: &Instruction) -> bool {
     match line {
-        Line::Either(_)
-        | Line::Send(_)
-        | Line::Call(_)
-        | Line::Notify { .. }
-        | Line::Read(_)
-        | Line::Write(..)
-        | Line::Wait { .. }
-        | Line::WaitUntil(_)
-        | Line::Effect(..) => true,
+        Instruction::Either(_)
+        | Instruction::Send(_)
+        | Instruction::Call(_)
+        | Instruction::Notify { .. }
+        | Instruction::Read(_)
+        | Instruction::Write(..)
+        | Instruction::Wait { .. }
+        | Instruction::WaitUntil(_)
+        | Instruction::Effect(..) => true,
         line => set_place(line).is_some_and(|place| matches!(place.base, Base::Shared(_))),
     }
 }
 
 /// The place that a line changes.
-fn set_place(line: &Line) -> Option<&Place> {
+fn set_place(line: &Instruction) -> Option<&Place> {
     match line {
-        Line::Set(place, _)
-        | Line::Grant { place, .. }
-        | Line::Clear(place)
-        | Line::Revoke(place)
-        | Line::Raise(place)
-        | Line::StartTimer(place, _)
-        | Line::Push(place, _)
-        | Line::Remove(place, _) => Some(place),
+        Instruction::Set(place, _)
+        | Instruction::Grant { place, .. }
+        | Instruction::Clear(place)
+        | Instruction::Revoke(place)
+        | Instruction::Raise(place)
+        | Instruction::StartTimer(place, _)
+        | Instruction::Push(place, _)
+        | Instruction::Remove(place, _) => Some(place),
         _ => None,
     }
 }

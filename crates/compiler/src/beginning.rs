@@ -1,8 +1,8 @@
 //! What is settled before anything else happens: what variables begin with, and how clocks run.
 
-use fencepost_language::beginning::Home;
+use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::Type;
-use fencepost_semantics::rules::Meaning;
+use fencepost_semantics::next_state::SlotType;
 
 use super::layout::{Belongs, Lay, Layout, Var};
 use super::lower::address;
@@ -14,21 +14,21 @@ impl Lay<'_> {
     pub(super) fn beginning(&mut self) {
         if self.program.is_open() {
             let (name, belongs) = ("the beginning is open".into(), Belongs::default());
-            self.layout.not_begun = Some(self.slot(name, 1, belongs, Meaning::Plain, 1));
+            self.layout.not_begun = Some(self.slot(name, 1, belongs, SlotType::Plain, 1));
         }
     }
 }
 
 impl Layout {
     /// A variable of somebody, by its position.
-    pub(super) fn variable_of(&self, home: Home, at: usize) -> &Var {
+    pub(super) fn variable_of(&self, home: VariableOwner, at: usize) -> &Var {
         let all = match home {
-            Home::Service(service) => &self.shared[usize::from(service)],
-            Home::Server(service, server) => {
+            VariableOwner::Service(service) => &self.shared[usize::from(service)],
+            VariableOwner::Server(service, server) => {
                 &self.servers[usize::from(service)][usize::from(server)]
             }
-            Home::Node(node) => &self.nodes[usize::from(node)],
-            Home::Client(client) => &self.clients[usize::from(client)],
+            VariableOwner::Node(node) => &self.nodes[usize::from(node)],
+            VariableOwner::Client(client) => &self.clients[usize::from(client)],
         };
         &all[at]
     }
@@ -53,7 +53,7 @@ impl Run<'_> {
     }
 
     /// Variables begin with any of their values.
-    pub(super) fn settle(&mut self, variables: &[(Home, usize)]) -> Done<()> {
+    pub(super) fn settle(&mut self, variables: &[(VariableOwner, usize)]) -> Done<()> {
         let world = self.world;
         for (home, at) in variables {
             let begins = self.any_value(&world.program.variables_of(*home)[*at].ty)?;

@@ -1,6 +1,6 @@
 //! How long waits and grants can be, from the code.
 
-use fencepost_language::program::{Code, Expr, Line, Program, Type, Value};
+use fencepost_language::program::{Code, Expr, Instruction, Literal, Program, Type};
 
 /// The longest that each lock's field is set for; 0 if only without end.
 pub(super) fn longest_grants(program: &Program) -> Result<Vec<u16>, String> {
@@ -8,7 +8,7 @@ pub(super) fn longest_grants(program: &Program) -> Result<Vec<u16>, String> {
     let mut longest = vec![0; program.locks.len()];
     let mut later = Vec::new();
     for line in program.codes.iter().flat_map(|code| &code.lines) {
-        let Line::Grant {
+        let Instruction::Grant {
             place,
             length: Some(length),
             ..
@@ -49,12 +49,12 @@ pub(super) fn longest_wait(code: &Code, back: u16) -> Result<u16, String> {
     let mut longest = 0;
     for line in &code.lines {
         let waits: Vec<&Expr> = match line {
-            Line::Wait { least, most } => std::iter::once(least).chain(most).collect(),
-            Line::Await {
+            Instruction::Wait { least, most } => std::iter::once(least).chain(most).collect(),
+            Instruction::Await {
                 within: Some(within),
                 ..
             } => vec![within],
-            Line::Call(call) => call.within.iter().collect(),
+            Instruction::Call(call) => call.within.iter().collect(),
             _ => Vec::new(),
         };
         for wait in waits {
@@ -70,7 +70,7 @@ pub(super) fn longest_wait(code: &Code, back: u16) -> Result<u16, String> {
 /// has `back` ticks more.
 fn highest(expr: &Expr, back: u16) -> Option<i32> {
     match expr {
-        Expr::Value(Value::Number(number)) => Some(*number),
+        Expr::Value(Literal::Number(number)) => Some(*number),
         Expr::Load(place) => match place.ty {
             Type::Number { high, .. } => Some(high),
             _ => None,
@@ -88,7 +88,7 @@ fn highest(expr: &Expr, back: u16) -> Option<i32> {
 
 fn lowest(expr: &Expr, back: u16) -> Option<i32> {
     match expr {
-        Expr::Value(Value::Number(number)) => Some(*number),
+        Expr::Value(Literal::Number(number)) => Some(*number),
         Expr::Load(place) => match place.ty {
             Type::Number { low, .. } => Some(low),
             _ => None,

@@ -1,8 +1,8 @@
 //! Calls: operations are executed at servers, and answers amount to something.
 
-use fencepost_language::program::{Answer, Lost, Machine, Pc};
-use fencepost_semantics::world::observation::Observation;
-use fencepost_semantics::world::signal::Signal;
+use fencepost_language::program::{LossKind, Machine, Pc, ReplyMode};
+use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::Signal;
 
 use super::code::{CallOp, Is, Op, Routine, Whom};
 use super::layout::{
@@ -62,7 +62,12 @@ impl Run<'_> {
         let world = self.world;
         let thread = self.thread_of(caller);
         let reached = match caller.is.server {
-            None => self.loss(call.service, call.operation, servers.len(), Lost::Request)?,
+            None => self.loss(
+                call.service,
+                call.operation,
+                servers.len(),
+                LossKind::Request,
+            )?,
             Some(_) => vec![true; servers.len()],
         };
         let operation = &world.program.services[usize::from(call.service)].operations
@@ -128,7 +133,7 @@ impl Run<'_> {
         let given: Vec<usize> = (0..outcomes.len())
             .filter(|at| matches!(outcomes[*at].1, Outcome::Yes(_) | Outcome::No))
             .collect();
-        let heard = self.loss(call.service, call.operation, given.len(), Lost::Answer)?;
+        let heard = self.loss(call.service, call.operation, given.len(), LossKind::Answer)?;
         for (at, heard) in given.into_iter().zip(heard) {
             if !heard {
                 let (server, answer) = (outcomes[at].0, true);
@@ -150,7 +155,7 @@ impl Run<'_> {
         service: u8,
         operation: u8,
         count: usize,
-        what: Lost,
+        what: LossKind,
     ) -> Done<Vec<bool>> {
         let world = self.world;
         let rules = world.program.adversary.losses.iter().enumerate();
@@ -465,17 +470,17 @@ impl Run<'_> {
         for (at, place) in call.into.iter().enumerate() {
             let all = positive.iter().map(|values| value(at, values));
             let result = match &call.answer {
-                Answer::YesNo => Val::yes_no(is_enough),
-                Answer::Count => {
+                ReplyMode::YesNo => Val::yes_no(is_enough),
+                ReplyMode::Count => {
                     let count = positive.len() * usize::from(call.weight);
                     Val::Int(super::shape::small(count))
                 }
-                Answer::Each => self.each(call, at, outcomes),
+                ReplyMode::Each => self.each(call, at, outcomes),
                 _ if !is_enough => Val::None,
-                Answer::Value => all.into_iter().next().unwrap_or(Val::None),
-                Answer::Highest => all.max().unwrap_or(Val::None),
-                Answer::Lowest => lowest(all.collect()),
-                Answer::Same => same(&all.collect::<Vec<_>>()),
+                ReplyMode::Value => all.into_iter().next().unwrap_or(Val::None),
+                ReplyMode::Highest => all.max().unwrap_or(Val::None),
+                ReplyMode::Lowest => lowest(all.collect()),
+                ReplyMode::Same => same(&all.collect::<Vec<_>>()),
             };
             self.store(place, &result)?;
         }

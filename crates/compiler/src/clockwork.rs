@@ -1,8 +1,8 @@
 //! Clocks that differ from true time: how they are laid out, run, are set and jump.
 
-use fencepost_language::clocks::ClockOf;
-use fencepost_semantics::rules::Meaning;
-use fencepost_semantics::world::observation::Observation;
+use fencepost_language::clocks::ClockOwner;
+use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::next_state::SlotType;
 
 use super::clocks::{ClockSlots, OnClock};
 use super::layout::Lay;
@@ -23,11 +23,11 @@ impl Lay<'_> {
                 low,
                 high,
                 none: false,
-                meaning: Meaning::Plain,
+                meaning: SlotType::Plain,
             };
             let mut slot = |what: &str, most: u16, first: u16| {
                 let name = format!("clock of {}: {what}", clock.name);
-                (most > 0).then(|| self.slot(name, most, belongs, Meaning::Plain, first))
+                (most > 0).then(|| self.slot(name, most, belongs, SlotType::Plain, first))
             };
             let beat = slot("beat", last, 0);
             // Until it is settled how clocks run, what they show is of no account.
@@ -45,7 +45,7 @@ impl Lay<'_> {
     }
 
     /// What is laid out from here on runs on this clock.
-    pub(super) fn runs_on(&mut self, owner: ClockOf) {
+    pub(super) fn runs_on(&mut self, owner: ClockOwner) {
         let clocks = &self.program.adversary.clocks;
         let clock = clocks.of(owner).filter(|clock| !clocks.keeps_time(*clock));
         self.on = clock.and_then(|clock| u8::try_from(clock).ok());
@@ -148,7 +148,7 @@ impl Run<'_> {
     /// How many ticks of its clock a thread waits. One is the ordinary next tick, however clocks run.
     pub(super) fn pace(&self, thread: u8, ticks: u16) -> u16 {
         let clocks = &self.world.program.adversary.clocks;
-        match clocks.of(ClockOf::Node(self.world.program.node_of(thread))) {
+        match clocks.of(ClockOwner::Node(self.world.program.node_of(thread))) {
             Some(clock) if ticks == 1 && !clocks.keeps_time(clock) => 0,
             _ => ticks,
         }

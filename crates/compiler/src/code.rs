@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::{Answer, CodeId, Pc};
+use fencepost_language::program::{CodeId, Pc, ReplyMode};
 
 use super::value::{Shape, Sort, Val};
 
@@ -109,7 +109,7 @@ pub(super) struct CallOp {
     pub(super) args: Vec<Term>,
     pub(super) to: Whom,
     pub(super) enough: u8,
-    pub(super) answer: Answer,
+    pub(super) answer: ReplyMode,
     /// How many servers each positive answer stands for.
     pub(super) weight: u8,
     pub(super) into: Vec<Addr>,

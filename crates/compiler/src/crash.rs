@@ -1,7 +1,7 @@
 //! Crashes and restarts: what is volatile goes back to its beginning.
 
-use fencepost_language::program::{Line, Machine, PauseOf};
-use fencepost_semantics::world::observation::Observation;
+use fencepost_language::program::{Instruction, Machine, PauseTarget};
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::layout::{CALL_SILENCE, CALL_WAITS};
 use super::moved::Moved;
@@ -12,9 +12,9 @@ use super::world::World;
 /// The slots of the pauses of a node and of its threads.
 pub(super) fn pauses_of_node(world: &World, node: u8) -> impl Iterator<Item = u16> + '_ {
     let program = &world.program;
-    let is_there = move |of: PauseOf| match of {
-        PauseOf::Node(other) => other == node,
-        PauseOf::Thread(thread) => program.node_of(thread) == node,
+    let is_there = move |of: PauseTarget| match of {
+        PauseTarget::Node(other) => other == node,
+        PauseTarget::Thread(thread) => program.node_of(thread) == node,
     };
     let pauses = world.layout.pauses.iter();
     pauses
@@ -30,7 +30,7 @@ pub(super) fn calls_at<'a>(
 ) -> impl Iterator<Item = &'a Vec<super::layout::CallSlots>> + 'a {
     let code = usize::from(world.program.threads[thread].code);
     let lines = &world.program.codes[code].lines;
-    let is_there = move |pc: u16| matches!(&lines[usize::from(pc)], Line::Call(call) if call.service == service);
+    let is_there = move |pc: u16| matches!(&lines[usize::from(pc)], Instruction::Call(call) if call.service == service);
     let calls = world.layout.threads[thread].calls.iter();
     calls
         .filter(move |(pc, _)| is_there(**pc))

@@ -1,7 +1,7 @@
 //! Requests that arrive twice.
 
-use fencepost_language::program::Lost;
-use fencepost_semantics::world::observation::Observation;
+use fencepost_language::program::LossKind;
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::layout::{COPY, LETTER_NONE, LetterSlots};
 use super::run::{Done, Run};
@@ -13,7 +13,7 @@ impl<'a> Run<'a> {
             return Ok(false);
         }
         let service = self.world.program.network.links[letter.link].service;
-        let only_once = self.loss(service, operation, 1, Lost::Nothing)?;
+        let only_once = self.loss(service, operation, 1, LossKind::Nothing)?;
         Ok(only_once == [false])
     }
 

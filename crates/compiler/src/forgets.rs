@@ -1,13 +1,13 @@
 //! What clients forget where.
 
-use fencepost_language::program::{Forget, Program};
+use fencepost_language::program::{DeadVariables, Program};
 
 /// What threads of one client forget where.
 #[derive(Clone, Debug)]
 pub(super) struct Forgets {
     pub(super) threads: Vec<u8>,
     /// By thread of the client and by rest, what is forgotten there; the last is for a stopped thread.
-    places: Vec<Vec<Forget>>,
+    places: Vec<Vec<DeadVariables>>,
     first: u8,
 }
 
@@ -25,7 +25,7 @@ impl Forgets {
         }
     }
 
-    fn place(&self, thread: u8, at: u16) -> Option<&Forget> {
+    fn place(&self, thread: u8, at: u16) -> Option<&DeadVariables> {
         self.places
             .get(usize::from(thread - self.first))?
             .get(usize::from(at))

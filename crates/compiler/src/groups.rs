@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{Domain, Line, Machine, PauseOf, Pc, Place, Program, Type};
+use fencepost_language::program::{
+    Domain, Instruction, Machine, PauseTarget, Pc, Place, Program, Type,
+};
 use fencepost_semantics::property::{Monitors, marks};
 
 use super::code::{Is, Op, Routine};
@@ -125,8 +127,8 @@ fn pauses_of_client(world: &World, client: u8) -> Vec<usize> {
         .iter()
         .position(|other| other.node == known.node)
         == Some(usize::from(client));
-    let node = is_first.then_some(PauseOf::Node(known.node));
-    let threads = known.threads.clone().map(PauseOf::Thread);
+    let node = is_first.then_some(PauseTarget::Node(known.node));
+    let threads = known.threads.clone().map(PauseTarget::Thread);
     node.into_iter()
         .chain(threads)
         .filter_map(|of| world.layout.pauses.iter().position(|pause| pause.of == of))
@@ -137,8 +139,8 @@ fn pauses_of_client(world: &World, client: u8) -> Vec<usize> {
 pub(super) fn label(world: &World, kind: &GroupKind) -> String {
     let program = &world.program;
     let paused = |pause: usize| match world.layout.pauses[pause].of {
-        PauseOf::Node(node) => program.nodes[usize::from(node)].name.clone(),
-        PauseOf::Thread(thread) => program.thread_name(thread),
+        PauseTarget::Node(node) => program.nodes[usize::from(node)].name.clone(),
+        PauseTarget::Thread(thread) => program.thread_name(thread),
     };
     let machine = |at: usize| program.machine_name(world.layout.machines[at].of);
     let bound =
@@ -543,7 +545,7 @@ pub(super) fn node_pauses(program: &Program, layout: &Layout) -> Vec<Vec<u16>> {
         let pauses = layout
             .pauses
             .iter()
-            .filter(move |pause| pause.of == PauseOf::Node(node));
+            .filter(move |pause| pause.of == PauseTarget::Node(node));
         pauses.map(|pause| pause.paused).collect()
     };
     program
@@ -559,7 +561,11 @@ pub(super) fn wants(program: &Program) -> Vec<bool> {
         .iter()
         .map(|thread| &program.codes[usize::from(thread.code)]);
     codes
-        .map(|code| code.lines.iter().any(|line| matches!(line, Line::Want(_))))
+        .map(|code| {
+            code.lines
+                .iter()
+                .any(|line| matches!(line, Instruction::Want(_)))
+        })
         .collect()
 }
 
@@ -763,8 +769,8 @@ fn derived(
     field: Field,
 ) -> Vec<(u8, Field, (u16, Option<u16>))> {
     let mut lines = program.codes.iter().flat_map(|code| &code.lines);
-    let differs = |line: &Line| match line {
-        Line::Grant {
+    let differs = |line: &Instruction| match line {
+        Instruction::Grant {
             place,
             promised,
             joins,

@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::clocks::ClockOf;
+use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Code, Domain, Line, Machine, PauseOf, Pc, Program, ThreadId, Type, Variable,
+    Code, Domain, Instruction, Machine, PauseTarget, Pc, Program, ThreadId, Type, Variable,
 };
-use fencepost_semantics::rules::{Meaning, Owner, Slot};
+use fencepost_semantics::next_state::{Owner, Slot, SlotType};
 
 use super::bounds::{longest_grants, longest_wait};
 use super::clocks::{ClockSlots, OnClock};
@@ -148,7 +148,7 @@ pub(super) struct NoticeSlots {
 /// What can be paused.
 #[derive(Clone, Debug)]
 pub(super) struct PauseSlots {
-    pub(super) of: PauseOf,
+    pub(super) of: PauseTarget,
     /// 0: it runs; 1: paused without bound; from 2 on: for at most so many ticks and 1.
     pub(super) paused: u16,
     pub(super) most: u16,
@@ -297,7 +297,9 @@ impl Layout {
         let node = program.node_of(thread);
         self.pauses
             .iter()
-            .filter(|pause| pause.of == PauseOf::Node(node) || pause.of == PauseOf::Thread(thread))
+            .filter(|pause| {
+                pause.of == PauseTarget::Node(node) || pause.of == PauseTarget::Thread(thread)
+            })
             .map(|pause| pause.paused)
             .collect()
     }
@@ -316,13 +318,13 @@ fn count_room(program: &Program, slots: &[Slot]) -> Room {
     };
     for slot in slots {
         match slot.meaning {
-            Meaning::Rank(class, _) | Meaning::WeakRank(class, _) => {
+            SlotType::Rank(class, _) | SlotType::WeakRank(class, _) => {
                 if let Some(count) = room.ranks.get_mut(usize::from(class)) {
                     *count += 1;
                 }
             }
-            Meaning::Id(_) | Meaning::WeakId(_) => room.ids += 1,
-            Meaning::Plain | Meaning::Client(_) | Meaning::Server(..) | Meaning::Clients => {}
+            SlotType::Id(_) | SlotType::WeakId(_) => room.ids += 1,
+            SlotType::Plain | SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => {}
         }
     }
     room
@@ -428,7 +430,7 @@ impl Lay<'_> {
         name: String,
         most: u16,
         belongs: Belongs,
-        meaning: Meaning,
+        meaning: SlotType,
         initial: u16,
     ) -> u16 {
         let at = u16::try_from(self.layout.slots.len()).unwrap_or(u16::MAX);
@@ -491,7 +493,7 @@ impl Lay<'_> {
             self.layout.shared.push(shared);
             let mut columns = Vec::new();
             for server in 0..service.servers {
-                self.runs_on(ClockOf::Server(number, server));
+                self.runs_on(ClockOwner::Server(number, server));
                 let mut column = Vec::new();
                 for variable in &service.state {
                     let name = server_name(&service.name, service.servers, server, &variable.name);
@@ -506,11 +508,11 @@ impl Lay<'_> {
     }
 
     /// To whom a clock belongs.
-    pub(super) fn belongs_to_clock(&self, of: ClockOf) -> Belongs {
+    pub(super) fn belongs_to_clock(&self, of: ClockOwner) -> Belongs {
         match of {
-            ClockOf::Server(service, server) => Belongs::server(service, server),
-            ClockOf::Shared(_) => Belongs::default(),
-            ClockOf::Node(node) => self.belongs_to_node(node),
+            ClockOwner::Server(service, server) => Belongs::server(service, server),
+            ClockOwner::Shared(_) => Belongs::default(),
+            ClockOwner::Node(node) => self.belongs_to_node(node),
         }
     }
 
@@ -532,7 +534,7 @@ impl Lay<'_> {
                 };
                 for server in 0..servers {
                     self.runs_on(match act.of_each_server {
-                        true => ClockOf::Server(service_number, server),
+                        true => ClockOwner::Server(service_number, server),
                         false => self.program.clock_of_shared(service_number),
                     });
                     for bound in bindings(&self.shapes, &act.binders) {
@@ -546,7 +548,7 @@ impl Lay<'_> {
                             name = format!("{name} [{}]", self.member_name(domain, *at));
                         }
                         let most = self.longest(act.within) + 1;
-                        let slot = self.slot(name, most, belongs, Meaning::Plain, 0);
+                        let slot = self.slot(name, most, belongs, SlotType::Plain, 0);
                         self.runs(slot, 1, None);
                         let key = (service_number, act_number, server, bound);
                         self.layout.countdowns.insert(key, slot);
@@ -561,7 +563,8 @@ impl Lay<'_> {
         self.layout
             .slots
             .extend(slots.iter().cloned().map(|mut slot| {
-                if let Meaning::Rank(class, moved) | Meaning::WeakRank(class, moved) = slot.meaning
+                if let SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) =
+                    slot.meaning
                 {
                     let ranks = self
                         .shapes
@@ -583,7 +586,7 @@ impl Lay<'_> {
                 "violated".into(),
                 most,
                 Belongs::default(),
-                Meaning::Plain,
+                SlotType::Plain,
                 0,
             );
             self.layout.violated = Some(slot);
@@ -613,7 +616,7 @@ pub(super) fn first_rest(code: &Code) -> Result<u16, String> {
     let mut pc = 0u16;
     for _ in 0..=code.lines.len() {
         match code.lines.get(usize::from(pc)) {
-            Some(Line::Jump(to)) => pc = *to,
+            Some(Instruction::Jump(to)) => pc = *to,
             _ => break,
         }
     }

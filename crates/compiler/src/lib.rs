@@ -53,10 +53,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_language::program::Program;
 use fencepost_semantics::cancel;
+use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
+use fencepost_semantics::interpreter::may_stop_time;
+use fencepost_semantics::next_state::{
+    AcceptanceCondition, Group, NextState, Slot, SlotSet, SlotType, Slots, TickPart,
+    TransitionLabel,
+};
 use fencepost_semantics::property::{Monitors, Property, PropertySet, marks};
-use fencepost_semantics::rules::{Group, Kind, Loop, Meaning, Part, Rules, Slot, SlotSet, Slots};
-use fencepost_semantics::world::cutoff::{Cutoff, Cutoffs};
-use fencepost_semantics::world::may_stop_time;
 
 use self::forgets::Forgets;
 use self::kind::{Due, GroupKind};
@@ -105,7 +108,7 @@ pub struct Compiled {
     dues: Vec<Due>,
     due_reads: Vec<SlotSet>,
     tick_reads: SlotSet,
-    loops: Vec<Loop>,
+    loops: Vec<AcceptanceCondition>,
     like_clients: Vec<Vec<u8>>,
     like_servers: Vec<u8>,
     derived: Vec<u16>,
@@ -183,7 +186,7 @@ impl Compiled {
         &self,
         group: usize,
         state: &Slots,
-        visit: &mut dyn FnMut(Kind, &Slots),
+        visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<bool, String> {
         let has = |(slot, number): &(u16, u16)| state[usize::from(*slot)] == *number;
         if !self.groups[group].needs.iter().all(has) {
@@ -333,7 +336,7 @@ fn world(
 fn rank_slots(program: &Program, layout: &Layout) -> Vec<Vec<(u16, u16)>> {
     let mut classes = vec![Vec::new(); program.classes.len()];
     for (at, slot) in (0u16..).zip(&layout.slots) {
-        if let Meaning::Rank(class, moved) | Meaning::WeakRank(class, moved) = slot.meaning
+        if let SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) = slot.meaning
             && let Some(slots) = classes.get_mut(usize::from(class))
         {
             slots.push((at, moved));
@@ -395,7 +398,7 @@ fn lists(world: &World) -> Vec<Range<u16>> {
 }
 
 /// Threads that are slow for free go on for ever, or have nothing to do.
-fn loops(world: &World) -> Vec<Loop> {
+fn loops(world: &World) -> Vec<AcceptanceCondition> {
     let used = world.monitors.facts_used();
     let mut loops = world.monitors.loops();
     for endless in &mut loops {
@@ -420,7 +423,7 @@ fn slow(world: &World) -> impl Iterator<Item = u8> + '_ {
         .take(room)
 }
 
-impl Rules for Compiled {
+impl NextState for Compiled {
     fn slots(&self) -> &[Slot] {
         &self.world.layout.slots
     }
@@ -429,7 +432,7 @@ impl Rules for Compiled {
         &self.groups
     }
 
-    fn parts(&self) -> &[Part] {
+    fn parts(&self) -> &[TickPart] {
         &self.time.parts
     }
 
@@ -452,7 +455,7 @@ impl Rules for Compiled {
         &self,
         group: usize,
         state: &Slots,
-        visit: &mut dyn FnMut(Kind, &Slots),
+        visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<(), String> {
         self.each(group, state, visit).map(|_| ())
     }
@@ -493,8 +496,8 @@ impl Rules for Compiled {
         self.time.tick(&self.world, part, state);
     }
 
-    fn tick_kind(&self) -> Kind {
-        Kind {
+    fn tick_kind(&self) -> TransitionLabel {
+        TransitionLabel {
             faults: 0,
             marks: marks::TICK,
         }
@@ -541,7 +544,7 @@ impl Rules for Compiled {
         all.into_iter().collect()
     }
 
-    fn loops(&self) -> &[Loop] {
+    fn loops(&self) -> &[AcceptanceCondition] {
         &self.loops
     }
 

@@ -1,10 +1,11 @@
 //! Who is interchangeable: because code cannot tell them apart, a search need not either.
 
-use fencepost_language::clocks::ClockOf;
+use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Domain, Expr, Line, Machine, PauseOf, Place, Program, Service, Type, Value, Variable,
+    Domain, Expr, Instruction, Literal, Machine, PauseTarget, Place, Program, Service, Type,
+    Variable,
 };
-use fencepost_language::resolve::walk::{each_expr, each_part};
+use fencepost_language::resolve::visit::{each_expr, each_part};
 
 /// Sets of clients that are interchangeable: copies of one kind, each alone on its node, about whom the
 /// adversary has the same rules, and whom nothing names.
@@ -26,7 +27,7 @@ pub(super) fn clients(program: &Program) -> Vec<Vec<u8>> {
         let is_like = |set: &&mut Vec<u8>| {
             let other = set.first().copied().unwrap_or(number);
             let known = &program.clients[usize::from(other)];
-            let (own, others) = (ClockOf::Node(client.node), ClockOf::Node(known.node));
+            let (own, others) = (ClockOwner::Node(client.node), ClockOwner::Node(known.node));
             known.kind == client.kind
                 && same_rules(program, other, number)
                 && program.adversary.clocks.are_alike(own, others)
@@ -42,18 +43,18 @@ pub(super) fn clients(program: &Program) -> Vec<Vec<u8>> {
 
 /// Whether the adversary may do the same to both.
 fn same_rules(program: &Program, one: u8, other: u8) -> bool {
-    let of = |client: u8, rule: usize| -> Vec<PauseOf> {
+    let of = |client: u8, rule: usize| -> Vec<PauseTarget> {
         let known = &program.clients[usize::from(client)];
         // Threads by their number in the client, so that both can be compared.
-        let mut of: Vec<PauseOf> = program.adversary.pauses[rule]
+        let mut of: Vec<PauseTarget> = program.adversary.pauses[rule]
             .of
             .iter()
             .filter_map(|of| match of {
-                PauseOf::Node(node) if *node == known.node => Some(PauseOf::Node(0)),
-                PauseOf::Thread(thread) if known.threads.contains(thread) => {
-                    Some(PauseOf::Thread(*thread - known.threads.start))
+                PauseTarget::Node(node) if *node == known.node => Some(PauseTarget::Node(0)),
+                PauseTarget::Thread(thread) if known.threads.contains(thread) => {
+                    Some(PauseTarget::Thread(*thread - known.threads.start))
                 }
-                PauseOf::Node(_) | PauseOf::Thread(_) => None,
+                PauseTarget::Node(_) | PauseTarget::Thread(_) => None,
             })
             .collect();
         of.sort();
@@ -96,7 +97,7 @@ pub(super) fn servers(program: &Program) -> Vec<u8> {
 /// them: it would be the first server's.
 fn have_like_clocks(program: &Program, number: u8, service: &Service) -> bool {
     let clocks = &program.adversary.clocks;
-    let of = |server| ClockOf::Server(number, server);
+    let of = |server| ClockOwner::Server(number, server);
     let reads = |code: u16, condition: Option<&Expr>| {
         let mut found = false;
         let mut look = |expr: &Expr| found |= *expr == Expr::Now;
@@ -127,15 +128,15 @@ fn meets_others(program: &Program, code: u16) -> bool {
         .lines
         .iter()
         .any(|line| match line {
-            Line::Send(_) | Line::Notify { .. } | Line::Write(..) => true,
-            Line::Set(place, _)
-            | Line::Grant { place, .. }
-            | Line::Clear(place)
-            | Line::Revoke(place)
-            | Line::Raise(place)
-            | Line::StartTimer(place, _)
-            | Line::Push(place, _)
-            | Line::Remove(place, _) => is_shared(place),
+            Instruction::Send(_) | Instruction::Notify { .. } | Instruction::Write(..) => true,
+            Instruction::Set(place, _)
+            | Instruction::Grant { place, .. }
+            | Instruction::Clear(place)
+            | Instruction::Revoke(place)
+            | Instruction::Raise(place)
+            | Instruction::StartTimer(place, _)
+            | Instruction::Push(place, _)
+            | Instruction::Remove(place, _) => is_shared(place),
             _ => false,
         })
 }
@@ -152,7 +153,7 @@ fn tells_apart(program: &Program, number: u8, service: &Service) -> bool {
     own_tables
         || program.data.iter().any(per_server)
         || has_set(program, &|ty| *ty == Type::Server(number))
-        || constants(program, &|value| matches!(value, Value::Server(_)))
+        || constants(program, &|value| matches!(value, Literal::Server(_)))
         || expressions(
             program,
             &|expr| matches!(expr, Expr::First(place, _) if contains(&place.ty, &|ty| *ty == Type::Server(number))),
@@ -162,7 +163,7 @@ fn tells_apart(program: &Program, number: u8, service: &Service) -> bool {
 /// Whether a client is named, or an order of clients shows.
 fn names_clients(program: &Program) -> bool {
     let is_client = |ty: &Type| matches!(ty, Type::Client | Type::Id);
-    constants(program, &|value| matches!(value, Value::Client(_)))
+    constants(program, &|value| matches!(value, Literal::Client(_)))
         || has_set(program, &|ty| {
             matches!(ty, Type::Id) || matches!(ty, Type::Record(_)) && contains(ty, &is_client)
         })
@@ -211,7 +212,7 @@ fn has_domain(ty: &Type, is_it: &dyn Fn(&Domain) -> bool) -> bool {
 }
 
 /// Whether there is such a constant anywhere.
-fn constants(program: &Program, is_it: &dyn Fn(&Value) -> bool) -> bool {
+fn constants(program: &Program, is_it: &dyn Fn(&Literal) -> bool) -> bool {
     variables(program).any(|variable| has_value(&variable.initial, is_it))
         || expressions(
             program,
@@ -219,11 +220,11 @@ fn constants(program: &Program, is_it: &dyn Fn(&Value) -> bool) -> bool {
         )
 }
 
-fn has_value(value: &Value, is_it: &dyn Fn(&Value) -> bool) -> bool {
+fn has_value(value: &Literal, is_it: &dyn Fn(&Literal) -> bool) -> bool {
     is_it(value)
         || match value {
-            Value::Record(values) => values.iter().any(|value| has_value(value, is_it)),
-            Value::Each(value) => has_value(value, is_it),
+            Literal::Record(values) => values.iter().any(|value| has_value(value, is_it)),
+            Literal::Each(value) => has_value(value, is_it),
             _ => false,
         }
 }

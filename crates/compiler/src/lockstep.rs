@@ -6,10 +6,10 @@ use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::{Product, ProductState};
+use fencepost_semantics::next_state::{NextState, Slots};
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::rules::{Rules, Slots};
-use fencepost_semantics::space::{Interpreted, Laid, Space};
-use fencepost_semantics::world::{Checked, Node};
+use fencepost_semantics::space::{InterpretedSpace, SlotSpace, StateSpace};
 
 use crate::{Compiled, Options};
 
@@ -41,8 +41,8 @@ fn side_by_side(
     asked: PropertySet,
     most: usize,
 ) -> Result<usize, String> {
-    let laid = Laid { rules: compiled };
-    let interpreted = Interpreted::new(Checked::new(program, asked));
+    let laid = SlotSpace { rules: compiled };
+    let interpreted = InterpretedSpace::new(Product::new(program, asked));
 
     let mut known = HashMap::from([(interpreted.initial(), laid.initial())]);
     let mut back = HashMap::from([(laid.initial(), interpreted.initial())]);
@@ -141,7 +141,7 @@ fn side_by_side(
 }
 
 /// What stands in one state and not in the other.
-fn differing(one: &Node, other: &Node) -> String {
+fn differing(one: &ProductState, other: &ProductState) -> String {
     let [one, other] = [one, other].map(|node| format!("{node:#?}"));
     let lines = one.lines().zip(other.lines());
     let lines = lines.filter(|(one, other)| one != other).take(6);
@@ -150,7 +150,7 @@ fn differing(one: &Node, other: &Node) -> String {
 }
 
 /// The labels of the groups that fire, and how often each.
-fn fired(rules: &dyn Rules, state: &Slots) -> Vec<(String, usize)> {
+fn fired(rules: &dyn NextState, state: &Slots) -> Vec<(String, usize)> {
     let mut fired = Vec::new();
     for (number, group) in rules.groups().iter().enumerate() {
         let mut times = 0;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fencepost_language::clocks::ClockOf;
+use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Base, Call, CodeId, DataPlace, Expr, Line, PathStep, Place, Program, Sender, Snapshot, Type,
-    Value, Whom as Asked,
+    Base, Call, CallTarget as Asked, CodeId, DataPlace, Expr, Instruction, Literal, PathStep,
+    Place, Program, Sender, Snapshot, Type,
 };
 
 use super::code::{Addr, Basis, CallOp, DataAt, Filter, Index, Is, Op, Routine, Term, Whom};
@@ -116,16 +116,16 @@ impl<'a> Lower<'a> {
             .lines
             .iter()
             .any(|line| match line {
-                Line::Set(place, _)
-                | Line::Grant { place, .. }
-                | Line::Clear(place)
-                | Line::Revoke(place)
-                | Line::Raise(place)
-                | Line::StartTimer(place, _)
-                | Line::Push(place, _)
-                | Line::Remove(place, _) => is_local(place),
-                Line::Call(call) | Line::Send(call) => call.into.iter().any(is_local),
-                Line::Await { into, .. } => into.as_ref().is_some_and(is_local),
+                Instruction::Set(place, _)
+                | Instruction::Grant { place, .. }
+                | Instruction::Clear(place)
+                | Instruction::Revoke(place)
+                | Instruction::Raise(place)
+                | Instruction::StartTimer(place, _)
+                | Instruction::Push(place, _)
+                | Instruction::Remove(place, _) => is_local(place),
+                Instruction::Call(call) | Instruction::Send(call) => call.into.iter().any(is_local),
+                Instruction::Await { into, .. } => into.as_ref().is_some_and(is_local),
                 _ => false,
             })
     }
@@ -189,19 +189,19 @@ impl<'a> Lower<'a> {
         Ok((locals, scratch))
     }
 
-    fn line(&mut self, scope: &Scope, pc: usize, line: &Line) -> Result<Op, String> {
+    fn line(&mut self, scope: &Scope, pc: usize, line: &Instruction) -> Result<Op, String> {
         Ok(match line {
-            Line::Step => Op::Step,
-            Line::Jump(to) => Op::Jump(*to),
-            Line::Branch(is_so, otherwise) => {
+            Instruction::Step => Op::Step,
+            Instruction::Jump(to) => Op::Jump(*to),
+            Instruction::Branch(is_so, otherwise) => {
                 Op::Branch(self.term(scope, is_so, None)?, *otherwise)
             }
-            Line::Either(ways) => Op::Either(ways.clone()),
-            Line::Set(place, value) => {
+            Instruction::Either(ways) => Op::Either(ways.clone()),
+            Instruction::Set(place, value) => {
                 let addr = self.place(scope, place)?;
                 Op::Set(addr, self.term(scope, value, Some(&place.ty))?)
             }
-            Line::Grant {
+            Instruction::Grant {
                 place,
                 to,
                 length,
@@ -214,27 +214,27 @@ impl<'a> Lower<'a> {
                 promised: self.maybe(scope, promised.as_ref())?,
                 joins: *joins,
             },
-            Line::Clear(place) => Op::Clear(self.place(scope, place)?),
-            Line::Revoke(place) => Op::Revoke(self.place(scope, place)?),
-            Line::Raise(place) => {
+            Instruction::Clear(place) => Op::Clear(self.place(scope, place)?),
+            Instruction::Revoke(place) => Op::Revoke(self.place(scope, place)?),
+            Instruction::Raise(place) => {
                 let Type::Counter(class) = place.ty else {
                     return Err("only counters are raised".into());
                 };
                 Op::Raise(self.place(scope, place)?, class)
             }
-            Line::StartTimer(place, length) => {
+            Instruction::StartTimer(place, length) => {
                 Op::StartTimer(self.place(scope, place)?, self.term(scope, length, None)?)
             }
-            Line::Push(place, value) => Op::Push(
+            Instruction::Push(place, value) => Op::Push(
                 self.place(scope, place)?,
                 self.term(scope, value, member_type(place))?,
             ),
-            Line::Remove(place, value) => Op::Remove(
+            Instruction::Remove(place, value) => Op::Remove(
                 self.place(scope, place)?,
                 self.term(scope, value, member_type(place))?,
             ),
-            Line::Read(data) => Op::Read(self.data(scope, data)?),
-            Line::Write(data, basis) => {
+            Instruction::Read(data) => Op::Read(self.data(scope, data)?),
+            Instruction::Write(data, basis) => {
                 use fencepost_language::program::Basis as Written;
                 let basis = match basis {
                     Written::LastRead => Basis::LastRead,
@@ -243,12 +243,12 @@ impl<'a> Lower<'a> {
                 };
                 Op::Write(self.data(scope, data)?, basis)
             }
-            Line::Refuse => Op::Refuse,
-            Line::NoAnswer => Op::NoAnswer,
-            Line::Return(values) => Op::Return(self.answers(scope, values)?),
-            Line::Call(call) => Op::Call(self.call(scope, call, Some(pc))?),
-            Line::Send(call) => Op::Send(self.call(scope, call, None)?),
-            Line::Notify {
+            Instruction::Refuse => Op::Refuse,
+            Instruction::NoAnswer => Op::NoAnswer,
+            Instruction::Return(values) => Op::Return(self.answers(scope, values)?),
+            Instruction::Call(call) => Op::Call(self.call(scope, call, Some(pc))?),
+            Instruction::Send(call) => Op::Send(self.call(scope, call, None)?),
+            Instruction::Notify {
                 client,
                 notice,
                 value,
@@ -259,7 +259,7 @@ impl<'a> Lower<'a> {
                 value: self.maybe(scope, value.as_ref())?,
                 within: *within,
             },
-            Line::Await {
+            Instruction::Await {
                 notice,
                 into,
                 within,
@@ -271,15 +271,15 @@ impl<'a> Lower<'a> {
                     .transpose()?,
                 within: self.maybe(scope, within.as_ref())?,
             },
-            Line::Wait { least, most } => Op::Wait {
+            Instruction::Wait { least, most } => Op::Wait {
                 least: self.term(scope, least, None)?,
                 most: self.maybe(scope, most.as_ref())?,
             },
-            Line::WaitUntil(is_so) => Op::WaitUntil(self.term(scope, is_so, None)?),
-            Line::WaitAny => Op::WaitAny,
-            Line::NextTick => Op::NextTick,
-            Line::Want(lock) => Op::Want(*lock),
-            Line::Hold { lock, while_, with } => Op::Hold {
+            Instruction::WaitUntil(is_so) => Op::WaitUntil(self.term(scope, is_so, None)?),
+            Instruction::WaitAny => Op::WaitAny,
+            Instruction::NextTick => Op::NextTick,
+            Instruction::Want(lock) => Op::Want(*lock),
+            Instruction::Hold { lock, while_, with } => Op::Hold {
                 lock: *lock,
                 timer: while_
                     .as_ref()
@@ -287,20 +287,20 @@ impl<'a> Lower<'a> {
                     .transpose()?,
                 with: self.maybe(scope, with.as_ref())?,
             },
-            Line::Drop(lock) => Op::Drop(*lock),
-            Line::Serve(Snapshot::LastRead(data)) => Op::ServeLast(*data),
-            Line::Serve(Snapshot::Copy(copy)) => {
+            Instruction::Drop(lock) => Op::Drop(*lock),
+            Instruction::Serve(Snapshot::LastRead(data)) => Op::ServeLast(*data),
+            Instruction::Serve(Snapshot::Copy(copy)) => {
                 let data = copied(copy).ok_or("only a kept snapshot can be served")?;
                 Op::ServeCopy(self.term(scope, copy, None)?, data)
             }
-            Line::Effect(effect, job) => {
+            Instruction::Effect(effect, job) => {
                 let sort = job.as_ref().and_then(|job| self.sort(job));
                 Op::Effect(*effect, self.maybe(scope, job.as_ref())?, sort)
             }
-            Line::StartThread(thread) => Op::StartThread(self.thread(scope, *thread)?),
-            Line::StopThread(thread) => Op::StopThread(self.thread(scope, *thread)?),
-            Line::Stop => Op::Stop,
-            Line::End => Op::End,
+            Instruction::StartThread(thread) => Op::StartThread(self.thread(scope, *thread)?),
+            Instruction::StopThread(thread) => Op::StopThread(self.thread(scope, *thread)?),
+            Instruction::Stop => Op::Stop,
+            Instruction::End => Op::End,
         })
     }
 
@@ -721,8 +721,10 @@ impl<'a> Lower<'a> {
     /// What the clock of whoever executes it shows, in ticks ahead of true time.
     fn own_clock(&self, is: Is) -> Term {
         let owner = match (is.server, is.client) {
-            (Some((service, server)), _) => ClockOf::Server(service, server),
-            (None, Some(client)) => ClockOf::Node(self.program.clients[usize::from(client)].node),
+            (Some((service, server)), _) => ClockOwner::Server(service, server),
+            (None, Some(client)) => {
+                ClockOwner::Node(self.program.clients[usize::from(client)].node)
+            }
             (None, None) => return Term::Missing("no clock is here"),
         };
         let Some(clock) = self.program.adversary.clocks.of(owner) else {
@@ -794,12 +796,12 @@ fn is_const(term: &Term) -> bool {
     matches!(term, Term::Const(_))
 }
 
-fn sort_of(value: &Value) -> Option<Sort> {
+fn sort_of(value: &Literal) -> Option<Sort> {
     match value {
-        Value::YesNo(_) => Some(Sort::YesNo),
-        Value::Number(_) => Some(Sort::Number),
-        Value::Choice(_) => Some(Sort::Choice),
-        Value::Client(_) => Some(Sort::Client),
+        Literal::YesNo(_) => Some(Sort::YesNo),
+        Literal::Number(_) => Some(Sort::Number),
+        Literal::Choice(_) => Some(Sort::Choice),
+        Literal::Client(_) => Some(Sort::Client),
         _ => None,
     }
 }

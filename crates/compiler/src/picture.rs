@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use fencepost_language::document::words::counted;
-use fencepost_semantics::rules::{Meaning, Owner, Rules};
+use fencepost_language::document::wording::counted;
+use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 
 use super::Compiled;
 
@@ -28,7 +28,7 @@ pub struct DescribedSlot {
     /// Whose it is.
     pub owner: Owner,
     /// What its numbers mean.
-    pub meaning: Meaning,
+    pub meaning: SlotType,
     /// Whether it is worked out from others, and not stored.
     pub is_derived: bool,
 }

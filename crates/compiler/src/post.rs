@@ -1,7 +1,7 @@
 //! Messages that travel: what is sent, what arrives, and what the answers amount to.
 
-use fencepost_language::program::{Answer, Delay, Lost, Machine, Sender};
-use fencepost_semantics::world::observation::{Observation, Values};
+use fencepost_language::program::{Delay, LossKind, Machine, ReplyMode, Sender};
+use fencepost_semantics::interpreter::observation::{Observation, Values};
 
 use super::calls::Outcome;
 use super::code::{CallOp, Op};
@@ -116,7 +116,7 @@ impl<'a> Run<'a> {
     pub(super) fn has_no_room<T>(&self, service: u8) -> Done<T> {
         let delay = self.world.program.network.delay(service);
         match delay.and_then(|delay| delay.under_way) {
-            Some(_) => self.cut(fencepost_semantics::world::cutoff::Cutoff::InFlightBound),
+            Some(_) => self.cut(fencepost_semantics::interpreter::cutoff::Cutoff::InFlightBound),
             None => wrong("more messages are under way than there can be"),
         }
     }
@@ -188,7 +188,7 @@ impl<'a> Run<'a> {
                 self.worked(letter, operation, Outcome::Silence)?;
             }
             Stage::Asks(operation) => {
-                let outcome = match self.is_lost(letter, operation, Lost::Request)? {
+                let outcome = match self.is_lost(letter, operation, LossKind::Request)? {
                     true => Outcome::Silence,
                     false => self.begin_work(number, operation)?,
                 };
@@ -206,7 +206,7 @@ impl<'a> Run<'a> {
             Stage::Answers => {
                 // Which operation it answers, what the answer brings does not tell.
                 let operation = self.answered_operation(letter);
-                if self.is_lost(letter, operation, Lost::Answer)? {
+                if self.is_lost(letter, operation, LossKind::Answer)? {
                     self.forget_what_is_carried(letter);
                     self.set(letter.stage, LETTER_LOST);
                 } else {
@@ -264,14 +264,14 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn is_lost(&mut self, letter: &LetterSlots, operation: u8, what: Lost) -> Done<bool> {
+    fn is_lost(&mut self, letter: &LetterSlots, operation: u8, what: LossKind) -> Done<bool> {
         let link = self.world.program.network.links[letter.link];
         let is_lost = self.loss(link.service, operation, 1, what)? == [false];
         if is_lost {
             self.see(&Observation::Lost {
                 thread: letter.id,
                 server: link.server,
-                answer: what == Lost::Answer,
+                answer: what == LossKind::Answer,
             });
         }
         Ok(is_lost)
@@ -417,6 +417,6 @@ impl<'a> Run<'a> {
 impl CallOp {
     /// Whether it wants to hear of all servers, whatever they say.
     pub(super) fn counts(&self) -> bool {
-        matches!(self.answer, Answer::Count | Answer::Each)
+        matches!(self.answer, ReplyMode::Count | ReplyMode::Each)
     }
 }

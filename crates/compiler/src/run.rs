@@ -1,10 +1,12 @@
 //! One transition: lines are executed on the cells of a state.
 
 use fencepost_language::program::Machine;
-use fencepost_semantics::rules::{IDS_PER_POOL, Kind};
-use fencepost_semantics::world::cutoff::Cutoff;
-use fencepost_semantics::world::observation::{By, From, Observation, Shown};
-use fencepost_semantics::world::signal::Signal;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::interpreter::observation::{
+    ClearedBy, Observation, ObservedValue, Provenance,
+};
+use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::next_state::{IDS_PER_POOL, TransitionLabel};
 
 use super::code::{Addr, Basis, DataAt, Filter, Op, Routine, Term};
 use super::script::Script;
@@ -40,7 +42,7 @@ pub(super) struct Run<'a> {
     /// Slots, then cells that live for one step.
     pub(super) cells: Vec<u16>,
     pub(super) script: &'a mut Script,
-    pub(super) kind: Kind,
+    pub(super) kind: TransitionLabel,
     pub(super) violated: u16,
     /// Which loss rules have been used, one bit each: however much is lost, it is one fault.
     pub(super) lost: u64,
@@ -66,7 +68,7 @@ impl<'a> Run<'a> {
             before: state,
             cells,
             script,
-            kind: Kind::default(),
+            kind: TransitionLabel::default(),
             violated: 0,
             lost: 0,
 
@@ -399,7 +401,7 @@ impl<'a> Run<'a> {
             Op::Drop(lock) => self.drop_belief(routine, *lock),
             Op::ServeLast(data) => {
                 let thread = self.thread_of(routine);
-                self.see(&Observation::Served(thread, *data, From::LastRead));
+                self.see(&Observation::Served(thread, *data, Provenance::LastRead));
             }
             Op::ServeCopy(term, data) => {
                 let copy = self.eval(term)?;
@@ -558,9 +560,9 @@ impl<'a> Run<'a> {
             (Val::Int(client), _) => {
                 let client = u8::try_from(client).unwrap_or(0);
                 let by = match caller {
-                    _ if revokes => By::Contract,
-                    Some(caller) => By::Client(caller),
-                    None => By::Nobody,
+                    _ if revokes => ClearedBy::Contract,
+                    Some(caller) => ClearedBy::Client(caller),
+                    None => ClearedBy::Nobody,
                 };
                 self.see(&Observation::Cleared {
                     lock,
@@ -644,10 +646,10 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn basis(&mut self, basis: &Basis) -> Done<From> {
+    fn basis(&mut self, basis: &Basis) -> Done<Provenance> {
         Ok(match basis {
-            Basis::LastRead => From::LastRead,
-            Basis::Blind => From::Nothing,
+            Basis::LastRead => Provenance::LastRead,
+            Basis::Blind => Provenance::Nothing,
             Basis::Copy(term) => kept(&self.eval(term)?),
         })
     }
@@ -657,7 +659,7 @@ impl<'a> Run<'a> {
         self.see(&Observation::Read(thread, data));
     }
 
-    fn world_write(&mut self, routine: &Routine, data: u8, from: From) {
+    fn world_write(&mut self, routine: &Routine, data: u8, from: Provenance) {
         let world = self.world;
         // Snapshots that are kept somewhere are of a value that has been replaced.
         for slot in world.layout.copies.get(&data).into_iter().flatten() {
@@ -713,18 +715,18 @@ fn is_beyond(scalar: &Scalar, value: &Val) -> bool {
 }
 
 /// Where a kept snapshot comes from.
-fn kept(value: &Val) -> From {
+fn kept(value: &Val) -> Provenance {
     match value {
-        Val::None => From::Nothing,
-        value => From::Kept(value.is_yes()),
+        Val::None => Provenance::Nothing,
+        value => Provenance::Kept(value.is_yes()),
     }
 }
 
 /// A value, as monitors and people know it.
-pub(super) fn shown(value: &Val, sort: Option<Sort>) -> Shown {
+pub(super) fn shown(value: &Val, sort: Option<Sort>) -> ObservedValue {
     let number = match value {
-        Val::None => return Shown::None,
-        Val::Many(_) => return Shown::Whole,
+        Val::None => return ObservedValue::None,
+        Val::Many(_) => return ObservedValue::Whole,
         Val::Int(number) => *number,
     };
     let (byte, word) = (
@@ -732,14 +734,14 @@ pub(super) fn shown(value: &Val, sort: Option<Sort>) -> Shown {
         u16::try_from(number).unwrap_or(0),
     );
     match sort {
-        None | Some(Sort::Number | Sort::Instant) => Shown::Number(number),
-        Some(Sort::YesNo) => Shown::YesNo(number == 1),
-        Some(Sort::Choice) => Shown::Choice(byte),
-        Some(Sort::Client) => Shown::Client(byte),
-        Some(Sort::Server(_)) => Shown::Server(byte),
-        Some(Sort::Id) => Shown::Id(word),
-        Some(Sort::Counter(_)) => Shown::Counter(word),
-        Some(Sort::Timer) => Shown::Timer(word),
-        Some(Sort::Copy(_) | Sort::Version(_)) => Shown::Snapshot(number == 1),
+        None | Some(Sort::Number | Sort::Instant) => ObservedValue::Number(number),
+        Some(Sort::YesNo) => ObservedValue::YesNo(number == 1),
+        Some(Sort::Choice) => ObservedValue::Choice(byte),
+        Some(Sort::Client) => ObservedValue::Client(byte),
+        Some(Sort::Server(_)) => ObservedValue::Server(byte),
+        Some(Sort::Id) => ObservedValue::Id(word),
+        Some(Sort::Counter(_)) => ObservedValue::Counter(word),
+        Some(Sort::Timer) => ObservedValue::Timer(word),
+        Some(Sort::Copy(_) | Sort::Version(_)) => ObservedValue::Snapshot(number == 1),
     }
 }

@@ -16,8 +16,8 @@ mod threads;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::PauseOf;
-use fencepost_semantics::world::observation::Observation;
+use fencepost_language::program::PauseTarget;
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::code::{Op, Term, Whom};
 use super::kind::{Due, GroupKind, Ready};
@@ -426,11 +426,11 @@ fn world_client(world: &World, thread: u8) -> u8 {
 /// The threads that a pause stops.
 pub(super) fn paused_threads(
     program: &fencepost_language::program::Program,
-    of: PauseOf,
+    of: PauseTarget,
 ) -> Vec<u8> {
     match of {
-        PauseOf::Thread(thread) => vec![thread],
-        PauseOf::Node(node) => (0u8..)
+        PauseTarget::Thread(thread) => vec![thread],
+        PauseTarget::Node(node) => (0u8..)
             .zip(&program.threads)
             .filter(|(_, thread)| program.clients[usize::from(thread.client)].node == node)
             .map(|(number, _)| number)

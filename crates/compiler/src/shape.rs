@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::{Domain, Program, Type, Value};
-use fencepost_semantics::rules::{IDS_PER_POOL, Meaning};
+use fencepost_language::program::{Domain, Literal, Program, Type};
+use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
 
 use super::value::{Scalar, Shape, Sort, Val};
 
@@ -100,7 +100,7 @@ impl Shapes<'_> {
             low,
             high,
             none,
-            meaning: Meaning::Plain,
+            meaning: SlotType::Plain,
         };
         Some(match ty {
             Type::YesNo => YES_NO,
@@ -113,20 +113,20 @@ impl Shapes<'_> {
                 plain(Sort::Choice, 0, last(words.len()), *optional)
             }
             Type::Client => Scalar {
-                meaning: Meaning::Client(1),
+                meaning: SlotType::Client(1),
                 ..plain(Sort::Client, 0, last(self.program.clients.len()), true)
             },
             Type::Server(service) => {
                 let servers = self.program.services[usize::from(*service)].servers;
                 Scalar {
-                    meaning: Meaning::Server(*service, 1),
+                    meaning: SlotType::Server(*service, 1),
                     ..plain(Sort::Server(*service), 0, last(servers.into()), true)
                 }
             }
             Type::Id => {
                 let high = i32::from(IDS_PER_POOL) * i32::from(self.room.pools) - 1;
                 Scalar {
-                    meaning: Meaning::Id(0),
+                    meaning: SlotType::Id(0),
                     ..plain(Sort::Id, 1, high, true)
                 }
             }
@@ -154,9 +154,9 @@ impl Shapes<'_> {
         let known = &self.program.classes[usize::from(class)];
         let (high, meaning) = if known.ranks {
             let highest = self.fresh_counter(class) + i32::from(MOST_RAISED) - 1;
-            (highest, Meaning::Rank(class, 2))
+            (highest, SlotType::Rank(class, 2))
         } else {
-            (known.bound.into(), Meaning::Plain)
+            (known.bound.into(), SlotType::Plain)
         };
         Scalar {
             sort: Sort::Counter(class),
@@ -187,26 +187,26 @@ impl Shapes<'_> {
     }
 
     /// The value of a constant of this type, as it is written in a program.
-    pub(super) fn constant(&self, value: &Value, ty: Option<&Type>) -> Result<Val, String> {
+    pub(super) fn constant(&self, value: &Literal, ty: Option<&Type>) -> Result<Val, String> {
         Ok(match value {
-            Value::None => Val::None,
-            Value::YesNo(is_so) => Val::yes_no(*is_so),
-            Value::Number(number) => Val::Int(*number),
-            Value::Choice(word) => Val::Int((*word).into()),
-            Value::Client(client) => Val::Int((*client).into()),
-            Value::Server(server) => Val::Int((*server).into()),
-            Value::Lowest => Val::Int(0),
-            Value::Empty => match ty {
+            Literal::None => Val::None,
+            Literal::YesNo(is_so) => Val::yes_no(*is_so),
+            Literal::Number(number) => Val::Int(*number),
+            Literal::Choice(word) => Val::Int((*word).into()),
+            Literal::Client(client) => Val::Int((*client).into()),
+            Literal::Server(server) => Val::Int((*server).into()),
+            Literal::Lowest => Val::Int(0),
+            Literal::Empty => match ty {
                 Some(Type::Queue(..) | Type::Set(..)) => Val::Many(Vec::new()),
                 Some(Type::Grant(_)) => Val::None,
                 _ => Val::Int(0),
             },
             // Until it is settled with which value, it holds none of them.
-            Value::Any => match ty.and_then(|ty| self.scalar(ty)) {
+            Literal::Any => match ty.and_then(|ty| self.scalar(ty)) {
                 Some(scalar) if !scalar.none => Val::Int(scalar.low),
                 _ => Val::None,
             },
-            Value::Record(fields) => {
+            Literal::Record(fields) => {
                 let types: Vec<Option<&Type>> = match ty {
                     Some(Type::Record(types)) => types.iter().map(|(_, ty)| Some(ty)).collect(),
                     _ => vec![None; fields.len()],
@@ -218,7 +218,7 @@ impl Shapes<'_> {
                         .collect::<Result<_, _>>()?,
                 )
             }
-            Value::Each(value) => match ty {
+            Literal::Each(value) => match ty {
                 Some(Type::Table(domain, element)) => {
                     Val::Many(vec![
                         self.constant(value, Some(element))?;
@@ -237,7 +237,7 @@ pub(super) const YES_NO: Scalar = Scalar {
     low: 0,
     high: 1,
     none: false,
-    meaning: Meaning::Plain,
+    meaning: SlotType::Plain,
 };
 
 /// The number of the lowest member of a domain.

@@ -1,7 +1,7 @@
 //! Steps of threads and handlers, acts of servers, faults: what one event executes.
 
 use fencepost_language::program::{CodeId, Pc};
-use fencepost_semantics::world::observation::Observation;
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::calls::Outcome;
 use super::code::{Op, Routine, Term};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::instants::shrink_gaps;
-use fencepost_semantics::rules::Part;
-use fencepost_semantics::world::observation::Observation;
+use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::next_state::TickPart;
 
 use super::clockwork;
 use super::layout::{Layout, Timed};
@@ -54,7 +54,7 @@ enum Hand {
 /// What time does, part by part.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Time {
-    pub(super) parts: Vec<Part>,
+    pub(super) parts: Vec<TickPart>,
     hands: Vec<Vec<Hand>>,
 }
 
@@ -70,7 +70,7 @@ impl Time {
                 .and_then(|at| slots[*at].first())
                 .copied()
                 .unwrap_or(0);
-            time.parts.push(Part {
+            time.parts.push(TickPart {
                 label: world.layout.slots[usize::from(label)].name.clone(),
                 slots: all.into_iter().collect(),
             });

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_semantics::rules::Meaning;
+use fencepost_semantics::next_state::SlotType;
 
 /// A value while a step is executed. Everything that is not composed is a number; its shape says what
 /// the number means.
@@ -57,7 +57,7 @@ pub(super) struct Scalar {
     pub(super) high: i32,
     /// Whether it can be absent.
     pub(super) none: bool,
-    pub(super) meaning: Meaning,
+    pub(super) meaning: SlotType,
 }
 
 impl Scalar {

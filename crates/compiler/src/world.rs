@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use fencepost_language::program::{Handler, PauseOf, Pc, Program};
+use fencepost_language::program::{Handler, PauseTarget, Pc, Program};
 use fencepost_semantics::property::{Monitors, Property, PropertySet};
 
 use super::code::{Routine, Term};
@@ -42,7 +42,7 @@ pub(super) struct World {
     /// The slots of the pauses that stop each thread, and each client's node.
     pub(super) pauses_of: Vec<Vec<u16>>,
     pub(super) node_pauses: Vec<Vec<u16>>,
-    pub(super) paused_by: BTreeMap<PauseOf, Vec<u8>>,
+    pub(super) paused_by: BTreeMap<PauseTarget, Vec<u8>>,
     /// Whether each thread ever wants a lock.
     pub(super) wants: Vec<bool>,
     /// The mark that each thread makes when it acts.
@@ -62,11 +62,11 @@ pub(super) struct World {
     pub(super) promises: Vec<Promise>,
     pub(super) promise_at: BTreeMap<u16, usize>,
     pub(super) underived: AtomicBool,
-    pub cutoffs: fencepost_semantics::world::cutoff::Cutoffs,
+    pub cutoffs: fencepost_semantics::interpreter::cutoff::Cutoffs,
     /// For each lock, the slot of its holder at each server.
     pub(super) grant_fields: Vec<Vec<u16>>,
     /// By client and notice.
-    pub queues: Vec<Vec<fencepost_language::notices::NoticeQueue>>,
+    pub queues: Vec<Vec<fencepost_language::notifications::NotificationQueue>>,
     /// For each thread and rest, whether it can wait there for ever as a holder.
     pub(super) idles_as_holder: Vec<Vec<bool>>,
 }
@@ -143,8 +143,8 @@ impl World {
     }
 
     /// The handlers that a pause stops, each with its client.
-    pub(super) fn handlers_stopped_by(&self, of: PauseOf) -> Vec<(u8, u8)> {
-        let PauseOf::Node(node) = of else {
+    pub(super) fn handlers_stopped_by(&self, of: PauseTarget) -> Vec<(u8, u8)> {
+        let PauseTarget::Node(node) = of else {
             return Vec::new();
         };
         let handlers = |client: u8| {

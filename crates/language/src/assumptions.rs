@@ -1,7 +1,7 @@
 //! What code takes for granted that real systems do not have.
 
 use super::program::{Expr, Program};
-use super::resolve::walk::{each_expr, each_part};
+use super::resolve::visit::{each_expr, each_part};
 
 impl Program {
     /// One phrase for each assumption that a verdict rests on, whatever the file says.

@@ -10,7 +10,7 @@ pub type Span = Range<usize>;
 
 /// Something and where it stands.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct At<T> {
+pub struct Spanned<T> {
     /// What stands there.
     pub node: T,
     /// Where it stands.
@@ -18,17 +18,17 @@ pub struct At<T> {
 }
 
 /// A name and where it stands.
-pub type Name = At<String>;
+pub type Name = Spanned<String>;
 /// An expression and where it stands.
-pub type ExprAt = At<Expr>;
+pub type SpannedExpr = Spanned<Expr>;
 /// Statements, in order, of one indented block.
-pub type Block = Vec<At<Stmt>>;
+pub type Block = Vec<Spanned<Stmt>>;
 
 /// The code of one service or of one kind of client, or a library piece.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Code {
     /// What is declared, in order.
-    pub items: Vec<At<Item>>,
+    pub items: Vec<Spanned<Item>>,
 }
 
 /// One declaration at the left margin. A client whose text begins with statements has one thread
@@ -72,9 +72,9 @@ pub enum Item {
         /// `for any client c`, `for any job j in jobs`, …
         binders: Vec<Binder>,
         /// When it happens.
-        condition: ExprAt,
+        condition: SpannedExpr,
         /// How late it may be, in ticks; at once without.
-        within: Option<ExprAt>,
+        within: Option<SpannedExpr>,
         /// What it does.
         body: Block,
     },
@@ -85,7 +85,7 @@ pub enum Item {
         /// `for any client c`, …
         binders: Vec<Binder>,
         /// When it can happen; always without.
-        condition: Option<ExprAt>,
+        condition: Option<SpannedExpr>,
         /// What it does.
         body: Block,
     },
@@ -130,13 +130,13 @@ pub struct Declaration {
     /// The name.
     pub name: Name,
     /// The type.
-    pub ty: At<TypeExpr>,
+    pub ty: Spanned<TypeExpr>,
     /// Of which types it has one value for each, outermost first: `per client`, `per 0..3`.
-    pub per: Vec<At<TypeExpr>>,
+    pub per: Vec<Spanned<TypeExpr>>,
     /// `guarded by cache.overlap`: the lock that guards a `data` field.
-    pub guarded_by: Option<ExprAt>,
+    pub guarded_by: Option<SpannedExpr>,
     /// The value at the beginning.
-    pub initial: Option<ExprAt>,
+    pub initial: Option<SpannedExpr>,
 }
 
 /// An argument: `v: id`.
@@ -145,7 +145,7 @@ pub struct Param {
     /// The name.
     pub name: Name,
     /// The type.
-    pub ty: At<TypeExpr>,
+    pub ty: Spanned<TypeExpr>,
 }
 
 /// `for any client c` or `for any j in jobs`.
@@ -161,9 +161,9 @@ pub struct Binder {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Domain {
     /// All values of a type: `client`, `server`, `0..3`, a choice.
-    Type(At<TypeExpr>),
+    Type(Spanned<TypeExpr>),
     /// All members of a queue or a set.
-    Members(ExprAt),
+    Members(SpannedExpr),
 }
 
 /// A type as it is written.
@@ -172,7 +172,7 @@ pub enum TypeExpr {
     /// `yes/no`.
     YesNo,
     /// `0..9`; the bounds are constant expressions.
-    Range(Box<ExprAt>, Box<ExprAt>),
+    Range(Box<SpannedExpr>, Box<SpannedExpr>),
     /// `waiting or running or done`.
     Choice(Vec<Name>),
     /// `client`.
@@ -192,11 +192,11 @@ pub enum TypeExpr {
     /// `data`.
     Data,
     /// `copy of store.value`.
-    Copy(Box<ExprAt>),
+    Copy(Box<SpannedExpr>),
     /// `queue of T [at most n]`.
-    Queue(Box<At<TypeExpr>>, Option<Box<ExprAt>>),
+    Queue(Box<Spanned<TypeExpr>>, Option<Box<SpannedExpr>>),
     /// `set of T [at most n]`.
-    Set(Box<At<TypeExpr>>, Option<Box<ExprAt>>),
+    Set(Box<Spanned<TypeExpr>>, Option<Box<SpannedExpr>>),
     /// The name of a record.
     Named(String),
 }
@@ -214,58 +214,58 @@ pub enum Stmt {
     /// `a, b = e`: one target, or several for a call that returns several values.
     Assign {
         /// What is assigned to.
-        targets: Vec<ExprAt>,
+        targets: Vec<SpannedExpr>,
         /// The value.
-        value: ExprAt,
+        value: SpannedExpr,
     },
     /// `owner = caller for ttl [promised p]`.
     Grant {
         /// The grant field.
-        target: ExprAt,
+        target: SpannedExpr,
         /// Who is promised the lock; with `joins`, whose running promise is joined (`copy of C`).
-        to: ExprAt,
+        to: SpannedExpr,
         /// Whether it joins a promise that runs (`copy of`).
         joins: bool,
         /// For how long, in ticks of the server's clock; until given back without.
-        length: Option<ExprAt>,
+        length: Option<SpannedExpr>,
         /// What is promised, in ticks of true time, if it is not that.
-        promised: Option<ExprAt>,
+        promised: Option<SpannedExpr>,
     },
     /// `revoke holder`.
-    Revoke(ExprAt),
+    Revoke(SpannedExpr),
     /// `raise last`.
-    Raise(ExprAt),
+    Raise(SpannedExpr),
     /// `start t for d`.
     StartTimer {
         /// The timer.
-        timer: ExprAt,
+        timer: SpannedExpr,
         /// For how long.
-        length: ExprAt,
+        length: SpannedExpr,
     },
     /// `start T`, `stop T`: of a thread. `stop` alone stops the own thread.
     StartThread(Name),
     /// `stop T`, or `stop` for the own thread. Also ends a timer (`stop t[c]`); names tell which.
-    Stop(Option<ExprAt>),
+    Stop(Option<SpannedExpr>),
     /// `push x to q`.
     Push {
         /// What is added at the end.
-        value: ExprAt,
+        value: SpannedExpr,
         /// The queue or set.
-        to: ExprAt,
+        to: SpannedExpr,
     },
     /// `remove x from q`.
     Remove {
         /// What is taken out, wherever it stands.
-        value: ExprAt,
+        value: SpannedExpr,
         /// The queue or set.
-        from: ExprAt,
+        from: SpannedExpr,
     },
     /// `read d`.
-    Read(ExprAt),
+    Read(SpannedExpr),
     /// `write d`, `write d from x`, `write d blind`.
     Write {
         /// The data field.
-        data: ExprAt,
+        data: SpannedExpr,
         /// From what the new value is computed.
         basis: Basis,
     },
@@ -274,42 +274,42 @@ pub enum Stmt {
     /// `no answer`, `no answer if C`, `no answer while C`.
     NoAnswer(Guard),
     /// `return`, `return e, e`.
-    Return(Vec<ExprAt>),
+    Return(Vec<SpannedExpr>),
     /// A call whose answer nobody looks at: `store.read`, or the name of a procedure: `settle`.
-    Do(ExprAt),
+    Do(SpannedExpr),
     /// `send lock.release to all`, `send copy(v) to others`.
     Send(Call),
     /// `retry x = lock.acquire`, `retry lock.acquire`.
     Retry {
         /// What is assigned to.
-        targets: Vec<ExprAt>,
+        targets: Vec<SpannedExpr>,
         /// The call.
         call: Call,
     },
     /// `notify c of lost [v] [within d]`.
     Notify {
         /// Who is told.
-        client: ExprAt,
+        client: SpannedExpr,
         /// Of what.
         notice: Name,
         /// The value that it brings.
-        value: Option<ExprAt>,
+        value: Option<SpannedExpr>,
         /// How late it may be.
-        within: Option<ExprAt>,
+        within: Option<SpannedExpr>,
     },
     /// `[x =] await granted [within d]`.
     Await {
         /// What is assigned to.
-        targets: Vec<ExprAt>,
+        targets: Vec<SpannedExpr>,
         /// The notice.
         notice: Name,
         /// How long it waits, in ticks of its clock.
-        within: Option<ExprAt>,
+        within: Option<SpannedExpr>,
     },
     /// `if C … else if C … else …`.
     If {
         /// The conditions and what happens under each.
-        arms: Vec<(ExprAt, Block)>,
+        arms: Vec<(SpannedExpr, Block)>,
         /// What happens otherwise.
         otherwise: Option<Block>,
     },
@@ -318,7 +318,7 @@ pub enum Stmt {
     /// `repeat n … otherwise …`.
     Repeat {
         /// How often; constant.
-        times: ExprAt,
+        times: SpannedExpr,
         /// What is repeated.
         body: Block,
         /// What happens when it was repeated that often without `break`.
@@ -342,35 +342,35 @@ pub enum Stmt {
     /// `wait d`, `wait a..b`, `wait a..any`.
     Wait {
         /// The fewest ticks.
-        least: ExprAt,
+        least: SpannedExpr,
         /// The most ticks, if they are a free choice.
-        most: Option<Most>,
+        most: Option<MaxWait>,
     },
     /// `wait until C`.
-    WaitUntil(ExprAt),
+    WaitUntil(SpannedExpr),
     /// `wait any`.
     WaitAny,
     /// `want [lock]`.
-    Want(Option<ExprAt>),
+    Want(Option<SpannedExpr>),
     /// `hold [lock] [while T] [with TOKEN]`.
     Hold {
         /// Which lock, where there are several.
-        lock: Option<ExprAt>,
+        lock: Option<SpannedExpr>,
         /// A timer that ends the belief.
-        while_: Option<ExprAt>,
+        while_: Option<SpannedExpr>,
         /// The token that it will show.
-        with: Option<ExprAt>,
+        with: Option<SpannedExpr>,
     },
     /// `drop [lock]`.
-    Drop(Option<ExprAt>),
+    Drop(Option<SpannedExpr>),
     /// `serve x`, or `serve store.value` for the last read.
-    Serve(ExprAt),
+    Serve(SpannedExpr),
     /// `effect pay for j`.
     Effect {
         /// Its name.
         name: Name,
         /// For which job.
-        job: Option<ExprAt>,
+        job: Option<SpannedExpr>,
     },
     /// What could not be read; an error was reported. Only the parser's recovery makes these.
     Error,
@@ -378,9 +378,9 @@ pub enum Stmt {
 
 /// The most ticks of a wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Most {
+pub enum MaxWait {
     /// So many.
-    Ticks(ExprAt),
+    Ticks(SpannedExpr),
     /// No bound.
     Any,
 }
@@ -391,7 +391,7 @@ pub enum Basis {
     /// The last read of the calling thread.
     LastRead,
     /// A snapshot kept as a value.
-    Copy(ExprAt),
+    Copy(SpannedExpr),
     /// Nothing.
     Blind,
 }
@@ -402,11 +402,11 @@ pub enum Guard {
     /// Always.
     Always,
     /// If this is so.
-    If(ExprAt),
+    If(SpannedExpr),
     /// Unless this is so.
-    Unless(ExprAt),
+    Unless(SpannedExpr),
     /// While this is so (as `if`; only for `no answer`).
-    While(ExprAt),
+    While(SpannedExpr),
 }
 
 /// A call of an operation.
@@ -417,39 +417,39 @@ pub struct Call {
     /// The operation.
     pub operation: Name,
     /// Its arguments.
-    pub args: Vec<ExprAt>,
+    pub args: Vec<SpannedExpr>,
     /// Which servers are asked.
-    pub to: Whom,
+    pub to: CallTarget,
     /// How many positive answers are enough.
-    pub enough: Option<Enough>,
+    pub enough: Option<Quorum>,
     /// What is made of the values of several answers.
-    pub gather: Option<At<Gather>>,
+    pub gather: Option<Spanned<Aggregate>>,
     /// How long the caller waits, in ticks of its clock.
-    pub within: Option<Box<ExprAt>>,
+    pub within: Option<Box<SpannedExpr>>,
 }
 
 /// Which servers are asked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Whom {
+pub enum CallTarget {
     /// Nothing is said: the only server; or all, if `from` is said.
     Unsaid,
     /// `at S`.
-    At(Box<ExprAt>),
+    At(Box<SpannedExpr>),
     /// `to all`.
     All,
     /// `to others`: all but the server that sends.
     Others,
     /// `to S`.
-    To(Box<ExprAt>),
+    To(Box<SpannedExpr>),
     /// `to those where C`; the answers of an earlier `each of` are looked at server by server.
-    Those(Box<ExprAt>),
+    Those(Box<SpannedExpr>),
     /// `at any server`, a free choice (`any server` in place of S).
     AnyOne,
 }
 
 /// How many positive answers are enough.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Enough {
+pub enum Quorum {
     /// More than half of the service's servers.
     Majority,
     /// All servers that were asked.
@@ -457,12 +457,12 @@ pub enum Enough {
     /// One.
     Any,
     /// So many.
-    Number(Box<ExprAt>),
+    Number(Box<SpannedExpr>),
 }
 
 /// What is made of the values of several answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Gather {
+pub enum Aggregate {
     /// `highest of`.
     Highest,
     /// `lowest of`.
@@ -495,25 +495,25 @@ pub enum Expr {
     /// A variable, a parameter, a choice, a thread.
     Name(String),
     /// `jobs[c]`.
-    Index(Box<ExprAt>, Box<ExprAt>),
+    Index(Box<SpannedExpr>, Box<SpannedExpr>),
     /// `job.state`, `store.value`.
-    Field(Box<ExprAt>, Name),
+    Field(Box<SpannedExpr>, Name),
     /// `not a`.
-    Not(Box<ExprAt>),
+    Not(Box<SpannedExpr>),
     /// `-a`.
-    Minus(Box<ExprAt>),
+    Minus(Box<SpannedExpr>),
     /// `a and b`, `a + b`, `a < b`, `a is b`, …
-    Binary(Box<ExprAt>, At<BinaryOp>, Box<ExprAt>),
+    Binary(Box<SpannedExpr>, Spanned<BinaryOp>, Box<SpannedExpr>),
     /// `t is running`, `worker is stopped`, `server is up`, `line is empty`, …, negated if said so.
-    IsState(Box<ExprAt>, At<StateWord>, bool),
+    IsState(Box<SpannedExpr>, Spanned<StateWord>, bool),
     /// `x in q`, `x is in q`, negated if said so.
-    In(Box<ExprAt>, Box<ExprAt>, bool),
+    In(Box<SpannedExpr>, Box<SpannedExpr>, bool),
     /// `left of t`.
-    LeftOf(Box<ExprAt>),
+    LeftOf(Box<SpannedExpr>),
     /// `version of d`.
-    VersionOf(Box<ExprAt>),
+    VersionOf(Box<SpannedExpr>),
     /// `length of q`, also `count of q` for a collection.
-    LengthOf(Box<ExprAt>),
+    LengthOf(Box<SpannedExpr>),
     /// `fresh id`.
     FreshId,
     /// `first of q`, `first p in q where C`; `any p in q where C`, a free choice;
@@ -523,9 +523,9 @@ pub enum Expr {
     /// Names alone (`lock.acquire`, `settle`) are [`Expr::Field`] or [`Expr::Name`].
     Call(Box<Call>),
     /// `record job with name = v, done = no`.
-    Record(Name, Vec<(Name, ExprAt)>),
+    Record(Name, Vec<(Name, SpannedExpr)>),
     /// `a if C else b`.
-    Choose(Box<ExprAt>, Box<ExprAt>, Box<ExprAt>),
+    Choose(Box<SpannedExpr>, Box<SpannedExpr>, Box<SpannedExpr>),
     /// What could not be read; an error was reported.
     Error,
 }
@@ -540,7 +540,7 @@ pub struct Pick {
     /// Among which.
     pub over: Domain,
     /// Which of them qualify.
-    pub condition: Option<ExprAt>,
+    pub condition: Option<SpannedExpr>,
 }
 
 /// An operator with two sides.

@@ -20,11 +20,11 @@ pub struct Clocks {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clock {
     /// Whose it is.
-    pub of: ClockOf,
+    pub of: ClockOwner,
     /// What people call its owner.
     pub name: String,
     /// Its beats. It has one at a time, and begins with any.
-    pub beats: Vec<Beat>,
+    pub beats: Vec<ClockPhase>,
     /// How many ticks it can be ahead of true time at the beginning; behind it if less than 0.
     pub ahead: Vec<i16>,
     /// How far others may be from it at the beginning, if not all that [`Clock::ahead`] says goes together.
@@ -35,7 +35,7 @@ pub struct Clock {
 
 /// Whose a clock is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ClockOf {
+pub enum ClockOwner {
     /// A server's.
     Server(u8, u8),
     /// Of what several servers agree on.
@@ -44,17 +44,17 @@ pub enum ClockOf {
     Node(u8),
 }
 
-impl ClockOf {
+impl ClockOwner {
     /// Whether it is of a server of this service, or of all of them.
     #[must_use]
     pub fn is_of(self, service: u8) -> bool {
-        matches!(self, ClockOf::Server(of, _) | ClockOf::Shared(of) if of == service)
+        matches!(self, ClockOwner::Server(of, _) | ClockOwner::Shared(of) if of == service)
     }
 }
 
 /// What a clock does in one tick of true time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Beat {
+pub struct ClockPhase {
     /// By how many ticks it moves on.
     pub moves: u16,
     /// Which beat comes next.
@@ -109,7 +109,7 @@ pub struct JumpRule {
 impl Clocks {
     /// The clock of this owner, if it can differ from true time and anything depends on it.
     #[must_use]
-    pub fn of(&self, owner: ClockOf) -> Option<usize> {
+    pub fn of(&self, owner: ClockOwner) -> Option<usize> {
         self.all.iter().position(|clock| clock.of == owner)
     }
 
@@ -160,7 +160,7 @@ impl Clocks {
 
     /// Whether two clocks can do the same.
     #[must_use]
-    pub fn are_alike(&self, one: ClockOf, other: ClockOf) -> bool {
+    pub fn are_alike(&self, one: ClockOwner, other: ClockOwner) -> bool {
         match (self.of(one), self.of(other)) {
             (None, None) => true,
             (Some(one), Some(other)) => {
@@ -199,7 +199,7 @@ impl Clocks {
 
 /// The beats of clocks that run at one of these rates, in any phase.
 #[must_use]
-pub fn beats(rates: &[Rate]) -> Vec<Beat> {
+pub fn beats(rates: &[Rate]) -> Vec<ClockPhase> {
     let mut beats = Vec::new();
     for rate in rates {
         let first = beats.len();
@@ -207,7 +207,7 @@ pub fn beats(rates: &[Rate]) -> Vec<Beat> {
         let phases = (0..rate.of).map(|phase| {
             let sum = phase + rate.own;
             let next = first + usize::from(sum % rate.of);
-            Beat {
+            ClockPhase {
                 moves: sum / rate.of,
                 next: u8::try_from(next).unwrap_or(u8::MAX),
                 rate: *rate,
@@ -240,7 +240,7 @@ mod tests {
 
     fn apart(limits: &[u16], relative: bool) -> Clocks {
         let clock = |limit: &u16| Clock {
-            of: ClockOf::Node(0),
+            of: ClockOwner::Node(0),
             name: "A".into(),
             beats: beats(&[Rate::TRUE]),
             ahead: Vec::new(),

@@ -3,9 +3,9 @@
 //! Old instants, outdated versions and outdated snapshots are merged by default. That is exact only while they are
 //! compared with current values alone.
 
-use super::program::{Answer, CodeId, Expr, Line, Program, Type};
+use super::program::{CodeId, Expr, Instruction, Program, ReplyMode, Type};
 use super::resolve::summary::values_of;
-use super::resolve::walk::{each_expr, each_part};
+use super::resolve::visit::{each_expr, each_part};
 
 impl Type {
     /// How many scalars of a kind a value of this type can contain.
@@ -87,14 +87,15 @@ impl Program {
                 .iter()
                 .flat_map(|code| &code.lines)
                 .any(|line| match line {
-                    Line::Push(place, _) => {
+                    Instruction::Push(place, _) => {
                         matches!(place.ty, Type::Set(..)) && has_kind(&place.ty)
                     }
-                    Line::Remove(place, member) => {
+                    Instruction::Remove(place, member) => {
                         has_kind(&place.ty) && *member != Expr::First(place.clone(), None)
                     }
-                    Line::Call(call) => {
-                        call.answer == Answer::Same && call.into.iter().any(|it| has_kind(&it.ty))
+                    Instruction::Call(call) => {
+                        call.answer == ReplyMode::Same
+                            && call.into.iter().any(|it| has_kind(&it.ty))
                     }
                     _ => false,
                 })
@@ -128,7 +129,7 @@ impl Program {
             && self.reachable_lines().any(|line| {
                 matches!(
                     line,
-                    Line::Serve(Snapshot::Copy(_)) | Line::Write(_, Basis::Copy(_))
+                    Instruction::Serve(Snapshot::Copy(_)) | Instruction::Write(_, Basis::Copy(_))
                 )
             })
     }

@@ -1,10 +1,10 @@
 //! Where in its code a client may hold or want a lock: a conservative forward reachability analysis.
 
-use super::program::{ClientId, Line, LockId, Pc, Program, ThreadId};
+use super::program::{ClientId, Instruction, LockId, Pc, Program, ThreadId};
 use super::resolve::paths::successors;
 
-fn holds(line: &Line, lock: LockId) -> bool {
-    matches!(line, Line::Hold { lock: it, .. } if *it == lock)
+fn holds(line: &Instruction, lock: LockId) -> bool {
+    matches!(line, Instruction::Hold { lock: it, .. } if *it == lock)
 }
 
 impl Program {
@@ -13,13 +13,15 @@ impl Program {
     pub fn may_idle_as_holder(&self, thread: ThreadId, pc: Pc) -> bool {
         let is_endless = match self.thread_code(thread).lines.get(usize::from(pc)) {
             Some(
-                Line::WaitAny
-                | Line::WaitUntil(_)
-                | Line::Wait { most: None, .. }
-                | Line::Await { within: None, .. },
+                Instruction::WaitAny
+                | Instruction::WaitUntil(_)
+                | Instruction::Wait { most: None, .. }
+                | Instruction::Await { within: None, .. },
             ) => true,
             // A working thread that waits for an answer for ever is not live in any case.
-            Some(Line::Call(call)) => call.within.is_none() && !self.is_working_thread(thread),
+            Some(Instruction::Call(call)) => {
+                call.within.is_none() && !self.is_working_thread(thread)
+            }
             _ => false,
         };
         is_endless
@@ -30,9 +32,11 @@ impl Program {
 
     /// Whether a client can act as holder of one lock while it has an attempt open for another, or for the same.
     pub fn may_want_as_holder(&self, held: LockId, wanted: LockId) -> bool {
-        let wants = |line: &Line| *line == Line::Want(wanted);
-        let closes = |line: &Line| {
-            holds(line, wanted) || *line == Line::Drop(wanted) || *line == Line::WaitAny
+        let wants = |line: &Instruction| *line == Instruction::Want(wanted);
+        let closes = |line: &Instruction| {
+            holds(line, wanted)
+                || *line == Instruction::Drop(wanted)
+                || *line == Instruction::WaitAny
         };
         (0..).take(self.threads.len()).any(|thread| {
             let wanting = self.may_be_between(thread, &wants, &closes);
@@ -48,15 +52,15 @@ impl Program {
     /// That `want` then ends its old grant, unless it still has a quorum.
     pub fn has_separate_rounds(&self, client: ClientId, lock: LockId) -> bool {
         let threads = &self.clients[usize::from(client)].threads;
-        let uses_grant = |line: &Line| match line {
-            Line::Call(call) | Line::Send(call) => {
+        let uses_grant = |line: &Instruction| match line {
+            Instruction::Call(call) | Instruction::Send(call) => {
                 let codes = self.with_callees([self.callee(call).code].into());
                 codes
                     .iter()
                     .flat_map(|it| &self.codes[usize::from(*it)].lines)
-                    .any(|it| matches!(it, Line::Write(..)))
+                    .any(|it| matches!(it, Instruction::Write(..)))
             }
-            line => holds(line, lock) || *line == Line::Want(lock),
+            line => holds(line, lock) || *line == Instruction::Want(lock),
         };
         let mut users = threads
             .clone()
@@ -68,18 +72,18 @@ impl Program {
         if self.handler_lines(threads.start).any(uses_grant) {
             return false;
         }
-        let releases = |line: &Line| matches!(line, Line::Call(call) | Line::Send(call) if self.callee(call).can_clear.contains(&lock));
+        let releases = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if self.callee(call).can_clear.contains(&lock));
         let unreleased = reach(lines, &|line| holds(line, lock), &releases);
         unreleased.contains(&true)
             && !lines
                 .iter()
                 .zip(unreleased)
-                .any(|(line, is_unreleased)| is_unreleased && *line == Line::Want(lock))
+                .any(|(line, is_unreleased)| is_unreleased && *line == Instruction::Want(lock))
     }
 
     fn may_hold(&self, thread: ThreadId, lock: LockId) -> Vec<bool> {
         self.may_be_between(thread, &|line| holds(line, lock), &|line| {
-            *line == Line::Drop(lock)
+            *line == Instruction::Drop(lock)
         })
     }
 
@@ -87,8 +91,8 @@ impl Program {
     fn may_be_between(
         &self,
         thread: ThreadId,
-        opens: &dyn Fn(&Line) -> bool,
-        closes: &dyn Fn(&Line) -> bool,
+        opens: &dyn Fn(&Instruction) -> bool,
+        closes: &dyn Fn(&Instruction) -> bool,
     ) -> Vec<bool> {
         let lines = &self.thread_code(thread).lines;
         let kind = &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)];
@@ -103,7 +107,7 @@ impl Program {
         }
         let reached = reach(lines, opens, closes);
         // A thread that is stopped in between, and started again, is in between from its beginning.
-        let stop = Line::StopThread(self.threads[usize::from(thread)].number);
+        let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
         let mut codes = kind
             .threads
             .iter()
@@ -111,30 +115,30 @@ impl Program {
             .chain(kind.other_codes());
         let is_interrupted = codes.any(|code| {
             let lines = &self.codes[usize::from(code)].lines;
-            let rests = |line: &Line| {
+            let rests = |line: &Instruction| {
                 matches!(
                     line,
-                    Line::Step
-                        | Line::Call(_)
-                        | Line::Wait { .. }
-                        | Line::WaitUntil(_)
-                        | Line::WaitAny
-                        | Line::NextTick
-                        | Line::Await { .. }
+                    Instruction::Step
+                        | Instruction::Call(_)
+                        | Instruction::Wait { .. }
+                        | Instruction::WaitUntil(_)
+                        | Instruction::WaitAny
+                        | Instruction::NextTick
+                        | Instruction::Await { .. }
                 )
             };
-            let begins =
-                |line: &Line| rests(line) || opens(line) || *line == lines[0] && !closes(line);
+            let begins = |line: &Instruction| {
+                rests(line) || opens(line) || *line == lines[0] && !closes(line)
+            };
             lines[0] == stop
                 || lines
                     .iter()
                     .zip(reach(lines, &begins, closes))
                     .any(|(line, is_open)| is_open && *line == stop)
         });
-        let ends = lines
-            .iter()
-            .zip(&reached)
-            .any(|(line, is_open)| *is_open && matches!(line, Line::Stop | Line::End));
+        let ends = lines.iter().zip(&reached).any(|(line, is_open)| {
+            *is_open && matches!(line, Instruction::Stop | Instruction::End)
+        });
         if is_restarted && (ends || is_interrupted) && reached.contains(&true) {
             vec![true; lines.len()]
         } else {
@@ -145,9 +149,9 @@ impl Program {
 
 /// For each line, whether a path leads there from an opening line without passing a closing one.
 fn reach(
-    lines: &[Line],
-    opens: &dyn Fn(&Line) -> bool,
-    closes: &dyn Fn(&Line) -> bool,
+    lines: &[Instruction],
+    opens: &dyn Fn(&Instruction) -> bool,
+    closes: &dyn Fn(&Instruction) -> bool,
 ) -> Vec<bool> {
     let mut reached = vec![false; lines.len()];
     let mut todo: Vec<usize> = (0..lines.len()).filter(|at| opens(&lines[*at])).collect();

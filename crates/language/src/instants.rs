@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use super::program::{Base, CodeId, Expr, Line, Place, Program, Ticks, Type, Value};
+use super::program::{Base, CodeId, Expr, Instruction, Literal, Place, Program, Ticks, Type};
 use super::rewrite::Part;
 
 /// The oldest instant that can be stored. A program that reaches it gets no proof.
@@ -193,7 +193,7 @@ impl<'a> Flow<'a> {
 
     fn addend(&self, by: &Expr) -> u64 {
         match by {
-            Expr::Value(Value::Number(ticks)) => ticks.unsigned_abs().into(),
+            Expr::Value(Literal::Number(ticks)) => ticks.unsigned_abs().into(),
             _ => self.max_addend.into(),
         }
     }
@@ -246,16 +246,16 @@ impl<'a> Flow<'a> {
         });
     }
 
-    fn follow(&mut self, code: CodeId, line: &Line) {
+    fn follow(&mut self, code: CodeId, line: &Instruction) {
         let program = self.program;
         match line {
-            Line::Set(place, value) | Line::Push(place, value) => {
+            Instruction::Set(place, value) | Instruction::Push(place, value) => {
                 self.add(self.node(code, place), self.value(code, value));
             }
-            Line::Return(values) => values
+            Instruction::Return(values) => values
                 .iter()
                 .for_each(|it| self.add(Node::Answer(code), self.value(code, it))),
-            Line::Call(call) | Line::Send(call) => {
+            Instruction::Call(call) | Instruction::Send(call) => {
                 let callee = program.callee(call).code;
                 for (local, argument) in (0..).zip(&call.args) {
                     self.add(Node::Local(callee, local), self.value(code, argument));
@@ -267,7 +267,7 @@ impl<'a> Flow<'a> {
                     );
                 }
             }
-            Line::Notify {
+            Instruction::Notify {
                 notice,
                 value: Some(value),
                 ..
@@ -278,7 +278,7 @@ impl<'a> Flow<'a> {
                     self.add(Node::Local(handler.code, 0), self.value(code, value));
                 }
             }
-            Line::Await {
+            Instruction::Await {
                 notice,
                 into: Some(place),
                 ..
@@ -291,15 +291,15 @@ impl<'a> Flow<'a> {
     }
 
     /// Makes each stored addition on a cycle overflow, which cuts the search off, if its operand is older than `exact`.
-    fn guard(&self, code: CodeId, line: &mut Line, exact: Ticks) {
+    fn guard(&self, code: CodeId, line: &mut Instruction, exact: Ticks) {
         let stored = match line {
-            Line::Set(_, value)
-            | Line::Push(_, value)
-            | Line::Notify {
+            Instruction::Set(_, value)
+            | Instruction::Push(_, value)
+            | Instruction::Notify {
                 value: Some(value), ..
             } => std::slice::from_mut(value),
-            Line::Return(values) => values,
-            Line::Call(call) | Line::Send(call) => &mut call.args,
+            Instruction::Return(values) => values,
+            Instruction::Call(call) | Instruction::Send(call) => &mut call.args,
             _ => return,
         };
         stored
@@ -311,7 +311,7 @@ impl<'a> Flow<'a> {
         let from_now = |ticks| {
             Box::new(Expr::Plus(
                 Box::new(Expr::Now),
-                Box::new(Expr::Value(Value::Number(ticks))),
+                Box::new(Expr::Value(Literal::Number(ticks))),
             ))
         };
         match value {

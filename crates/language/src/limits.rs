@@ -5,7 +5,7 @@
 
 use super::ast::Span;
 use super::diagnostic::Diagnostic;
-use crate::document::words::grouped;
+use crate::document::wording::grouped;
 
 /// An inclusive upper bound, with the text of its error.
 #[derive(Clone, Copy, Debug)]

@@ -6,11 +6,11 @@
 //! stays under way all the same. For an onlooker a letter is a thread of the same client, whose only act
 //! is what its operation does: so a write that lands late is judged by when it was sent.
 
+use super::capacity;
 use super::program::{
-    ClientId, Delay, Line, Link, Machine, Network, Program, Sender, ServerId, ServiceId, ThreadId,
-    Whom,
+    CallTarget, ClientId, Delay, Instruction, Link, Machine, Network, Program, Sender, ServerId,
+    ServiceId, ThreadId,
 };
-use super::room;
 
 impl Link {
     /// The letters that can be under way on it.
@@ -119,7 +119,7 @@ impl Program {
             let faults = known.faults.iter().map(|fault| fault.code);
             for code in operations.chain(acts).chain(faults) {
                 for line in &mut self.codes[usize::from(code)].lines {
-                    if let Line::Notify { within, .. } = line {
+                    if let Instruction::Notify { within, .. } = line {
                         *within += delay.most;
                     }
                 }
@@ -146,7 +146,7 @@ impl Program {
         let mut next = self.threads.len();
         for from in senders {
             for (service, known) in (0..).zip(&self.services) {
-                let room = room::of(self, from, service);
+                let room = capacity::of(self, from, service);
                 for server in (0..known.servers).filter(|_| room > 0) {
                     if from.server == Some((service, server)) && !self.sends_to_itself(service) {
                         continue;
@@ -177,8 +177,8 @@ impl Program {
             .map(|operation| &self.codes[usize::from(operation.code)]);
         codes.any(|code| {
             code.lines.iter().any(|line| {
-                matches!(line, Line::Send(call)
-                    if call.service == service && !matches!(call.to, Whom::Others))
+                matches!(line, Instruction::Send(call)
+                    if call.service == service && !matches!(call.to, CallTarget::Others))
             })
         })
     }

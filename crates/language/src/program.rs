@@ -1,14 +1,14 @@
 //! A program: code whose names, types and bounds have been checked, and whose parameters are numbers.
 //!
-//! This is what the interpreter ([`fencepost_semantics::world`]) and the compiler ([`fencepost_compiler`]) both begin
+//! This is what the interpreter ([`fencepost_semantics::interpreter`]) and the compiler ([`fencepost_compiler`]) both begin
 //! with. Control flow has become *lines* that follow one another, with jumps: a place in a thread is
-//! the number of a line. A thread *rests* at some of them (see [`Rest`]); between two rests lies one
+//! the number of a line. A thread *rests* at some of them (see [`YieldPoint`]); between two rests lies one
 //! step. Everything else is still as it was written, and knows where.
 
 use std::collections::BTreeSet;
 
 use super::ast::Span;
-use super::clocks::{ClockOf, Clocks};
+use super::clocks::{ClockOwner, Clocks};
 
 /// A number of ticks. One tick is the time a running thread needs for one step.
 pub type Ticks = u16;
@@ -53,11 +53,11 @@ pub struct Program {
     /// The protected values: `data` fields, one for each index if they have any.
     pub data: Vec<DataField>,
     /// The notices, by name.
-    pub notices: Vec<Notice>,
+    pub notices: Vec<Notification>,
     /// The effects, by name.
     pub effects: Vec<String>,
     /// The classes of counters.
-    pub classes: Vec<Class>,
+    pub classes: Vec<CounterClass>,
     /// What the adversary may do.
     pub adversary: Adversary,
     /// How messages travel.
@@ -81,7 +81,7 @@ impl Program {
     pub fn is_started(&self, kind: &ClientKind, thread: u8) -> bool {
         let threads = kind.threads.iter().map(|thread| thread.code);
         let mut codes = threads.chain(kind.other_codes());
-        let starts = Line::StartThread(thread);
+        let starts = Instruction::StartThread(thread);
         codes.any(|code| self.codes[usize::from(code)].lines.contains(&starts))
     }
 
@@ -139,10 +139,10 @@ impl Program {
 
     /// On whose clock that runs which all servers of a service agree on: a single server's is its own.
     #[must_use]
-    pub fn clock_of_shared(&self, service: ServiceId) -> ClockOf {
+    pub fn clock_of_shared(&self, service: ServiceId) -> ClockOwner {
         match self.services[usize::from(service)].servers {
-            1 => ClockOf::Server(service, 0),
-            _ => ClockOf::Shared(service),
+            1 => ClockOwner::Server(service, 0),
+            _ => ClockOwner::Shared(service),
         }
     }
 }
@@ -161,7 +161,7 @@ pub struct Service {
     /// The operations, in the order of the text.
     pub operations: Vec<Operation>,
     /// Acts of the servers themselves (`when`).
-    pub acts: Vec<Act>,
+    pub acts: Vec<InternalAction>,
     /// Declared faults that the adversary may use; those that it may not are left out of nothing: they
     /// are here with a budget of zero, so that coverage can tell "not allowed" from "never happened".
     pub faults: Vec<Fault>,
@@ -177,7 +177,7 @@ pub struct Variable {
     /// What it can hold.
     pub ty: Type,
     /// What it holds at the beginning.
-    pub initial: Value,
+    pub initial: Literal,
     /// Whether a restart leaves it as it is.
     pub survives: bool,
 }
@@ -258,7 +258,7 @@ pub enum Domain {
 /// A value as it is written in a program. (What variables hold at run time is the business of those who
 /// run it.)
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum Value {
+pub enum Literal {
     /// `nobody`, `none`.
     None,
     /// `yes`, `no`.
@@ -278,9 +278,9 @@ pub enum Value {
     /// A free choice among all values of the type (`primary: server = any`).
     Any,
     /// A record.
-    Record(Vec<Value>),
+    Record(Vec<Literal>),
     /// The same for every index of a table.
-    Each(Box<Value>),
+    Each(Box<Literal>),
 }
 
 /// An operation of a service.
@@ -306,7 +306,7 @@ pub struct Operation {
 
 /// An act of a server itself.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Act {
+pub struct InternalAction {
     /// How people know it: the text of its head, `when silent[c] is over`.
     pub name: String,
     /// What its binders go over; they are the first locals of its code.
@@ -331,7 +331,7 @@ pub struct Fault {
     pub name: String,
     /// What its binders go over; they are the first locals of its code.
     pub binders: Vec<Domain>,
-    /// As [`Act::of_each_server`].
+    /// As [`InternalAction::of_each_server`].
     pub of_each_server: bool,
     /// When it can happen.
     pub condition: Option<Expr>,
@@ -455,7 +455,7 @@ pub struct DataField {
 
 /// A notice.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Notice {
+pub struct Notification {
     /// Its name.
     pub name: String,
     /// The type of the value that it brings, if it brings one.
@@ -464,7 +464,7 @@ pub struct Notice {
 
 /// Counters that are compared with one another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Class {
+pub struct CounterClass {
     /// The names of the variables in it, for messages.
     pub members: Vec<String>,
     /// Whether their numbers may be renamed to ranks; otherwise they are bounded.
@@ -479,7 +479,7 @@ pub struct Code {
     /// What it is: `lock.acquire`, `worker`, `on notice lost`, for messages and coverage.
     pub name: String,
     /// Its lines. Execution begins with the first.
-    pub lines: Vec<Line>,
+    pub lines: Vec<Instruction>,
     /// Where each line stands in the code text; an empty span for lines that nobody wrote.
     pub spans: Vec<Span>,
     /// The code text that the spans belong to: an index that the page knows (see `spec`).
@@ -487,24 +487,24 @@ pub struct Code {
     /// Its locals: arguments and binders first.
     pub locals: Vec<Variable>,
     /// Where a thread rests, by line; for operations that wait, where they do.
-    pub rests: Vec<Rest>,
+    pub rests: Vec<YieldPoint>,
 }
 
 /// A place at which a thread (or an operation that waits) stops until its next step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rest {
-    /// The line that is next. [`Line::Step`], a wait, an await, a call, or what stands at the beginning.
+pub struct YieldPoint {
+    /// The line that is next. [`Instruction::Step`], a wait, an await, a call, or what stands at the beginning.
     pub pc: Pc,
     /// The label of the step that is next, if it has one.
     pub label: Option<String>,
     /// What nothing can read any more before it is set again: forgotten when the thread comes to rest
-    /// here. See [`super::liveness`].
-    pub forget: Forget,
+    /// here. See [`super::live_variables`].
+    pub forget: DeadVariables,
 }
 
 /// What a thread forgets at a rest.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Forget {
+pub struct DeadVariables {
     /// Its own locals.
     pub locals: Vec<u16>,
     /// Variables of its client, as far as this thread is concerned: they are forgotten if every thread of
@@ -519,7 +519,7 @@ pub struct Forget {
 
 /// One line.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Line {
+pub enum Instruction {
     /// A label: the step ends here, unless it has done nothing yet. The next step begins here.
     Step,
     /// Goes on with another line.
@@ -676,11 +676,11 @@ pub struct Call {
     /// The arguments.
     pub args: Vec<Expr>,
     /// Whom.
-    pub to: Whom,
+    pub to: CallTarget,
     /// How many positive answers are enough.
     pub enough: u8,
     /// What the answer amounts to.
-    pub answer: Answer,
+    pub answer: ReplyMode,
     /// Where it goes; nowhere if nobody looks at it.
     pub into: Vec<Place>,
     /// For how many ticks the caller waits.
@@ -689,7 +689,7 @@ pub struct Call {
 
 /// Which servers are called.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Whom {
+pub enum CallTarget {
     /// One, by its number.
     One(Expr),
     /// Any one: a free choice.
@@ -704,7 +704,7 @@ pub enum Whom {
 
 /// What an answer amounts to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum ReplyMode {
     /// Whether there were enough positive answers.
     YesNo,
     /// The value (or values) of the one positive answer; `none` if there were not enough.
@@ -761,7 +761,7 @@ pub enum Base {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Expr {
     /// A value.
-    Value(Value),
+    Value(Literal),
     /// What is kept somewhere.
     Load(Place),
     /// The client that calls, or on whose behalf a server sends.
@@ -924,7 +924,7 @@ impl Adversary {
     #[must_use]
     pub fn doubles(&self, service: ServiceId) -> Bound {
         let rules = self.losses.iter();
-        let rules = rules.filter(|rule| rule.service == service && rule.what == Lost::Nothing);
+        let rules = rules.filter(|rule| rule.service == service && rule.what == LossKind::Nothing);
         rules
             .map(|rule| rule.budget)
             .try_fold(0_u16, |all, budget| {
@@ -993,7 +993,7 @@ pub struct PartitionRule {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PauseRule {
     /// Who.
-    pub of: Vec<PauseOf>,
+    pub of: Vec<PauseTarget>,
     /// How often in all.
     pub count: Bound,
     /// For how many ticks at most, at least 1; for ever without bound.
@@ -1002,7 +1002,7 @@ pub struct PauseRule {
 
 /// What is paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum PauseOf {
+pub enum PauseTarget {
     /// A node with all threads of all its clients.
     Node(u8),
     /// One thread alone.
@@ -1019,14 +1019,14 @@ pub struct LossRule {
     /// Of which operation; of all without.
     pub operation: Option<u8>,
     /// What is lost.
-    pub what: Lost,
+    pub what: LossKind,
     /// How often.
     pub budget: Bound,
 }
 
 /// What is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lost {
+pub enum LossKind {
     /// The request: nothing happens at the server. At least one server is reached by each call.
     Request,
     /// The answer: the operation took effect, and its caller does not hear.

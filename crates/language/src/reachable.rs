@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::program::{CodeId, Line, Program};
+use super::program::{CodeId, Instruction, Program};
 
 impl Program {
     /// The code of clients, acts and allowed faults, and of every operation that they can call.
@@ -29,7 +29,7 @@ impl Program {
     }
 
     /// The lines of [`Program::reachable_codes`].
-    pub fn reachable_lines(&self) -> impl Iterator<Item = &Line> {
+    pub fn reachable_lines(&self) -> impl Iterator<Item = &Instruction> {
         self.reachable_codes()
             .into_iter()
             .flat_map(|code| &self.codes[usize::from(code)].lines)
@@ -40,7 +40,7 @@ impl Program {
         let mut todo: Vec<CodeId> = codes.iter().copied().collect();
         while let Some(code) = todo.pop() {
             for line in &self.codes[usize::from(code)].lines {
-                if let Line::Call(call) | Line::Send(call) = line
+                if let Instruction::Call(call) | Instruction::Send(call) = line
                     && codes.insert(self.callee(call).code)
                 {
                     todo.push(self.callee(call).code);

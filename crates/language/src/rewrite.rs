@@ -1,7 +1,8 @@
 //! In-place rewriting of a resolved program: visitors over its types and expressions, and line insertion.
 
 use super::program::{
-    Basis, Code, DataPlace, Expr, Line, PathStep, Pc, Place, Program, Snapshot, Type, Whom,
+    Basis, CallTarget, Code, DataPlace, Expr, Instruction, PathStep, Pc, Place, Program, Snapshot,
+    Type,
 };
 
 /// A part of a program that a visitor may change.
@@ -44,7 +45,10 @@ impl Program {
 
 impl Code {
     /// Inserts the lines that `before` returns for each line. Jumps to a line go to what is inserted before it.
-    pub(super) fn insert_before(&mut self, mut before: impl FnMut(usize, &Line) -> Vec<Line>) {
+    pub(super) fn insert_before(
+        &mut self,
+        mut before: impl FnMut(usize, &Instruction) -> Vec<Instruction>,
+    ) {
         let lines = std::mem::take(&mut self.lines);
         let spans = std::mem::take(&mut self.spans);
         let mut moved = Vec::new();
@@ -61,8 +65,8 @@ impl Code {
         };
         for line in &mut self.lines {
             match line {
-                Line::Jump(to) | Line::Branch(_, to) => follow(to),
-                Line::Either(ways) => ways.iter_mut().for_each(follow),
+                Instruction::Jump(to) | Instruction::Branch(_, to) => follow(to),
+                Instruction::Either(ways) => ways.iter_mut().for_each(follow),
                 _ => {}
             }
         }
@@ -133,19 +137,21 @@ fn in_expr(expr: &mut Expr, visit: &mut Visit<'_>) {
     visit(Part::Expr(expr));
 }
 
-fn in_line(line: &mut Line, visit: &mut Visit<'_>) {
+fn in_line(line: &mut Instruction, visit: &mut Visit<'_>) {
     match line {
-        Line::Branch(expr, _) | Line::WaitUntil(expr) | Line::Serve(Snapshot::Copy(expr)) => {
+        Instruction::Branch(expr, _)
+        | Instruction::WaitUntil(expr)
+        | Instruction::Serve(Snapshot::Copy(expr)) => {
             in_expr(expr, visit);
         }
-        Line::Set(place, expr)
-        | Line::StartTimer(place, expr)
-        | Line::Push(place, expr)
-        | Line::Remove(place, expr) => {
+        Instruction::Set(place, expr)
+        | Instruction::StartTimer(place, expr)
+        | Instruction::Push(place, expr)
+        | Instruction::Remove(place, expr) => {
             in_place(place, visit);
             in_expr(expr, visit);
         }
-        Line::Grant {
+        Instruction::Grant {
             place,
             to,
             length,
@@ -155,37 +161,39 @@ fn in_line(line: &mut Line, visit: &mut Visit<'_>) {
             in_place(place, visit);
             in_all([to].into_iter().chain(length).chain(promised), visit);
         }
-        Line::Clear(place) | Line::Revoke(place) | Line::Raise(place) => in_place(place, visit),
-        Line::Read(data) | Line::Write(data, Basis::LastRead | Basis::Blind) => {
+        Instruction::Clear(place) | Instruction::Revoke(place) | Instruction::Raise(place) => {
+            in_place(place, visit)
+        }
+        Instruction::Read(data) | Instruction::Write(data, Basis::LastRead | Basis::Blind) => {
             in_data(data, visit);
         }
-        Line::Write(data, Basis::Copy(expr)) => {
+        Instruction::Write(data, Basis::Copy(expr)) => {
             in_data(data, visit);
             in_expr(expr, visit);
         }
-        Line::Return(values) => in_all(values, visit),
-        Line::Call(call) | Line::Send(call) => {
+        Instruction::Return(values) => in_all(values, visit),
+        Instruction::Call(call) | Instruction::Send(call) => {
             in_all(call.args.iter_mut().chain(&mut call.within), visit);
-            if let Whom::One(expr) | Whom::Those(_, expr) = &mut call.to {
+            if let CallTarget::One(expr) | CallTarget::Those(_, expr) = &mut call.to {
                 in_expr(expr, visit);
             }
             call.into.iter_mut().for_each(|it| in_place(it, visit));
         }
-        Line::Notify {
+        Instruction::Notify {
             client: first,
             value: second,
             ..
         }
-        | Line::Wait {
+        | Instruction::Wait {
             least: first,
             most: second,
         } => in_all([first].into_iter().chain(second), visit),
-        Line::Await {
+        Instruction::Await {
             into: place,
             within: expr,
             ..
         }
-        | Line::Hold {
+        | Instruction::Hold {
             while_: place,
             with: expr,
             ..
@@ -193,20 +201,20 @@ fn in_line(line: &mut Line, visit: &mut Visit<'_>) {
             place.iter_mut().for_each(|it| in_place(it, visit));
             in_all(expr, visit);
         }
-        Line::Effect(_, job) => in_all(job, visit),
-        Line::Step
-        | Line::Jump(_)
-        | Line::Either(_)
-        | Line::Refuse
-        | Line::NoAnswer
-        | Line::WaitAny
-        | Line::NextTick
-        | Line::Want(_)
-        | Line::Drop(_)
-        | Line::Serve(Snapshot::LastRead(_))
-        | Line::StartThread(_)
-        | Line::StopThread(_)
-        | Line::Stop
-        | Line::End => {}
+        Instruction::Effect(_, job) => in_all(job, visit),
+        Instruction::Step
+        | Instruction::Jump(_)
+        | Instruction::Either(_)
+        | Instruction::Refuse
+        | Instruction::NoAnswer
+        | Instruction::WaitAny
+        | Instruction::NextTick
+        | Instruction::Want(_)
+        | Instruction::Drop(_)
+        | Instruction::Serve(Snapshot::LastRead(_))
+        | Instruction::StartThread(_)
+        | Instruction::StopThread(_)
+        | Instruction::Stop
+        | Instruction::End => {}
     }
 }

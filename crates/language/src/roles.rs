@@ -1,7 +1,7 @@
 //! Syntactic facts about threads and connections that the definitions of the properties refer to.
 
 use super::program::{
-    Call, Code, DataId, Line, Link, LockId, Machine, Operation, Pc, Program, ThreadId, Type,
+    Call, Code, DataId, Instruction, Link, LockId, Machine, Operation, Pc, Program, ThreadId, Type,
 };
 
 impl Program {
@@ -23,14 +23,14 @@ impl Program {
     }
 
     /// The lines of the handlers and of `on restart` of a thread's client.
-    pub(crate) fn handler_lines(&self, thread: ThreadId) -> impl Iterator<Item = &Line> {
+    pub(crate) fn handler_lines(&self, thread: ThreadId) -> impl Iterator<Item = &Instruction> {
         let kind = self.clients[usize::from(self.client_of(thread))].kind;
         let codes = self.kinds[usize::from(kind)].other_codes();
         codes.flat_map(|code| &self.codes[usize::from(code)].lines)
     }
 
     /// The lines that run on behalf of a thread. Handlers count for the first thread of their client.
-    pub fn lines_of(&self, thread: ThreadId) -> impl Iterator<Item = &Line> {
+    pub fn lines_of(&self, thread: ThreadId) -> impl Iterator<Item = &Instruction> {
         let is_first = self.siblings(thread).start == thread;
         let handlers = self.handler_lines(thread).filter(move |_| is_first);
         self.thread_code(thread).lines.iter().chain(handlers)
@@ -40,8 +40,10 @@ impl Program {
     pub fn borrows_reads(&self, thread: ThreadId, data: DataId) -> bool {
         let reads = |thread| {
             self.lines_of(thread).any(|line| match line {
-                Line::Send(call) if !self.send_is_read(call) => false,
-                Line::Call(call) | Line::Send(call) => self.callee(call).can_read.contains(&data),
+                Instruction::Send(call) if !self.send_is_read(call) => false,
+                Instruction::Call(call) | Instruction::Send(call) => {
+                    self.callee(call).can_read.contains(&data)
+                }
                 _ => false,
             })
         };
@@ -57,7 +59,7 @@ impl Program {
             .filter(|rest| !rest.forget.reads.contains(&data));
         let touches = |other| {
             self.lines_of(other).any(|line| {
-                let (Line::Call(call) | Line::Send(call)) = line else {
+                let (Instruction::Call(call) | Instruction::Send(call)) = line else {
                     return false;
                 };
                 let codes = self.with_callees([self.callee(call).code].into());
@@ -91,21 +93,23 @@ impl Program {
     pub fn read_can_go_unanswered(&self, thread: ThreadId, data: DataId) -> bool {
         self.lines_of(thread).any(|line| {
             let call = match line {
-                Line::Call(call) => call,
-                Line::Send(call) if !self.only_reads(call) => call,
+                Instruction::Call(call) => call,
+                Instruction::Send(call) if !self.only_reads(call) => call,
                 _ => return false,
             };
             let operation = self.callee(call);
-            let is_lossy =
-                self.adversary.losses.iter().any(|it| {
-                    it.service == call.service && it.what == super::program::Lost::Answer
-                });
+            let is_lossy = self.adversary.losses.iter().any(|it| {
+                it.service == call.service && it.what == super::program::LossKind::Answer
+            });
             let is_silent = self.codes[usize::from(operation.code)]
                 .lines
-                .contains(&Line::NoAnswer);
+                .contains(&Instruction::NoAnswer);
             operation.can_read.contains(&data)
                 && self.network.delay(call.service).is_none()
-                && (matches!(line, Line::Send(_)) || operation.waits || is_lossy || is_silent)
+                && (matches!(line, Instruction::Send(_))
+                    || operation.waits
+                    || is_lossy
+                    || is_silent)
         })
     }
 
@@ -113,11 +117,14 @@ impl Program {
     /// Other threads, such as watchers, may wait for ever while their client is live.
     pub fn is_working_thread(&self, thread: ThreadId) -> bool {
         self.lines_of(thread).any(|line| match line {
-            Line::Call(call) | Line::Send(call) => {
+            Instruction::Call(call) | Instruction::Send(call) => {
                 let operation = self.callee(call);
                 !operation.can_read.is_empty() || !operation.can_write.is_empty()
             }
-            line => matches!(line, Line::Hold { .. } | Line::Effect(..) | Line::Serve(_)),
+            line => matches!(
+                line,
+                Instruction::Hold { .. } | Instruction::Effect(..) | Instruction::Serve(_)
+            ),
         })
     }
 
@@ -138,12 +145,12 @@ impl Program {
     /// Whether the call at `pc` is a `retry` of an operation that grants a lock which the thread wants.
     pub fn retries_for(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
         let code = self.thread_code(thread);
-        let Some(Line::Call(call)) = code.lines.get(usize::from(pc)) else {
+        let Some(Instruction::Call(call)) = code.lines.get(usize::from(pc)) else {
             return false;
         };
-        let grants = |line: &Line| matches!(line, Line::Grant { place, .. } if place.ty == Type::Grant(lock) && place.path.is_empty());
+        let grants = |line: &Instruction| matches!(line, Instruction::Grant { place, .. } if place.ty == Type::Grant(lock) && place.path.is_empty());
         code.is_retry(pc)
-            && code.lines.contains(&Line::Want(lock))
+            && code.lines.contains(&Instruction::Want(lock))
             && self.codes[usize::from(self.callee(call).code)]
                 .lines
                 .iter()
@@ -167,7 +174,8 @@ impl Program {
             .iter()
             .flat_map(|it| &self.codes[usize::from(it.code)].lines);
         is_only_route
-            && !operations.any(|line| matches!(line, Line::Wait { .. } | Line::WaitUntil(_)))
+            && !operations
+                .any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
             && !self.network.reorders(link.service)
             && self.adversary.doubles(link.service) == Some(0)
             && !self.can_disconnect(thread, link.service)
@@ -175,8 +183,8 @@ impl Program {
 
     /// Whether a thread can abandon a request to a service, which later requests may then overtake.
     pub fn can_disconnect(&self, thread: ThreadId, service: u8) -> bool {
-        let stop = Line::StopThread(self.threads[usize::from(thread)].number);
-        let times_out = |line: &Line| matches!(line, Line::Call(call) if call.service == service && call.within.is_some());
+        let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
+        let times_out = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some());
         self.lines_of(thread).any(times_out)
             || self
                 .siblings(thread)
@@ -192,7 +200,7 @@ impl Code {
     pub fn is_retry(&self, pc: Pc) -> bool {
         matches!(
             self.lines.get(usize::from(pc)..),
-            Some([Line::Call(_), Line::Branch(..), Line::NextTick, Line::Jump(to), ..]) if *to == pc
+            Some([Instruction::Call(_), Instruction::Branch(..), Instruction::NextTick, Instruction::Jump(to), ..]) if *to == pc
         )
     }
 

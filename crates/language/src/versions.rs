@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use super::program::{
-    Base, Class, ClassId, DataId, DataPlace, Domain, Expr, Line, PathStep, Place, Program, Type,
-    Value, Variable,
+    Base, ClassId, CounterClass, DataId, DataPlace, Domain, Expr, Instruction, Literal, PathStep,
+    Place, Program, Type, Variable,
 };
 use super::rewrite::Part;
 
@@ -51,7 +51,7 @@ impl Program {
         });
         for code in &mut self.codes {
             code.insert_before(|_, line| match line {
-                Line::Write(data, _) => counters
+                Instruction::Write(data, _) => counters
                     .get(&data.first)
                     .map_or(Vec::new(), |it| it.raise(data)),
                 _ => Vec::new(),
@@ -67,12 +67,12 @@ impl Counters {
             ClassId::try_from(program.classes.len()).expect("the number of counters is limited");
         let name = field.name.rsplit('.').next().unwrap_or_default();
         let name = name.split('[').next().unwrap_or_default();
-        program.classes.push(Class {
+        program.classes.push(CounterClass {
             members: vec![format!("version of {name}")],
             ranks: true,
             bound: u16::MAX,
         });
-        let add = |to: &mut Vec<Variable>, what: &str, ty: Type, initial: Value| {
+        let add = |to: &mut Vec<Variable>, what: &str, ty: Type, initial: Literal| {
             to.push(Variable {
                 name: format!("{what} {name}"),
                 ty,
@@ -99,14 +99,14 @@ impl Counters {
             &mut service.shared,
             "writes to",
             counter.clone(),
-            Value::Lowest,
+            Literal::Lowest,
         ));
         let (ty, initial) = match &entries {
             Some(entries) => (
                 Type::Table(entries.clone(), Box::new(counter)),
-                Value::Each(Box::new(Value::Lowest)),
+                Literal::Each(Box::new(Literal::Lowest)),
             ),
-            None => (counter, Value::Lowest),
+            None => (counter, Literal::Lowest),
         };
         let versions = match data.of_each_server {
             true => Base::Server(add(&mut service.state, "version of", ty, initial)),
@@ -130,15 +130,15 @@ impl Counters {
         }
     }
 
-    fn raise(&self, data: &DataPlace) -> Vec<Line> {
+    fn raise(&self, data: &DataPlace) -> Vec<Instruction> {
         let writes = Place {
             base: self.writes,
             path: Vec::new(),
             ty: Type::Counter(self.class),
         };
         vec![
-            Line::Raise(writes.clone()),
-            Line::Set(self.version(data), Expr::Load(writes)),
+            Instruction::Raise(writes.clone()),
+            Instruction::Set(self.version(data), Expr::Load(writes)),
         ]
     }
 }

@@ -1,7 +1,7 @@
 //! Finds writes that wait on the instant network and cannot be judged exactly.
 
-use super::program::{Expr, Line, Program, ThreadId, Type, Value};
-use super::resolve::walk::each_expr;
+use super::program::{Expr, Instruction, Literal, Program, ThreadId, Type};
+use super::resolve::visit::each_expr;
 
 /// Whether the rest of a client can change what a thread's write is judged by while it waits on the instant network.
 /// Only a message in flight remembers the grant and the read that it was issued with.
@@ -14,19 +14,19 @@ pub fn has_disturbed_write(program: &Program, thread: ThreadId) -> bool {
             .flat_map(|it| &program.thread_code(it).lines)
             .chain(program.handler_lines(thread))
     };
-    let disturbs = |line: &Line| match line {
-        Line::StopThread(it) => siblings.start + *it == thread,
-        Line::Want(_) => true,
-        Line::Call(call) | Line::Send(call) => {
+    let disturbs = |line: &Instruction| match line {
+        Instruction::StopThread(it) => siblings.start + *it == thread,
+        Instruction::Want(_) => true,
+        Instruction::Call(call) | Instruction::Send(call) => {
             may_begin_grant(&program.codes[usize::from(program.callee(call).code)].lines)
         }
         _ => false,
     };
     let is_read_by_handler = |data| {
-        program.handler_lines(thread).any(|line| matches!(line, Line::Call(call) | Line::Send(call) if program.callee(call).can_read.contains(&data)))
+        program.handler_lines(thread).any(|line| matches!(line, Instruction::Call(call) | Instruction::Send(call) if program.callee(call).can_read.contains(&data)))
     };
     program.thread_code(thread).lines.iter().any(|line| {
-        let Line::Call(call) = line else {
+        let Instruction::Call(call) = line else {
             return false;
         };
         let operation = program.callee(call);
@@ -41,7 +41,7 @@ pub fn has_disturbed_write(program: &Program, thread: ThreadId) -> bool {
 }
 
 /// Whether an operation grants a lock and is not a plain renewal, which tests for the caller and not for nobody.
-fn may_begin_grant(lines: &[Line]) -> bool {
+fn may_begin_grant(lines: &[Instruction]) -> bool {
     let tests_for = |who: Expr| {
         let mut found = false;
         for line in lines {
@@ -55,6 +55,8 @@ fn may_begin_grant(lines: &[Line]) -> bool {
         }
         found
     };
-    lines.iter().any(|line| matches!(line, Line::Grant { .. }))
-        && (!tests_for(Expr::Caller) || tests_for(Expr::Value(Value::None)))
+    lines
+        .iter()
+        .any(|line| matches!(line, Instruction::Grant { .. }))
+        && (!tests_for(Expr::Caller) || tests_for(Expr::Value(Literal::None)))
 }

@@ -6,18 +6,18 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use fencepost_language::ast::{Code, Span};
 use fencepost_language::diagnostic::Diagnostic;
-use fencepost_language::document::{Place, SpecError, Text};
+use fencepost_language::document::{Location, SourceText, SpecError};
 
 /// A code text: part of a model file, a file beside it, or a piece of the library.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Source {
-    text: Arc<Text>,
+    text: Arc<SourceText>,
     span: Range<usize>,
 }
 
 impl Source {
     /// The whole of a text.
-    pub(super) fn whole(text: &Arc<Text>) -> Source {
+    pub(super) fn whole(text: &Arc<SourceText>) -> Source {
         Source {
             text: Arc::clone(text),
             span: 0..text.content.len(),
@@ -25,7 +25,7 @@ impl Source {
     }
 
     /// The content of a string, which has to stand in the file as it is: without escapes.
-    pub(super) fn of_string(string: &Place) -> Result<Source, SpecError> {
+    pub(super) fn of_string(string: &Location) -> Result<Source, SpecError> {
         let span = verbatim(string).ok_or_else(|| {
             SpecError::at(string, "code has to stand in `'''`", "a text with escapes")
                 .note("between `'''` and `'''` nothing is escaped, so that places in it are exact")
@@ -56,10 +56,10 @@ impl Source {
     }
 
     /// The place in the whole file of a span of the code.
-    pub fn place(&self, span: &Span) -> Place {
+    pub fn place(&self, span: &Span) -> Location {
         let end = self.span.end;
         let shifted = |byte: usize| self.span.start.saturating_add(byte).min(end);
-        Place::new(&self.text, shifted(span.start)..shifted(span.end))
+        Location::new(&self.text, shifted(span.start)..shifted(span.end))
     }
 
     /// A mistake in the code as one of the file.
@@ -79,7 +79,7 @@ pub(super) fn told(error: SpecError, found: &Diagnostic) -> SpecError {
 }
 
 /// Where the content of a string stands, if it stands there as it is.
-fn verbatim(string: &Place) -> Option<Range<usize>> {
+fn verbatim(string: &Location) -> Option<Range<usize>> {
     let span = string.span();
     let written = &string.text().content[span.clone()];
     let quotes = ["'''", "\"\"\"", "'", "\""]
@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     fn source(content: &str) -> Option<(usize, String)> {
-        let file = Text::file("x.toml", content);
+        let file = SourceText::file("x.toml", content);
         let document = fencepost_language::document::toml::parse(&file).unwrap();
         let place = &document.entry("code").unwrap().node.place;
         let source = Source::of_string(place).ok()?;
@@ -166,7 +166,7 @@ mod tests {
 
     #[test]
     fn places_in_code_are_places_in_the_file() {
-        let text = Text::file("x.toml", "code = '''\n  a b\n'''");
+        let text = SourceText::file("x.toml", "code = '''\n  a b\n'''");
         let source = Source { text, span: 11..17 };
         assert_eq!(source.line_and_column(&(2..3)), (2, 3));
         assert_eq!(source.place(&(4..99)).span(), 15..17);

@@ -1,8 +1,8 @@
 //! Numbers of the page that are worked out from parameters: `quorum = "wait-for + 1"`.
 
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::foreign::minus;
-use fencepost_language::page::{Constant, Parameter};
+use fencepost_language::declaration::{Constant, Parameter};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::syntax_hints::minus;
 
 /// Why an expression has no value: what is wrong, and a way out.
 #[derive(Debug, PartialEq, Eq)]

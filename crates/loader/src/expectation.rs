@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Entry;
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, SpecError};
 use fencepost_semantics::property::{Property, PropertySet};
 

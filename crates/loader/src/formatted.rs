@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{Errors, SpecError, Text, harmless, read, toml};
+use fencepost_language::document::{Errors, SourceText, SpecError, harmless, read, toml};
 
 use super::code::Source;
 
@@ -72,13 +72,13 @@ impl Formatted {
     /// # Errors
     /// If it cannot be parsed.
     pub fn of_text(origin: &str, text: String) -> Result<Formatted, Vec<SpecError>> {
-        let is_toml = || toml::parse(&Text::file(origin, &*text)).is_ok();
+        let is_toml = || toml::parse(&SourceText::file(origin, &*text)).is_ok();
         let is_model = text.lines().any(|line| line.starts_with('[')) || is_toml();
         Formatted::of(origin, text, is_model)
     }
 
     fn of(origin: &str, before: String, is_model: bool) -> Result<Formatted, Vec<SpecError>> {
-        let text = Text::file(origin, &*before);
+        let text = SourceText::file(origin, &*before);
         let after = if is_model {
             model(&text)?
         } else {
@@ -118,7 +118,7 @@ fn shown(line: &str) -> String {
 }
 
 /// A model file with its code laid out anew; all else stays as it is.
-fn model(text: &Arc<Text>) -> Result<String, Vec<SpecError>> {
+fn model(text: &Arc<SourceText>) -> Result<String, Vec<SpecError>> {
     let document = toml::parse(text).map_err(|error| vec![error])?;
     let mut errors = Errors::default();
     let mut changes = Vec::new();
@@ -141,7 +141,10 @@ fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
 }
 
 /// What to write in the place of a code text. One that stands in a single line is left alone.
-fn change(text: &Text, entry: &Entry) -> Result<Option<(Range<usize>, String)>, Vec<SpecError>> {
+fn change(
+    text: &SourceText,
+    entry: &Entry,
+) -> Result<Option<(Range<usize>, String)>, Vec<SpecError>> {
     let place = &entry.node.place;
     if !text.content[place.span()].contains('\n') {
         return Ok(None);

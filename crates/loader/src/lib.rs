@@ -10,7 +10,6 @@
 //!
 //! Reading order: `model_file`, `model`, `long`, `short`, `setting`, `variant`, `expectation`.
 
-mod asks;
 mod code;
 mod evaluate;
 mod expectation;
@@ -26,8 +25,9 @@ mod model;
 mod model_file;
 mod numbers;
 pub mod origin;
+mod overrides;
+mod properties;
 pub mod schema;
-mod setting;
 mod settings;
 mod short;
 pub mod template;

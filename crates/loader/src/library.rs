@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::document::Text;
+use fencepost_language::document::SourceText;
 use fencepost_language::document::keys::{Key, key};
 
 use crate::fencing::Fencing;
@@ -86,8 +86,8 @@ impl Piece {
     }
 
     /// Its code as a text of its own, for messages.
-    pub(super) fn text(&self) -> Arc<Text> {
-        Text::file(format!("models/{}.lock (built in)", self.name), self.code)
+    pub(super) fn text(&self) -> Arc<SourceText> {
+        SourceText::file(format!("models/{}.lock (built in)", self.name), self.code)
     }
 }
 

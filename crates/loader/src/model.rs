@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use fencepost_language::declaration::LocatedDiagnostic;
 use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, SpecError, Text, toml};
-use fencepost_language::page::Located;
-use fencepost_language::program::{ClientId, PauseOf, PauseRule, Program};
+use fencepost_language::document::{Errors, SourceText, SpecError, toml};
+use fencepost_language::program::{ClientId, PauseRule, PauseTarget, Program};
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::code::{Parses, Source, told};
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::short::{self, Arrival, Short};
-use super::{long, setting};
+use super::{long, overrides};
 
 /// A model that is ready to be checked.
 #[derive(Clone, Debug)]
@@ -95,8 +95,8 @@ impl Model {
         };
         let mut of = self.pauses().flat_map(|rule| &rule.of);
         of.any(|of| match of {
-            PauseOf::Node(node) => *node == known.node,
-            PauseOf::Thread(thread) => known.threads.contains(thread),
+            PauseTarget::Node(node) => *node == known.node,
+            PauseTarget::Thread(thread) => known.threads.contains(thread),
         })
     }
 
@@ -135,7 +135,7 @@ impl Maker {
         }
         let short = short::read(root)?;
         let text = short::expanded(root, &short);
-        let text = Text::file(format!("{} (in full)", self.origin), text);
+        let text = SourceText::file(format!("{} (in full)", self.origin), text);
         let long = toml::parse(&text).map_err(|error| vec![error])?;
         let model = self.long(&long, None, true)?;
         Ok(Model {
@@ -175,7 +175,7 @@ impl Maker {
                 fencing: read.fencing,
                 line: read.line,
                 short: None,
-                set: setting::numbers(root),
+                set: overrides::numbers(root),
                 format: self.format,
                 expected: PropertySet::EMPTY,
                 expected_unknown: PropertySet::EMPTY,
@@ -186,7 +186,7 @@ impl Maker {
 }
 
 /// What the resolver found, in the file that a person wrote.
-fn mistake(read: &long::Read, root: &Node, found: &Located) -> SpecError {
+fn mistake(read: &long::Read, root: &Node, found: &LocatedDiagnostic) -> SpecError {
     let source = found
         .source
         .and_then(|source| read.sources.get(usize::from(source)));

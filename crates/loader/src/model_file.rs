@@ -4,8 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::document::{Errors, Override, Quantity, SpecError, Text, kind, read, toml};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::{
+    Errors, Override, Quantity, SourceText, SpecError, file_kind, read, toml,
+};
 use fencepost_language::program::Program;
 
 use super::code::Parses;
@@ -15,7 +17,7 @@ use super::model::{Maker, Model};
 use super::origin::is_built_in;
 use super::settings::Settings;
 use super::variant::{self, Variant};
-use super::{form, setting, short};
+use super::{form, overrides, short};
 
 /// How late the changes of a schedule are: after the model, before the command line.
 const SCHEDULE: usize = 1;
@@ -64,8 +66,8 @@ impl ModelFile {
         text: &str,
         directory: Option<&Path>,
     ) -> Result<ModelFile, Vec<SpecError>> {
-        let document = toml::parse(&Text::file(origin, text)).map_err(|error| vec![error])?;
-        kind::no_schedule(&document).map_err(|error| vec![error])?;
+        let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
+        file_kind::no_schedule(&document).map_err(|error| vec![error])?;
         let maker = Arc::new(Maker {
             origin: origin.to_string(),
             directory: directory.map(Path::to_path_buf),
@@ -222,7 +224,7 @@ impl ModelFile {
         if self.is_short() {
             Vec::new()
         } else {
-            setting::settable(&self.document)
+            overrides::settable(&self.document)
         }
     }
 
@@ -238,7 +240,7 @@ impl ModelFile {
             word => word,
         };
         let key = key.to_string();
-        let range = setting::range(&self.document, &key)?;
+        let range = overrides::range(&self.document, &key)?;
         let known = Quantity::named(&key).filter(|known| known.key == key);
         let unnamed = Quantity {
             short: word.to_string(),

@@ -1,7 +1,7 @@
 //! Whole files, in both forms.
 
 use fencepost_language::document::Override;
-use fencepost_language::program::{PauseOf, Program};
+use fencepost_language::program::{PauseTarget, Program};
 use fencepost_test_support::catalogue;
 
 use super::formatted::Formatted;
@@ -539,7 +539,7 @@ fn a_fault_that_never_happens_is_none() {
 /// would stop it too, so that the other threads are paused one by one.
 #[test]
 fn a_thread_of_which_pauses_are_said_by_name_is_set_apart() {
-    let pauses = |rules: &str| -> Vec<Vec<PauseOf>> {
+    let pauses = |rules: &str| -> Vec<Vec<PauseTarget>> {
         let text = long(&format!("[adversary]\n{rules}"));
         let text = text.replace("thread work", "thread heart\n  wait any\n\nthread work");
         let file = ModelFile::parse("a.toml", &text);
@@ -549,7 +549,10 @@ fn a_thread_of_which_pauses_are_said_by_name_is_set_apart() {
         rules.map(|rule| rule.of.clone()).collect()
     };
     // Threads 0 and 2 are the hearts of the two clients.
-    let (hearts, works) = ([0, 2].map(PauseOf::Thread), [1, 3].map(PauseOf::Thread));
+    let (hearts, works) = (
+        [0, 2].map(PauseTarget::Thread),
+        [1, 3].map(PauseTarget::Thread),
+    );
     for all in ["pauses = \"any\"", "worker.pauses = \"any\""] {
         let of = |heart: &str| pauses(&format!("{all}\nworker.heart.pauses = {heart}"));
         assert_eq!(of("\"none\""), [works.to_vec()], "{all}");
@@ -558,5 +561,5 @@ fn a_thread_of_which_pauses_are_said_by_name_is_set_apart() {
         assert!(both.contains(&works.to_vec()), "{all}");
     }
     let one = pauses("pauses = \"any\"\nA.heart.pauses = \"none\"");
-    assert_eq!(one, [[PauseOf::Node(1), PauseOf::Thread(1)]]);
+    assert_eq!(one, [[PauseTarget::Node(1), PauseTarget::Thread(1)]]);
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::words::quoted;
+use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Errors, SpecError, client, keys};
 use fencepost_semantics::property::{Property, PropertySet};
 
@@ -102,7 +102,7 @@ fn read<'a>(
     }
     let mut is_known = true;
     if let Some(set) = fields.optional("set") {
-        let settings = errors.take(fencepost_language::document::setting::settings(&set));
+        let settings = errors.take(fencepost_language::document::overrides::settings(&set));
         is_known = settings.is_some();
         variant.settings = settings.unwrap_or_default();
     }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, DataId, LockId, Machine, ThreadId};
-use fencepost_semantics::world::signal::Signal;
-use fencepost_semantics::world::{From, Held, Observation};
+use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::{Observation, Provenance, Value};
 
 use super::grants::Grants;
 use super::history::{History, Position, What};
@@ -80,8 +80,8 @@ pub(super) fn duplicate_effect(history: &History<'_>) -> bool {
             return false;
         };
         let job = match job {
-            Held::Grant { to, .. } => to.map_or(Held::None, Held::Client),
-            Held::Counter(0) => Held::None,
+            Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
+            Value::Counter(0) => Value::None,
             job => job.clone(),
         };
         !done.insert((effect, job))
@@ -238,13 +238,13 @@ impl<'a> Versions<'a> {
         sources.iter().find_map(|it| self.known.get(it)).copied()
     }
 
-    fn is_outdated(&self, thread: ThreadId, message: Option<Position>, from: From) -> bool {
+    fn is_outdated(&self, thread: ThreadId, message: Option<Position>, from: Provenance) -> bool {
         match from {
-            From::LastRead => self
+            Provenance::LastRead => self
                 .basis(thread, message)
                 .is_some_and(|it| it != self.current),
-            From::Kept(is_current) => !is_current,
-            From::Nothing => false,
+            Provenance::Kept(is_current) => !is_current,
+            Provenance::Nothing => false,
         }
     }
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Line, LockId, ServerId, Type};
-use fencepost_semantics::world::{By, Observation};
+use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type};
+use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::history::{History, Position, What};
 
@@ -101,11 +101,11 @@ impl<'a> Grants<'a> {
                     ..
                 } => {
                     fields.remove(&(lock, server));
-                    let is_own =
-                        by == By::Client(client) && !grants.is_late(lock, server, client, at);
-                    if is_own || by == By::Contract {
+                    let is_own = by == ClearedBy::Client(client)
+                        && !grants.is_late(lock, server, client, at);
+                    if is_own || by == ClearedBy::Contract {
                         grants.release(lock, server, client, at);
-                    } else if by != By::Nobody
+                    } else if by != ClearedBy::Nobody
                         && grants
                             .running(lock, client, at)
                             .any(|it| it.server == server)
@@ -155,7 +155,7 @@ impl<'a> Grants<'a> {
         let program = self.history.program;
         let field = |lock: LockId| program.locks[usize::from(lock)].name.split('[').next();
         program.reachable_lines().any(|line| {
-            matches!(line, Line::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
+            matches!(line, Instruction::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
         })
     }
 

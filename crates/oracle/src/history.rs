@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
-use fencepost_semantics::world::Observation;
-use fencepost_semantics::world::concrete::Execution;
-use fencepost_semantics::world::signal::Signal;
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::concrete::Execution;
+use fencepost_semantics::interpreter::signal::Signal;
 
 /// A position in [`History::records`].
 pub(super) type Position = usize;

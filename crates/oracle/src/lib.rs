@@ -14,9 +14,9 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_search::{Cause, Counterexample, Failure, Outcome};
+use fencepost_semantics::interpreter::concrete::Execution;
+use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::concrete::Execution;
-use fencepost_semantics::world::{Checked, Event};
 
 use grants::Grants;
 use history::History;
@@ -88,7 +88,7 @@ fn confirm(
 
 /// The events that the choices of a counterexample stand for.
 fn events_of(program: &Arc<Program>, found: &Counterexample) -> Result<Vec<Event>, String> {
-    let checked = Checked::new(program, PropertySet::EMPTY);
+    let checked = Product::new(program, PropertySet::EMPTY);
     let (mut node, mut entry, mut events) = (checked.initial(), None, Vec::new());
     for (at, choice) in found.choices.iter().enumerate() {
         if found.loop_from == Some(at) {

@@ -1,8 +1,8 @@
 //! The liveness properties, judged on a prefix and a loop that repeats for ever.
 
-use fencepost_language::program::{ClientId, Line, LockId, ThreadId};
-use fencepost_semantics::world::concrete::Step;
-use fencepost_semantics::world::{Event, Observation};
+use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
+use fencepost_semantics::interpreter::concrete::Step;
+use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::grants::Grants;
 use super::history::{History, Position};
@@ -138,7 +138,7 @@ impl<'a> Cycle<'a> {
                 .steps
                 .iter()
                 .any(|step| step.after.has_positive_answer(program, thread));
-        stays && !succeeds && matches!(code.lines[usize::from(call)], Line::Call(_))
+        stays && !succeeds && matches!(code.lines[usize::from(call)], Instruction::Call(_))
     }
 
     fn is_asked(&self, lock: LockId) -> bool {

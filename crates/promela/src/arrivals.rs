@@ -1,6 +1,6 @@
 //! Messages that travel arrive, or are lost.
 
-use fencepost_language::program::{Answer, Call, Link, Lost, Whom};
+use fencepost_language::program::{Call, CallTarget, Link, LossKind, ReplyMode};
 
 use super::Unsupported;
 use super::calls::{Outcome, Run};
@@ -69,16 +69,16 @@ impl Maker<'_> {
         &mut self,
         link: &Link,
         operation: u8,
-        what: Lost,
+        what: LossKind,
         block: &mut Block,
     ) -> Option<String> {
         let call = Call {
             service: link.service,
             operation,
             args: Vec::new(),
-            to: Whom::All,
+            to: CallTarget::All,
             enough: 1,
-            answer: Answer::YesNo,
+            answer: ReplyMode::YesNo,
             into: Vec::new(),
             within: None,
         };
@@ -99,7 +99,7 @@ impl Maker<'_> {
         let contents = &place.contents[&operation];
         let known = &program.services[usize::from(link.service)].operations[usize::from(operation)];
         let mut block = Vec::new();
-        let lost = self.is_lost(link, operation, Lost::Request, &mut block);
+        let lost = self.is_lost(link, operation, LossKind::Request, &mut block);
         let state = self.temp();
         let mut values = Vec::new();
         for answer in &contents.answers {
@@ -160,7 +160,7 @@ impl Maker<'_> {
     /// An answer arrives, or is lost.
     fn answer_arrives(&mut self, link: &Link, place: &LetterVars, operation: u8) -> Block {
         let mut block = vec![set(&place.left, "0")];
-        let lost = self.is_lost(link, operation, Lost::Answer, &mut block);
+        let lost = self.is_lost(link, operation, LossKind::Answer, &mut block);
         let mut gone = vec![set(&place.way, &LOST.to_string())];
         gone.extend(place.contents[&operation].answers.iter().flat_map(reset));
         let comes = vec![Stmt::Do(format!("{0} = {0} + 2", place.way))];

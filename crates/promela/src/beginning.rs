@@ -1,6 +1,6 @@
 //! What variables begin with that can begin with any value: a free choice before anything else happens.
 
-use fencepost_language::beginning::Home;
+use fencepost_language::initial_state::VariableOwner;
 
 use super::addr::Var;
 use super::groups::Group;
@@ -31,15 +31,15 @@ impl Maker<'_> {
     }
 
     /// A variable of somebody, by its position.
-    fn variable_of(&self, home: Home, at: usize) -> &Var {
+    fn variable_of(&self, home: VariableOwner, at: usize) -> &Var {
         let world = &self.world;
         let all = match home {
-            Home::Service(service) => &world.shared[usize::from(service)],
-            Home::Server(service, server) => {
+            VariableOwner::Service(service) => &world.shared[usize::from(service)],
+            VariableOwner::Server(service, server) => {
                 &world.servers[usize::from(service)][usize::from(server)]
             }
-            Home::Node(node) => &world.nodes[usize::from(node)],
-            Home::Client(client) => &world.clients[usize::from(client)],
+            VariableOwner::Node(node) => &world.nodes[usize::from(node)],
+            VariableOwner::Client(client) => &world.clients[usize::from(client)],
         };
         &all[at]
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::program::{
-    Basis, Call, CodeId, DataId, DataPlace, Expr, Line, Link, Program, Snapshot,
+    Basis, Call, CodeId, DataId, DataPlace, Expr, Instruction, Link, Program, Snapshot,
 };
 use fencepost_semantics::property::Property;
 
@@ -125,13 +125,13 @@ impl Maker<'_> {
     fn open_snapshots(&mut self) {
         let program = self.program;
         let is_read = |data| {
-            let is_written = |line: &Line| match line {
-                Line::Write(place, Basis::LastRead) => is_of(program, place, data),
+            let is_written = |line: &Instruction| match line {
+                Instruction::Write(place, Basis::LastRead) => is_of(program, place, data),
                 _ => false,
             };
             let service = |data: DataId| program.data.get(usize::from(data)).map(|d| d.service);
-            let is_served = |line: &Line| match line {
-                Line::Serve(Snapshot::LastRead(served)) => service(*served) == service(data),
+            let is_served = |line: &Instruction| match line {
+                Instruction::Serve(Snapshot::LastRead(served)) => service(*served) == service(data),
                 _ => false,
             };
             let lines = || reached(program, roots(program)).into_iter();
@@ -174,7 +174,7 @@ impl Maker<'_> {
             let tokens: Vec<&Expr> = lines
                 .into_iter()
                 .filter_map(|line| match line {
-                    Line::Hold {
+                    Instruction::Hold {
                         lock: held, with, ..
                     } if *held == lock => with.as_ref(),
                     _ => None,
@@ -204,8 +204,8 @@ impl Maker<'_> {
             let can_write = |client: u8| {
                 let codes = codes_of_client(program, client);
                 let codes = codes.into_iter().map(|(code, _)| code).collect();
-                let writes = |line: &&Line| match line {
-                    Line::Write(place, _) => is_of(program, place, data),
+                let writes = |line: &&Instruction| match line {
+                    Instruction::Write(place, _) => is_of(program, place, data),
                     _ => false,
                 };
                 reached(program, codes).iter().any(writes)
@@ -241,8 +241,8 @@ fn can_touch(program: &Program, link: &Link, data: DataId, writes: bool) -> bool
     let operations = &program.services[usize::from(link.service)].operations;
     let codes = operations.iter().map(|operation| operation.code).collect();
     reached(program, codes).into_iter().any(|line| match line {
-        Line::Read(place) => !writes && is_of(program, place, data),
-        Line::Write(place, _) => is_of(program, place, data),
+        Instruction::Read(place) => !writes && is_of(program, place, data),
+        Instruction::Write(place, _) => is_of(program, place, data),
         _ => false,
     })
 }
@@ -261,7 +261,7 @@ pub(super) fn roots(program: &Program) -> Vec<CodeId> {
 }
 
 /// The lines that can be executed if these codes are.
-pub(super) fn reached(program: &Program, roots: Vec<CodeId>) -> Vec<&Line> {
+pub(super) fn reached(program: &Program, roots: Vec<CodeId>) -> Vec<&Instruction> {
     let mut known: BTreeSet<CodeId> = BTreeSet::new();
     let mut todo = roots;
     let called = |call: &Call| {
@@ -270,7 +270,7 @@ pub(super) fn reached(program: &Program, roots: Vec<CodeId>) -> Vec<&Line> {
     while let Some(code) = todo.pop() {
         if known.insert(code) {
             for line in &program.codes[usize::from(code)].lines {
-                if let Line::Call(call) | Line::Send(call) = line {
+                if let Instruction::Call(call) | Instruction::Send(call) = line {
                     todo.push(called(call));
                 }
             }

@@ -1,6 +1,6 @@
 //! How long waits and grants can be, from the code.
 
-use fencepost_language::program::{Code, Expr, Line, Program, Type, Value};
+use fencepost_language::program::{Code, Expr, Instruction, Literal, Program, Type};
 
 use super::Unsupported;
 use super::shape::unsupported;
@@ -10,7 +10,7 @@ pub(super) fn longest_grants(program: &Program) -> Result<Vec<u16>, Unsupported>
     let mut longest = vec![0; program.locks.len()];
     let mut later = Vec::new();
     for line in program.codes.iter().flat_map(|code| &code.lines) {
-        let Line::Grant {
+        let Instruction::Grant {
             place,
             length: Some(length),
             ..
@@ -48,12 +48,12 @@ pub(super) fn longest_wait(code: &Code) -> Result<u16, Unsupported> {
     let mut longest = 0;
     for line in &code.lines {
         let waits: Vec<&Expr> = match line {
-            Line::Wait { least, most } => std::iter::once(least).chain(most).collect(),
-            Line::Await {
+            Instruction::Wait { least, most } => std::iter::once(least).chain(most).collect(),
+            Instruction::Await {
                 within: Some(within),
                 ..
             } => vec![within],
-            Line::Call(call) => call.within.iter().collect(),
+            Instruction::Call(call) => call.within.iter().collect(),
             _ => Vec::new(),
         };
         for wait in waits {
@@ -68,7 +68,7 @@ pub(super) fn longest_wait(code: &Code) -> Result<u16, Unsupported> {
 /// The highest number that an expression can be, if that can be told.
 fn highest(expr: &Expr) -> Option<i32> {
     match expr {
-        Expr::Value(Value::Number(number)) => Some(*number),
+        Expr::Value(Literal::Number(number)) => Some(*number),
         Expr::Load(place) => match place.ty {
             Type::Number { high, .. } => Some(high),
             _ => None,
@@ -86,7 +86,7 @@ fn highest(expr: &Expr) -> Option<i32> {
 
 fn lowest(expr: &Expr) -> Option<i32> {
     match expr {
-        Expr::Value(Value::Number(number)) => Some(*number),
+        Expr::Value(Literal::Number(number)) => Some(*number),
         Expr::Load(place) => match place.ty {
             Type::Number { low, .. } => Some(low),
             _ => None,

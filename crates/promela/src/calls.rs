@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{
-    Answer, Call, CodeId, DataId, Expr, Line, Lost, Operation, Pc, Whom,
+    Call, CallTarget, CodeId, DataId, Expr, Instruction, LossKind, Operation, Pc, ReplyMode,
 };
 
 use super::Unsupported;
@@ -105,15 +105,15 @@ impl<'a> Maker<'a> {
                 .collect()
         };
         Ok(match &call.to {
-            Whom::All => (0..servers).map(always).collect(),
-            Whom::Others => {
+            CallTarget::All => (0..servers).map(always).collect(),
+            CallTarget::Others => {
                 let own = caller.server.filter(|(of, _)| *of == call.service);
                 let others =
                     (0..servers).filter(|server| own.is_none_or(|(_, own)| own != *server));
                 others.map(always).collect()
             }
-            Whom::AnyOne if servers == 1 => vec![always(0)],
-            Whom::AnyOne => {
+            CallTarget::AnyOne if servers == 1 => vec![always(0)],
+            CallTarget::AnyOne => {
                 let temp = self.temp();
                 let ways = (0..servers).map(|server| {
                     let server = server.to_string();
@@ -122,7 +122,7 @@ impl<'a> Maker<'a> {
                 block.push(Stmt::Any(ways.collect(), Vec::new()));
                 by_number(&temp)
             }
-            Whom::One(server) => {
+            CallTarget::One(server) => {
                 let server = self.checked(caller, server, None, block)?;
                 if let Some(server) = server.constant() {
                     return Ok(vec![always(u8::try_from(server).unwrap_or(0))]);
@@ -134,7 +134,7 @@ impl<'a> Maker<'a> {
                 block.push(set(&temp, &server.number()));
                 by_number(&temp)
             }
-            Whom::Those(local, is_so) => {
+            CallTarget::Those(local, is_so) => {
                 let filter = (*local, Box::new(Expr::clone(is_so)));
                 let mut those = Vec::new();
                 for server in 0..servers {
@@ -166,7 +166,7 @@ impl<'a> Maker<'a> {
             for outcome in &outcomes {
                 block.push(set(&outcome.state, "0"));
             }
-            lost = self.loss(call, servers, Lost::Request, block);
+            lost = self.loss(call, servers, LossKind::Request, block);
         }
         let code = self.operation(call).code;
         for ((server, asked), outcome) in servers.iter().zip(&outcomes) {
@@ -212,7 +212,7 @@ impl<'a> Maker<'a> {
                 )
             })
             .collect();
-        let lost = self.loss(call, &given, Lost::Answer, block);
+        let lost = self.loss(call, &given, LossKind::Answer, block);
         for outcome in outcomes {
             if let Some(lost) = lost.get(&outcome.server) {
                 let silence = set(&outcome.state, &SILENCE.to_string());
@@ -250,7 +250,7 @@ impl<'a> Maker<'a> {
         &mut self,
         call: &Call,
         servers: &[(u8, String)],
-        what: Lost,
+        what: LossKind,
         block: &mut Block,
     ) -> BTreeMap<u8, String> {
         let program = self.program;
@@ -381,18 +381,18 @@ impl<'a> Maker<'a> {
             let next = Next::To((pc + 1, false));
             let mut block = Vec::new();
             Ok(match line {
-                Line::Step => (block, next),
-                Line::Jump(to) => (block, Next::To((*to, false))),
-                Line::Branch(is_so, other) => {
+                Instruction::Step => (block, next),
+                Instruction::Jump(to) => (block, Next::To((*to, false))),
+                Instruction::Branch(is_so, other) => {
                     let is_so = self.checked(&run.scope, is_so, None, &mut block)?;
                     let next = Next::If(is_so.is_yes(), (pc + 1, false), (*other, false));
                     (block, next)
                 }
-                Line::Either(ways) => (block, either(ways.iter().map(|way| (*way, false)))),
-                Line::Refuse => (ended(run, NO), Next::Done),
-                Line::NoAnswer => (ended(run, SILENCE), Next::Done),
-                Line::End => (yes(run, &[]), Next::Done),
-                Line::Return(values) => {
+                Instruction::Either(ways) => (block, either(ways.iter().map(|way| (*way, false)))),
+                Instruction::Refuse => (ended(run, NO), Next::Done),
+                Instruction::NoAnswer => (ended(run, SILENCE), Next::Done),
+                Instruction::End => (yes(run, &[]), Next::Done),
+                Instruction::Return(values) => {
                     let types = self.answer_types(run);
                     let mut all = Vec::new();
                     for (at, value) in values.iter().enumerate() {
@@ -403,7 +403,7 @@ impl<'a> Maker<'a> {
                     block.extend(ended(run, YES));
                     (block, Next::Done)
                 }
-                Line::Send(call) => {
+                Instruction::Send(call) => {
                     let args = self.arguments(&run.scope, call, &mut block)?;
                     let mut servers = self.whom(&run.scope, call, &mut block)?;
                     let is_sent = self.temp();
@@ -417,8 +417,8 @@ impl<'a> Maker<'a> {
                     });
                     (block, next)
                 }
-                Line::Wait { .. } | Line::WaitUntil(_) if *leaving => (block, next),
-                Line::Wait { least, most } => {
+                Instruction::Wait { .. } | Instruction::WaitUntil(_) if *leaving => (block, next),
+                Instruction::Wait { least, most } => {
                     let Some(slots) = run.slots else {
                         return Ok((vec![wrong(NOBODY_WAITS)], Next::Done));
                     };
@@ -427,7 +427,7 @@ impl<'a> Maker<'a> {
                     block.extend(has_waited.iter().map(|waited| set(waited, "1")));
                     (block, Next::Done)
                 }
-                Line::WaitUntil(_) => {
+                Instruction::WaitUntil(_) => {
                     let Some(slots) = run.slots else {
                         return Ok((vec![wrong(NOBODY_WAITS)], Next::Done));
                     };
@@ -436,7 +436,7 @@ impl<'a> Maker<'a> {
                     block.extend(has_waited.iter().map(|waited| set(waited, "1")));
                     (block, Next::Done)
                 }
-                Line::Write(data, _) => {
+                Instruction::Write(data, _) => {
                     block.extend(self.line(&run.scope, line, &mut given)?);
                     block.extend(self.notes_write(&run.scope, data, &notes)?);
                     (block, next)
@@ -498,7 +498,7 @@ impl<'a> Maker<'a> {
         }
         sendings.sort_by_key(|sending| sending.pc);
         for sending in sendings {
-            let Some(Line::Send(call)) = code.lines.get(usize::from(sending.pc)) else {
+            let Some(Instruction::Send(call)) = code.lines.get(usize::from(sending.pc)) else {
                 continue;
             };
             let mut sent = Vec::new();
@@ -633,13 +633,13 @@ impl<'a> Maker<'a> {
         for (at, place) in call.into.iter().enumerate() {
             let addr = self.place(scope, place)?;
             let value = match &call.answer {
-                Answer::YesNo => Flat::yes_no(enough.clone()),
-                Answer::Count => {
+                ReplyMode::YesNo => Flat::yes_no(enough.clone()),
+                ReplyMode::Count => {
                     let servers = small(outcomes.len());
                     let count = super::shape::Scalar::plain(super::shape::What::Number, 0, servers);
                     Flat::one(count, sum(&positive))
                 }
-                Answer::Each => self.each_answer(call, at, outcomes)?,
+                ReplyMode::Each => self.each_answer(call, at, outcomes)?,
                 answer => self.value_of(answer, at, &enough, outcomes, &mut block)?,
             };
             block.extend(self.store(&addr, &value)?);
@@ -650,7 +650,7 @@ impl<'a> Maker<'a> {
     /// The one value that positive answers amount to.
     fn value_of(
         &mut self,
-        answer: &Answer,
+        answer: &ReplyMode,
         at: usize,
         enough: &str,
         outcomes: &[Outcome],
@@ -692,20 +692,21 @@ impl<'a> Maker<'a> {
             };
             let (number, best) = (value.number(), result.number());
             let is_better = match answer {
-                Answer::Highest => {
+                ReplyMode::Highest => {
                     format!("({number} != none && ({best} == none || {number} > {best}))")
                 }
-                Answer::Lowest => {
+                ReplyMode::Lowest => {
                     format!("({number} != none && ({best} == none || {number} < {best}))")
                 }
                 // 2 if there are different ones.
                 _ => format!("({is_seen} == 0)"),
             };
-            if matches!(answer, Answer::Highest | Answer::Lowest) && value.scalar().is_none() {
+            if matches!(answer, ReplyMode::Highest | ReplyMode::Lowest) && value.scalar().is_none()
+            {
                 return unsupported("the highest of what has no order");
             }
             let mut taken = vec![when(is_better, take(value)?)];
-            if *answer == Answer::Same {
+            if *answer == ReplyMode::Same {
                 let differs = format!(
                     "({is_seen} == 1 && !{})",
                     value.fit(&result.shape)?.is(&result)
@@ -717,7 +718,7 @@ impl<'a> Maker<'a> {
             block.push(when(is_positive, taken));
         }
         let is_none = match answer {
-            Answer::Same => format!("(!{enough} || {is_seen} != 1)"),
+            ReplyMode::Same => format!("(!{enough} || {is_seen} != 1)"),
             _ => not(enough),
         };
         let pairs = result.numbers.iter().zip(&blank);
@@ -821,8 +822,8 @@ fn server_rests(
 /// Whether code jumps back.
 fn goes_back(code: &fencepost_language::program::Code) -> bool {
     (0u16..).zip(&code.lines).any(|(pc, line)| match line {
-        Line::Jump(to) | Line::Branch(_, to) => *to <= pc,
-        Line::Either(ways) => ways.iter().any(|to| *to <= pc),
+        Instruction::Jump(to) | Instruction::Branch(_, to) => *to <= pc,
+        Instruction::Either(ways) => ways.iter().any(|to| *to <= pc),
         _ => false,
     })
 }

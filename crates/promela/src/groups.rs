@@ -1,6 +1,6 @@
 //! Everything that can happen next: one option of the loop for each.
 
-use fencepost_language::program::{Domain, PauseOf};
+use fencepost_language::program::{Domain, PauseTarget};
 
 use super::Unsupported;
 use super::flat::Flat;
@@ -118,8 +118,8 @@ impl Maker<'_> {
                 == Some(usize::from(number));
             let pauses: Vec<usize> = (0..self.world.pauses.len())
                 .filter(|pause| match self.world.pauses[*pause].of {
-                    PauseOf::Node(node) => is_first && node == client.node,
-                    PauseOf::Thread(thread) => client.threads.contains(&thread),
+                    PauseTarget::Node(node) => is_first && node == client.node,
+                    PauseTarget::Thread(thread) => client.threads.contains(&thread),
                 })
                 .collect();
             for pause in &pauses {
@@ -190,7 +190,7 @@ impl Maker<'_> {
         let code = self.program.thread_code(thread);
         let mut all = Vec::new();
         for (pc, servers) in &self.world.threads[usize::from(thread)].calls {
-            let Some(fencepost_language::program::Line::Call(call)) =
+            let Some(fencepost_language::program::Instruction::Call(call)) =
                 code.lines.get(usize::from(*pc))
             else {
                 continue;
@@ -240,8 +240,8 @@ impl Maker<'_> {
             .threads()
             .into_iter()
             .filter(|thread| match pause.of {
-                PauseOf::Thread(of) => of == *thread,
-                PauseOf::Node(node) => {
+                PauseTarget::Thread(of) => of == *thread,
+                PauseTarget::Node(node) => {
                     let client = program.threads[usize::from(*thread)].client;
                     program.clients[usize::from(client)].node == node
                 }
@@ -279,7 +279,7 @@ impl Maker<'_> {
         }
         for (number, client) in (0..)
             .zip(&program.clients)
-            .filter(|(_, it)| pause.of == PauseOf::Node(it.node))
+            .filter(|(_, it)| pause.of == PauseTarget::Node(it.node))
         {
             let handlers = program.kinds[usize::from(client.kind)].handlers.iter();
             delays.extend(handlers.map(|handler| self.can_handle(number, handler)));

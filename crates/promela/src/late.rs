@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::program::{Expr, Line, Link, Machine, PathStep, Place, Type, Value};
+use fencepost_language::program::{
+    Expr, Instruction, Link, Literal, Machine, PathStep, Place, Type,
+};
 
 use super::books::{reached, roots};
 use super::letters::stays;
@@ -20,10 +22,10 @@ impl Maker<'_> {
     fn clearing(&self, lock: u8) -> BTreeSet<u8> {
         let program = self.program;
         let service = program.locks[usize::from(lock)].service;
-        let clears = |line: &&Line| match line {
-            Line::Clear(place) | Line::Set(place, _) => self.can_be_lock(place, lock),
-            Line::Grant { place, to, .. } => {
-                !matches!(to, Expr::Caller | Expr::Value(Value::Client(_)))
+        let clears = |line: &&Instruction| match line {
+            Instruction::Clear(place) | Instruction::Set(place, _) => self.can_be_lock(place, lock),
+            Instruction::Grant { place, to, .. } => {
+                !matches!(to, Expr::Caller | Expr::Value(Literal::Client(_)))
                     && self.can_be_lock(place, lock)
             }
             _ => false,
@@ -82,9 +84,9 @@ impl Maker<'_> {
             let waits = codes.any(|code| stays(program, code));
             let lines = reached(program, roots(program)).into_iter();
             let by_itself = lines.filter(|line| match line {
-                Line::Grant { place, to, .. } | Line::Set(place, to) => {
+                Instruction::Grant { place, to, .. } | Instruction::Set(place, to) => {
                     self.can_be_lock(place, lock)
-                        && !matches!(to, Expr::Caller | Expr::Value(Value::None))
+                        && !matches!(to, Expr::Caller | Expr::Value(Literal::None))
                 }
                 _ => false,
             });
@@ -113,7 +115,7 @@ impl Maker<'_> {
         others.any(|(id, lock)| {
             let clearing = self.clearing(id);
             lines.iter().any(|line| {
-                matches!(line, Line::Send(call)
+                matches!(line, Instruction::Send(call)
                     if call.service == lock.service && clearing.contains(&call.operation))
             })
         })
@@ -125,7 +127,7 @@ impl Maker<'_> {
         let client = program.client_of(link.from.thread);
         let code = program.threads[usize::from(link.from.thread)].code;
         let gives_up = program.codes[usize::from(code)].lines.iter().any(|line| {
-            matches!(line, Line::Call(call) if call.service == link.service && call.within.is_some())
+            matches!(line, Instruction::Call(call) if call.service == link.service && call.within.is_some())
         });
         let mut others = program.network.links.iter();
         let node = program.clients[usize::from(client)].node;

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{Answer, Call, CodeId, Line, Link, Program};
+use fencepost_language::program::{Call, CodeId, Instruction, Link, Program, ReplyMode};
 
 use super::Unsupported;
 use super::letter::{Contents, LOST, LetterVars, NO_IS_THERE, YES_IS_THERE};
@@ -93,7 +93,7 @@ impl Maker<'_> {
         let codes = codes.filter(|(_, thread)| thread.is_none_or(|of| of == link.from.thread));
         let lines = codes.flat_map(|(code, _)| &self.program.codes[usize::from(code)].lines);
         let asked = lines.filter_map(|line| match line {
-            Line::Call(call) | Line::Send(call) if call.service == link.service => {
+            Instruction::Call(call) | Instruction::Send(call) if call.service == link.service => {
                 Some(call.operation)
             }
             _ => None,
@@ -129,7 +129,7 @@ impl Maker<'_> {
     pub(super) fn waits_for_messages(&self, thread: u8) -> bool {
         let code = self.program.threads[usize::from(thread)].code;
         let mut lines = self.program.codes[usize::from(code)].lines.iter();
-        lines.any(|line| matches!(line, Line::Call(call) if self.is_far(call)))
+        lines.any(|line| matches!(line, Instruction::Call(call) if self.is_far(call)))
     }
 
     /// The places of the links between a thread and a service, with the server of each.
@@ -167,7 +167,7 @@ impl Maker<'_> {
             ))
         });
         match call.answer {
-            Answer::Count | Answer::Each => format!("({open} == 0)"),
+            ReplyMode::Count | ReplyMode::Each => format!("({open} == 0)"),
             _ => {
                 let enough = call.enough;
                 format!("({positive} >= {enough} || {positive} + {open} < {enough})")
@@ -190,5 +190,5 @@ impl Maker<'_> {
 /// Whether an operation can wait at its server.
 pub(super) fn stays(program: &Program, code: CodeId) -> bool {
     let mut lines = program.codes[usize::from(code)].lines.iter();
-    lines.any(|line| matches!(line, Line::Wait { .. } | Line::WaitUntil(_)))
+    lines.any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
 }

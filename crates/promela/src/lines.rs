@@ -1,6 +1,6 @@
 //! Lines that do not say where it goes on.
 
-use fencepost_language::program::{Basis, DataPlace, Expr, Line, Place, Snapshot, Type};
+use fencepost_language::program::{Basis, DataPlace, Expr, Instruction, Place, Snapshot, Type};
 
 use super::Unsupported;
 use super::addr::{Addr, Var};
@@ -24,21 +24,21 @@ impl Maker<'_> {
     pub(super) fn line(
         &mut self,
         scope: &Scope,
-        line: &Line,
+        line: &Instruction,
         given: &mut Given,
     ) -> Result<Block, Unsupported> {
         let mut block = Vec::new();
         match line {
-            Line::Set(place, value) if is_grant(place) => {
+            Instruction::Set(place, value) if is_grant(place) => {
                 let to = self.checked(scope, value, Some(&Type::Client), &mut block)?;
                 block.extend(self.grant_or_clear(scope, place, &to, (None, None), false, given)?);
             }
-            Line::Set(place, value) => {
+            Instruction::Set(place, value) => {
                 let value = self.checked(scope, value, Some(&place.ty), &mut block)?;
                 let addr = self.place(scope, place)?;
                 block.extend(self.assign(scope, &addr, &value)?);
             }
-            Line::Grant {
+            Instruction::Grant {
                 place,
                 to,
                 length,
@@ -51,32 +51,32 @@ impl Maker<'_> {
                 let lengths = (length.as_ref(), promised.as_ref());
                 block.extend(self.grant_or_clear(scope, place, &to, lengths, *joins, given)?);
             }
-            Line::Clear(place) => block.extend(self.clear(scope, place, false, given)?),
-            Line::Revoke(place) => block.extend(self.clear(scope, place, true, given)?),
-            Line::Raise(place) => block.extend(self.raise(scope, place)?),
-            Line::StartTimer(place, length) => {
+            Instruction::Clear(place) => block.extend(self.clear(scope, place, false, given)?),
+            Instruction::Revoke(place) => block.extend(self.clear(scope, place, true, given)?),
+            Instruction::Raise(place) => block.extend(self.raise(scope, place)?),
+            Instruction::StartTimer(place, length) => {
                 let value = self.checked(scope, length, None, &mut block)?;
                 let addr = self.place(scope, place)?;
                 block.extend(self.assign(scope, &addr, &value)?);
             }
-            Line::Push(place, member) => {
+            Instruction::Push(place, member) => {
                 let member = self.checked(scope, member, member_type(place), &mut block)?;
                 let addr = self.place(scope, place)?;
                 block.extend(self.push(&addr, &member)?);
             }
-            Line::Remove(place, member) => {
+            Instruction::Remove(place, member) => {
                 let member = self.checked(scope, member, member_type(place), &mut block)?;
                 let addr = self.place(scope, place)?;
                 block.extend(self.remove(&addr, &member)?);
             }
-            Line::Read(data) => {
+            Instruction::Read(data) => {
                 let thread = self.thread_for(scope);
                 block.extend(
                     self.each_data(scope, data, &mut |maker, data| maker.read(thread, data))?,
                 );
             }
-            Line::Write(data, basis) => block.extend(self.write(scope, data, basis)?),
-            Line::Notify {
+            Instruction::Write(data, basis) => block.extend(self.write(scope, data, basis)?),
+            Instruction::Notify {
                 client,
                 notice,
                 value,
@@ -92,30 +92,30 @@ impl Maker<'_> {
                 };
                 block.extend(self.notify(&client, *notice, &value, *within)?);
             }
-            Line::Want(lock) => {
+            Instruction::Want(lock) => {
                 if let Some(client) = scope.client {
                     block.extend(self.wanted(client, *lock));
                 }
             }
-            Line::Hold { lock, while_, with } => {
+            Instruction::Hold { lock, while_, with } => {
                 let token = match with {
                     Some(with) => Some(self.checked(scope, with, None, &mut block)?),
                     None => None,
                 };
                 block.extend(self.hold(scope, *lock, while_.as_ref(), token.as_ref())?);
             }
-            Line::Drop(lock) => {
+            Instruction::Drop(lock) => {
                 if let Some(client) = scope.client {
                     let on = self.beliefs(client, *lock).into_iter();
                     block.extend(on.map(|belief| set(&belief.on, "0")));
                     block.extend(self.dropped(client, *lock));
                 }
             }
-            Line::Serve(Snapshot::LastRead(data)) => {
+            Instruction::Serve(Snapshot::LastRead(data)) => {
                 let thread = self.thread_for(scope);
                 block.extend(self.served(thread, *data, &From::LastRead));
             }
-            Line::Serve(Snapshot::Copy(copy)) => {
+            Instruction::Serve(Snapshot::Copy(copy)) => {
                 let value = self.checked(scope, copy, None, &mut block)?;
                 let thread = self.thread_for(scope);
                 let data = match (copy, value.scalar().map(|scalar| scalar.what)) {
@@ -125,18 +125,18 @@ impl Maker<'_> {
                 };
                 block.extend(self.served(thread, data, &kept(&value)));
             }
-            Line::Effect(effect, job) => {
+            Instruction::Effect(effect, job) => {
                 let job = match job {
                     Some(job) => Some(self.checked(scope, job, None, &mut block)?),
                     None => None,
                 };
                 block.extend(self.effect(*effect, job.as_ref())?);
             }
-            Line::StartThread(number) => {
+            Instruction::StartThread(number) => {
                 let thread = self.own_thread(scope, *number)?;
                 block.extend(self.start(thread)?);
             }
-            Line::StopThread(number) => {
+            Instruction::StopThread(number) => {
                 let thread = self.own_thread(scope, *number)?;
                 if self.waits_for_messages(thread) {
                     return unsupported("stopping a thread that waits for messages that travel");
@@ -819,7 +819,9 @@ impl Maker<'_> {
     /// Whether a thread ever wants a lock.
     pub(super) fn wants(&self, thread: u8) -> bool {
         let lines = &self.program.thread_code(thread).lines;
-        lines.iter().any(|line| matches!(line, Line::Want(_)))
+        lines
+            .iter()
+            .any(|line| matches!(line, Instruction::Want(_)))
     }
 }
 

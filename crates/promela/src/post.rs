@@ -1,6 +1,6 @@
 //! Sending messages that travel, and hearing what has come of them.
 
-use fencepost_language::program::{Call, Whom};
+use fencepost_language::program::{Call, CallTarget};
 
 use super::Unsupported;
 use super::calls::Outcome;
@@ -20,7 +20,7 @@ impl Maker<'_> {
         is_awaited: bool,
         block: &mut Block,
     ) -> Result<(), Unsupported> {
-        if is_awaited && matches!(call.to, Whom::Those(..)) {
+        if is_awaited && matches!(call.to, CallTarget::Those(..)) {
             return unsupported("a call `to those where …` of a service with a `delay`");
         }
         let args = self.arguments(scope, call, block)?;

@@ -1,6 +1,6 @@
 //! How values stand in variables of Promela: one number after another.
 
-use fencepost_language::program::{Domain, Program, Type, Value};
+use fencepost_language::program::{Domain, Literal, Program, Type};
 
 use super::Unsupported;
 
@@ -238,29 +238,29 @@ impl Shapes<'_> {
     /// What the numbers of a constant are in a shape.
     pub(super) fn constant(
         &self,
-        value: &Value,
+        value: &Literal,
         shape: &Shape,
     ) -> Result<Vec<String>, Unsupported> {
         Ok(match (value, shape) {
             // The first transition settles it.
-            (Value::Any, shape) => shape.blank(),
-            (Value::Each(value), Shape::Table(_, count, element)) => {
+            (Literal::Any, shape) => shape.blank(),
+            (Literal::Each(value), Shape::Table(_, count, element)) => {
                 let element = self.constant(value, element)?;
                 (0..*count).flat_map(|_| element.clone()).collect()
             }
-            (Value::Record(values), Shape::Record { none, fields }) => {
+            (Literal::Record(values), Shape::Record { none, fields }) => {
                 let mut numbers: Vec<String> = none.then(|| "1".to_owned()).into_iter().collect();
                 for (value, field) in values.iter().zip(fields) {
                     numbers.extend(self.constant(value, field)?);
                 }
                 numbers
             }
-            (Value::None | Value::Empty, Shape::One(scalar)) => match value {
-                Value::None if scalar.none => vec!["none".to_owned()],
+            (Literal::None | Literal::Empty, Shape::One(scalar)) => match value {
+                Literal::None if scalar.none => vec!["none".to_owned()],
                 _ => vec!["0".to_owned()],
             },
             (value, Shape::One(_)) => vec![number(value).to_string()],
-            (Value::Client(client), Shape::Grant { longest, .. }) => {
+            (Literal::Client(client), Shape::Grant { longest, .. }) => {
                 let mut numbers = vec![client.to_string()];
                 numbers.extend((*longest > 0).then(|| "0".to_owned()));
                 numbers
@@ -271,19 +271,19 @@ impl Shapes<'_> {
 }
 
 /// The number of a constant that is one.
-pub(super) fn number(value: &Value) -> i32 {
+pub(super) fn number(value: &Literal) -> i32 {
     match value {
-        Value::YesNo(is_so) => (*is_so).into(),
-        Value::Number(number) => *number,
-        Value::Choice(word) => (*word).into(),
-        Value::Client(client) => (*client).into(),
-        Value::Server(server) => (*server).into(),
-        Value::None
-        | Value::Lowest
-        | Value::Empty
-        | Value::Any
-        | Value::Record(_)
-        | Value::Each(_) => 0,
+        Literal::YesNo(is_so) => (*is_so).into(),
+        Literal::Number(number) => *number,
+        Literal::Choice(word) => (*word).into(),
+        Literal::Client(client) => (*client).into(),
+        Literal::Server(server) => (*server).into(),
+        Literal::None
+        | Literal::Lowest
+        | Literal::Empty
+        | Literal::Any
+        | Literal::Record(_)
+        | Literal::Each(_) => 0,
     }
 }
 

@@ -1,6 +1,6 @@
 //! Steps of threads and handlers: what one event executes, and when it can happen.
 
-use fencepost_language::program::{Expr, Forget, Handler, Line, PauseOf, Pc};
+use fencepost_language::program::{DeadVariables, Expr, Handler, Instruction, PauseTarget, Pc};
 
 use super::Unsupported;
 use super::calls::{Run, either};
@@ -56,7 +56,7 @@ impl Maker<'_> {
     fn is_paused(&self, thread: u8) -> String {
         let client = self.program.threads[usize::from(thread)].client;
         let node = self.program.clients[usize::from(client)].node;
-        let of = [PauseOf::Node(node), PauseOf::Thread(thread)];
+        let of = [PauseTarget::Node(node), PauseTarget::Thread(thread)];
         let pauses = self.world.pauses.iter();
         let paused: Vec<String> = pauses
             .filter(|pause| of.contains(&pause.of))
@@ -92,12 +92,12 @@ impl Maker<'_> {
         let mut so = vec![format!("{} == {rest}", vars.at)];
         let waited = vars.left.as_ref().map(|left| format!("{left} == 0"));
         match code.lines.get(usize::from(pc)) {
-            Some(Line::Wait { .. }) => so.extend(waited),
-            Some(Line::WaitUntil(is_so)) => {
+            Some(Instruction::Wait { .. }) => so.extend(waited),
+            Some(Instruction::WaitUntil(is_so)) => {
                 let scope = self.thread_scope(thread);
                 so.push(self.condition(&scope, is_so)?);
             }
-            Some(Line::Await { notice, within, .. }) => {
+            Some(Instruction::Await { notice, within, .. }) => {
                 let client = self.program.threads[usize::from(thread)].client;
                 let slots = &self.world.notices[usize::from(client)][usize::from(*notice)];
                 let Some(slots) = slots else {
@@ -111,10 +111,10 @@ impl Maker<'_> {
                     (None, _) => so.push(is_there),
                 }
             }
-            Some(Line::Call(call)) if self.is_far(call) => {
+            Some(Instruction::Call(call)) if self.is_far(call) => {
                 so.push(self.can_hear(thread, call, waited.as_ref()));
             }
-            Some(Line::Call(call)) => {
+            Some(Instruction::Call(call)) => {
                 if let Some(slots) = vars.calls.get(&pc) {
                     let yes: Vec<String> = slots
                         .iter()
@@ -138,7 +138,7 @@ impl Maker<'_> {
         let code = self.program.thread_code(thread);
         matches!(
             code.lines.get(usize::from(code.rests[rest].pc)),
-            Some(Line::WaitAny | Line::Wait { most: None, .. })
+            Some(Instruction::WaitAny | Instruction::Wait { most: None, .. })
         )
     }
 
@@ -217,31 +217,34 @@ impl Maker<'_> {
             return Ok((self.stop(thread), Next::Done));
         };
         Ok(match line {
-            Line::Step if at.effective || at.passed => {
+            Instruction::Step if at.effective || at.passed => {
                 (self.thread_rests(thread, at.pc, Some("0"))?, Next::Done)
             }
-            Line::Step => {
+            Instruction::Step => {
                 let passed = At {
                     passed: true,
                     ..at.to(next)
                 };
                 (block, Next::To(passed))
             }
-            Line::Jump(to) => (block, Next::To(at.to(*to))),
-            Line::Branch(is_so, other) => {
+            Instruction::Jump(to) => (block, Next::To(at.to(*to))),
+            Instruction::Branch(is_so, other) => {
                 let is_so = self.checked(scope, is_so, None, &mut block)?;
                 let next = Next::If(is_so.is_yes(), at.to(next), at.to(*other));
                 (block, next)
             }
-            Line::Wait { .. } | Line::WaitUntil(_) | Line::WaitAny | Line::NextTick
+            Instruction::Wait { .. }
+            | Instruction::WaitUntil(_)
+            | Instruction::WaitAny
+            | Instruction::NextTick
                 if at.leaving =>
             {
                 (block, Next::To(at.to(next)))
             }
-            Line::WaitUntil(_) | Line::WaitAny | Line::NextTick => {
+            Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
                 (self.thread_rests(thread, at.pc, Some("0"))?, Next::Done)
             }
-            Line::Wait { least, most } => {
+            Instruction::Wait { least, most } => {
                 let Some(left) = &vars.left else {
                     return Ok((vec![wrong("a thread waits for 0 ticks")], Next::Done));
                 };
@@ -251,7 +254,7 @@ impl Maker<'_> {
                 block.extend(self.thread_rests(thread, at.pc, None)?);
                 (block, Next::Done)
             }
-            Line::Either(ways) => {
+            Instruction::Either(ways) => {
                 let effective = at.effective || ways.len() > 1;
                 let ways = ways.iter().map(|way| At {
                     effective,
@@ -259,11 +262,11 @@ impl Maker<'_> {
                 });
                 (block, either(ways))
             }
-            Line::Await { .. } => return self.await_line(thread, scope, at, line),
-            Line::Call(call) if self.is_far(call) => {
+            Instruction::Await { .. } => return self.await_line(thread, scope, at, line),
+            Instruction::Call(call) if self.is_far(call) => {
                 return self.call_that_travels(thread, scope, at, call);
             }
-            Line::Call(call) => match vars.calls.get(&at.pc) {
+            Instruction::Call(call) => match vars.calls.get(&at.pc) {
                 Some(slots) if at.leaving => {
                     let outcomes = noted(slots);
                     // Where answers go may be looked at by what forgets them.
@@ -280,21 +283,21 @@ impl Maker<'_> {
                     (block, Next::To(at.effective(next)))
                 }
             },
-            Line::Send(call) if self.is_far(call) => {
+            Instruction::Send(call) if self.is_far(call) => {
                 self.post(scope, call, false, &mut block)?;
                 (block, Next::To(at.effective(next)))
             }
-            Line::Send(call) => {
+            Instruction::Send(call) => {
                 self.ask(scope, call, None, &mut block)?;
                 block.extend(self.end_reads(scope, call, &[]));
                 (block, Next::To(at.effective(next)))
             }
-            Line::Stop | Line::End => (self.stop(thread), Next::Done),
+            Instruction::Stop | Instruction::End => (self.stop(thread), Next::Done),
             line => {
                 block.extend(self.line(scope, line, &mut Given::default())?);
                 let own = self.program.threads[usize::from(thread)].number;
                 let next = match line {
-                    Line::StopThread(number) if *number == own => Next::Done,
+                    Instruction::StopThread(number) if *number == own => Next::Done,
                     _ => Next::To(at.effective(next)),
                 };
                 (block, next)
@@ -307,9 +310,9 @@ impl Maker<'_> {
         thread: u8,
         scope: &Scope,
         at: At,
-        line: &Line,
+        line: &Instruction,
     ) -> Result<(Block, Next<At>), Unsupported> {
-        let Line::Await {
+        let Instruction::Await {
             notice,
             into,
             within,
@@ -458,7 +461,7 @@ impl Maker<'_> {
         for local in &code.rests[rest].forget.locals {
             block.extend(reset(&vars.locals[usize::from(*local)]));
         }
-        if self.wants(thread) && code.lines.get(usize::from(pc)) == Some(&Line::WaitAny) {
+        if self.wants(thread) && code.lines.get(usize::from(pc)) == Some(&Instruction::WaitAny) {
             let client = self.program.threads[usize::from(thread)].client;
             block.extend(self.rests_now(client));
         }
@@ -529,7 +532,7 @@ impl Maker<'_> {
     }
 
     /// Whether a thread is at one of the places for which this is so.
-    fn is_at(&self, thread: u8, is_so: &dyn Fn(&Forget) -> bool) -> String {
+    fn is_at(&self, thread: u8, is_so: &dyn Fn(&DeadVariables) -> bool) -> String {
         let at = &self.world.threads[usize::from(thread)].at;
         let places = self.program.forgets_by_rest(thread);
         if places.iter().all(is_so) {
@@ -554,7 +557,7 @@ impl Maker<'_> {
         let pauses = self.world.pauses.iter();
         so.extend(
             pauses
-                .filter(|pause| pause.of == PauseOf::Node(node))
+                .filter(|pause| pause.of == PauseTarget::Node(node))
                 .map(|pause| format!("{} == 0", pause.paused)),
         );
         match so.as_slice() {
@@ -595,28 +598,28 @@ impl Maker<'_> {
                 return Ok((block, Next::Done));
             };
             Ok(match line {
-                Line::Step => (block, next),
-                Line::Jump(to) => (block, Next::To(*to)),
-                Line::Branch(is_so, other) => {
+                Instruction::Step => (block, next),
+                Instruction::Jump(to) => (block, Next::To(*to)),
+                Instruction::Branch(is_so, other) => {
                     let is_so = self.checked(&scope, is_so, None, &mut block)?;
                     (block, Next::If(is_so.is_yes(), pc + 1, *other))
                 }
-                Line::Either(ways) => (block, either(ways.iter().copied())),
-                Line::Call(call) => {
+                Instruction::Either(ways) => (block, either(ways.iter().copied())),
+                Instruction::Call(call) => {
                     let outcomes = self.ask(&scope, call, None, &mut block)?;
                     block.extend(self.answer(&scope, call, &outcomes)?);
                     (block, next)
                 }
-                Line::Send(call) if self.is_far(call) => {
+                Instruction::Send(call) if self.is_far(call) => {
                     self.post(&scope, call, false, &mut block)?;
                     (block, next)
                 }
-                Line::Send(call) => {
+                Instruction::Send(call) => {
                     self.ask(&scope, call, None, &mut block)?;
                     block.extend(self.end_reads(&scope, call, &[]));
                     (block, next)
                 }
-                Line::Stop | Line::End => (block, Next::Done),
+                Instruction::Stop | Instruction::End => (block, Next::Done),
                 line => {
                     block.extend(self.line(&scope, line, &mut Given::default())?);
                     (block, next)
@@ -641,11 +644,11 @@ impl Maker<'_> {
             format!("{} == 0", slots.left),
         ];
         let is_due = match known.lines.get(usize::from(known.rests[rest].pc)) {
-            Some(Line::WaitUntil(is_so)) => {
+            Some(Instruction::WaitUntil(is_so)) => {
                 so.push(self.condition(scope, is_so)?);
                 true
             }
-            Some(Line::Wait { most, .. }) => most.is_some(),
+            Some(Instruction::Wait { most, .. }) => most.is_some(),
             _ => return Ok(None),
         };
         Ok(Some((all(&so), is_due)))
@@ -692,7 +695,7 @@ impl Maker<'_> {
         let outcome = run.outcome.clone();
         let mut lines = program.codes.iter().flat_map(|code| &code.lines);
         let call = lines.find_map(|line| match line {
-            Line::Call(call) if program.callee(call).code == code => Some(call),
+            Instruction::Call(call) if program.callee(call).code == code => Some(call),
             _ => None,
         });
         let mut block = self.execute(run)?;

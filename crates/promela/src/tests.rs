@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_search::{Engine, Limits, Reference, Task};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::cutoff::Cutoff;
-use fencepost_test_support::dice::{each_seed, seeds};
-use fencepost_test_support::guide::{Fencing, program as guide};
-use fencepost_test_support::random;
+use fencepost_test_support::random_program;
+use fencepost_test_support::rng::{each_seed, seeds};
+use fencepost_test_support::study_guide::{Fencing, program as guide};
 
 use super::{Head, promela};
 
@@ -126,7 +126,7 @@ fn spin_counts_the_study_guide() {
 fn spin_counts_random_programs() {
     let asked: PropertySet = Property::ALL.into_iter().collect();
     let results = each_seed(seeds(0, 100), |seed| {
-        let program = random::program(seed);
+        let program = random_program::program(seed);
         let Ok(text) = promela(&program, asked, &Head::default()) else {
             return Ok(false);
         };
@@ -147,7 +147,7 @@ fn spin_counts_random_programs() {
             true => Ok(ours.is_ok()),
             false => Err(format!(
                 "interpreter {ours:?}, SPIN {theirs:?}\n{}",
-                random::show(&program)
+                random_program::show(&program)
             )),
         }
     });

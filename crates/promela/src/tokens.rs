@@ -1,6 +1,6 @@
 //! The monitor of `token-order` in Promela.
 
-use fencepost_language::program::Line;
+use fencepost_language::program::Instruction;
 use fencepost_semantics::property::Property;
 
 use super::kept::Bearer;
@@ -28,7 +28,7 @@ impl Maker<'_> {
                 .threads
                 .clone()
                 .flat_map(|thread| program.lines_of(thread));
-            if lines.any(|line| matches!(line, Line::Hold { lock: it, .. } if *it == lock)) {
+            if lines.any(|line| matches!(line, Instruction::Hold { lock: it, .. } if *it == lock)) {
                 let unshown = self.one(&format!("token of {} in {name} not shown", who.name), 1, 0);
                 let [floor, ceiling] = ["earlier", "later"]
                     .map(|it| declare(self, format!("{it} token than {} in {name}", who.name)));

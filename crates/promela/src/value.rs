@@ -1,6 +1,6 @@
 //! Expressions: what a value is, number by number, as expressions of Promela without effects.
 
-use fencepost_language::program::{Expr, Place, Type, Value};
+use fencepost_language::program::{Expr, Literal, Place, Type};
 
 use super::Unsupported;
 use super::addr::{Addr, Named};
@@ -167,16 +167,16 @@ impl Maker<'_> {
         })
     }
 
-    fn constant(&mut self, value: &Value, ty: Option<&Type>) -> Result<Flat, Unsupported> {
+    fn constant(&mut self, value: &Literal, ty: Option<&Type>) -> Result<Flat, Unsupported> {
         let what = match value {
-            Value::None => return Ok(Flat::none()),
-            Value::YesNo(_) => What::YesNo,
-            Value::Number(_) => What::Number,
-            Value::Choice(_) => What::Choice,
-            Value::Client(_) => What::Client,
-            Value::Server(_) => What::Server(0),
-            Value::Lowest => What::Counter(0),
-            Value::Empty | Value::Any | Value::Record(_) | Value::Each(_) => {
+            Literal::None => return Ok(Flat::none()),
+            Literal::YesNo(_) => What::YesNo,
+            Literal::Number(_) => What::Number,
+            Literal::Choice(_) => What::Choice,
+            Literal::Client(_) => What::Client,
+            Literal::Server(_) => What::Server(0),
+            Literal::Lowest => What::Counter(0),
+            Literal::Empty | Literal::Any | Literal::Record(_) | Literal::Each(_) => {
                 let Some(ty) = ty else {
                     return Ok(Flat::constant_of(What::Timer, 0));
                 };

@@ -633,10 +633,10 @@ impl Maker<'_> {
 
     /// Whether servers join promises of others.
     pub(super) fn joins(&self, lock: u8) -> bool {
-        use fencepost_language::program::{Line, PathStep, Type};
+        use fencepost_language::program::{Instruction, PathStep, Type};
         let lines = self.program.codes.iter().flat_map(|code| &code.lines);
         lines.into_iter().any(|line| match line {
-            Line::Grant {
+            Instruction::Grant {
                 place, joins: true, ..
             } => match place.ty {
                 Type::Grant(first) => {

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{
-    Base, Code, CodeId, Domain, Expr, Line, Operation, PathStep, PauseOf, Pc, Place, Program, Type,
-    Variable,
+    Base, Code, CodeId, Domain, Expr, Instruction, Operation, PathStep, PauseTarget, Pc, Place,
+    Program, Type, Variable,
 };
 use fencepost_semantics::property::PropertySet;
 
@@ -84,7 +84,7 @@ pub(super) struct NoticeVars {
 /// What can be paused.
 #[derive(Clone, Debug)]
 pub(super) struct PauseVars {
-    pub(super) of: PauseOf,
+    pub(super) of: PauseTarget,
     pub(super) words: String,
     /// 0: it runs; 1: paused without bound; from 2 on: for at most so many ticks and 1.
     pub(super) paused: String,
@@ -410,7 +410,9 @@ impl<'a> Maker<'a> {
         }
         let mut calls = BTreeMap::new();
         for (pc, line) in (0u16..).zip(&code.lines) {
-            let Line::Call(call) = line else { continue };
+            let Instruction::Call(call) = line else {
+                continue;
+            };
             let service = &program.services[usize::from(call.service)];
             let operation = &service.operations[usize::from(call.operation)];
             if !operation.waits || self.is_far(call) {
@@ -492,7 +494,7 @@ impl<'a> Maker<'a> {
         let mut timers: BTreeMap<u8, Vec<String>> = BTreeMap::new();
         for (code, thread) in codes_of_client(self.program, client) {
             for line in &self.program.codes[usize::from(code)].lines {
-                if let Line::Hold {
+                if let Instruction::Hold {
                     lock,
                     while_: Some(place),
                     ..
@@ -554,7 +556,7 @@ impl<'a> Maker<'a> {
 
     fn pauses(&mut self) {
         let program = self.program;
-        let mut targets: BTreeMap<PauseOf, Vec<usize>> = BTreeMap::new();
+        let mut targets: BTreeMap<PauseTarget, Vec<usize>> = BTreeMap::new();
         for (number, rule) in program.adversary.pauses.iter().enumerate() {
             if rule.count == Some(0) {
                 continue;
@@ -571,8 +573,8 @@ impl<'a> Maker<'a> {
             let lengths = lengths.filter_map(|rule| program.adversary.pauses[*rule].length);
             let most = 1 + lengths.max().unwrap_or(0);
             let words = match of {
-                PauseOf::Node(node) => program.nodes[usize::from(node)].name.clone(),
-                PauseOf::Thread(thread) => thread_words(program, thread),
+                PauseTarget::Node(node) => program.nodes[usize::from(node)].name.clone(),
+                PauseTarget::Thread(thread) => thread_words(program, thread),
             };
             let paused = self.one(&format!("{words} is paused"), most.into(), 0);
             self.world.pauses.push(PauseVars {
@@ -731,7 +733,7 @@ pub(super) fn first_rest(code: &Code) -> Result<usize, Unsupported> {
     let mut pc = 0;
     for _ in 0..=code.lines.len() {
         match code.lines.get(usize::from(pc)) {
-            Some(Line::Jump(to)) => pc = *to,
+            Some(Instruction::Jump(to)) => pc = *to,
             _ => break,
         }
     }
@@ -753,16 +755,16 @@ pub(super) fn assigns(code: &Code, local: usize) -> bool {
         _ => false,
     };
     code.lines.iter().any(|line| match line {
-        Line::Set(place, _)
-        | Line::Grant { place, .. }
-        | Line::Clear(place)
-        | Line::Revoke(place)
-        | Line::Raise(place)
-        | Line::StartTimer(place, _)
-        | Line::Push(place, _)
-        | Line::Remove(place, _) => is_local(place),
-        Line::Call(call) | Line::Send(call) => call.into.iter().any(is_local),
-        Line::Await { into, .. } => into.as_ref().is_some_and(is_local),
+        Instruction::Set(place, _)
+        | Instruction::Grant { place, .. }
+        | Instruction::Clear(place)
+        | Instruction::Revoke(place)
+        | Instruction::Raise(place)
+        | Instruction::StartTimer(place, _)
+        | Instruction::Push(place, _)
+        | Instruction::Remove(place, _) => is_local(place),
+        Instruction::Call(call) | Instruction::Send(call) => call.into.iter().any(is_local),
+        Instruction::Await { into, .. } => into.as_ref().is_some_and(is_local),
         _ => false,
     })
 }

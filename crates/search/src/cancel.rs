@@ -129,7 +129,7 @@ mod tests {
     use fencepost_semantics::cancel::CLOCK_STRIDE;
 
     use super::*;
-    use crate::{plain, threads};
+    use crate::{sequential, threads};
 
     #[test]
     fn cancellation_crosses_threads_and_panic_guards_and_ends_with_its_scope() {
@@ -138,7 +138,11 @@ mod tests {
             ..Limits::default()
         };
         let long = || (0..CLOCK_STRIDE).for_each(|_| checkpoint());
-        let work = || threads::each(0..4, |_| catch(|| plain::guarded(long, Vec::new).is_ok()));
+        let work = || {
+            threads::each(0..4, |_| {
+                catch(|| sequential::guarded(long, Vec::new).is_ok())
+            })
+        };
         let results = Deadline::new(&limits, Instant::now()).run(work);
         assert_eq!(results, Ok(vec![Err(Limit::Interrupted); 4]));
         assert_eq!(work(), [Ok(true); 4]);

@@ -5,19 +5,21 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::cancel::Deadline;
-use super::found::{Choices, Found};
-use super::plain::guarded;
 pub use super::reductions::Reductions;
+use super::result::{Choices, SearchResult};
+use super::sequential::guarded;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::ClassId;
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
-use fencepost_semantics::rules::Rules;
-use fencepost_semantics::world::Checked;
-use fencepost_semantics::world::cutoff::Cutoff;
 
-use super::swift::Swift;
-use super::swift::cluster::Team;
-use super::{Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Task, sets};
+use super::parallel::ParallelSearch;
+use super::parallel::cluster::ClusterSession;
+use super::{
+    Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Task, symbolic,
+};
 
 /// Up to so many states are looked at one by one before all of them are looked at together.
 const FEW: usize = 1 << 17;
@@ -86,8 +88,8 @@ impl Engine for Fast {
 
 impl Fast {
     /// The search itself, with these reductions.
-    fn swift(&self, reductions: Reductions) -> Swift {
-        Swift {
+    fn swift(&self, reductions: Reductions) -> ParallelSearch {
+        ParallelSearch {
             threads: self.threads,
             reductions,
         }
@@ -138,7 +140,7 @@ impl Fast {
         &self,
         task: &Task,
         limits: &Limits,
-        team: &Team,
+        team: &ClusterSession,
     ) -> Result<Outcome, Failure> {
         let swift = self.swift(self.reductions);
         self.rounds(task, limits, |rules, limits| {
@@ -158,7 +160,7 @@ impl Fast {
         task: &Task,
         endless: PropertySet,
         limits: &Limits,
-        team: &Team,
+        team: &ClusterSession,
     ) -> Result<Outcome, Failure> {
         let swift = self.swift(self.reductions);
         self.rounds(&task.with(endless), limits, |rules, limits| {
@@ -172,7 +174,7 @@ impl Fast {
         &self,
         task: &Task,
         limits: &Limits,
-        search: impl Fn(&Arc<dyn Rules>, &Limits) -> Result<Option<Found>, Failure>,
+        search: impl Fn(&Arc<dyn NextState>, &Limits) -> Result<Option<SearchResult>, Failure>,
     ) -> Result<Outcome, Failure> {
         let begin = Instant::now();
         let limits = &limits.begun();
@@ -184,7 +186,7 @@ impl Fast {
             let compiled = Compiled::new(&task.program, task.asked, options)
                 .map_err(|message| Failure::new(Cause::Model, message))?;
             let compiled = Arc::new(compiled);
-            let rules: Arc<dyn Rules> = Arc::<Compiled>::clone(&compiled);
+            let rules: Arc<dyn NextState> = Arc::<Compiled>::clone(&compiled);
             let found = search(&rules, limits).map_err(|failure| told(task, failure));
             if compiled.is_underived() {
                 options.derives_promises = false;
@@ -195,11 +197,11 @@ impl Fast {
                 // New ids may have collided with live ones, so nothing that was found is valid.
                 return Ok(Outcome {
                     bounds,
-                    ..outcome(Found::nothing(task.asked))
+                    ..outcome(SearchResult::nothing(task.asked))
                 });
             }
             let lagged = lagged(task, &compiled);
-            let found = found?.unwrap_or_else(|| Found::nothing(task.asked));
+            let found = found?.unwrap_or_else(|| SearchResult::nothing(task.asked));
             let outcome = outcome(found);
             let is_whole = outcome.cut_off.is_none() && lagged.is_none();
             let coverage = is_whole.then(|| covered(task, &compiled));
@@ -217,10 +219,10 @@ impl Fast {
     /// keep their names. A process of a team does so alone.
     fn settled(
         &self,
-        rules: &Arc<dyn Rules>,
+        rules: &Arc<dyn NextState>,
         limits: &Limits,
-        found: Found,
-    ) -> Result<Found, Failure> {
+        found: SearchResult,
+    ) -> Result<SearchResult, Failure> {
         if found.open.is_empty() || rules.doubts() != 0 {
             return Ok(found);
         }
@@ -259,7 +261,7 @@ fn by_sets(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySet)> {
     };
     let compiled = Compiled::new(&task.program, task.asked, options).ok()?;
     // A panic happens once more when states are looked at one by one, and is told then.
-    let found = guarded(|| sets::explore(&compiled, limits), Vec::new);
+    let found = guarded(|| symbolic::explore(&compiled, limits), Vec::new);
     let found = found.ok()?.filter(|_| !compiled.has_lagged())?;
     let open = found.open;
     let outcome = Outcome {
@@ -275,7 +277,7 @@ fn told(task: &Task, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
         return failure;
     }
-    let checked = Checked::new(&task.program, task.asked);
+    let checked = Product::new(&task.program, task.asked);
     let mut node = checked.initial();
     for choice in &failure.choices {
         let event = checked.events(&node).into_iter().nth(*choice);
@@ -323,7 +325,7 @@ fn covered(task: &Task, compiled: &Compiled) -> Coverage {
     })
 }
 
-fn outcome(found: Found) -> Outcome {
+fn outcome(found: SearchResult) -> Outcome {
     let of = |Choices { choices, loop_from }| Counterexample { choices, loop_from };
     Outcome {
         asked: found.asked,

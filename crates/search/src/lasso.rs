@@ -1,4 +1,4 @@
-//! Infinite executions: a way in, and then a loop that violates a property (see [`Loop`]).
+//! Infinite executions: a way in, and then a loop that violates a property (see [`AcceptanceCondition`]).
 //!
 //! The explored graph is finite, so an infinite execution stays, from some point on, inside one strongly
 //! connected part of the graph of the transitions that its loop may have. If such a part has all that the
@@ -6,11 +6,11 @@
 
 use std::collections::{HashMap, HashSet};
 
-use fencepost_semantics::rules::Loop;
+use fencepost_semantics::next_state::AcceptanceCondition;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use super::plain::cheapest_path;
+use super::sequential::cheapest_path;
 
 /// A transition that a loop may have: without faults, between states that it may be in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +42,7 @@ pub struct Lasso {
 pub fn find(
     facts: &[u64],
     edges: &[Edge],
-    wanted: &Loop,
+    wanted: &AcceptanceCondition,
     best: impl Fn(Vec<usize>) -> Option<usize>,
 ) -> Option<Lasso> {
     let part = strongly_connected_parts(facts.len(), edges);
@@ -68,7 +68,12 @@ pub fn find(
 
 /// The parts that have every mark that the loop needs, and in which every slow thread goes on or has
 /// nothing to do.
-fn parts_with_all(part: &[usize], inside: &[Edge], facts: &[u64], wanted: &Loop) -> HashSet<usize> {
+fn parts_with_all(
+    part: &[usize],
+    inside: &[Edge],
+    facts: &[u64],
+    wanted: &AcceptanceCondition,
+) -> HashSet<usize> {
     let mut marks: HashMap<usize, Vec<u32>> = HashMap::new();
     for edge in inside {
         marks.entry(part[edge.from]).or_default().push(edge.marks);
@@ -108,7 +113,12 @@ fn strongly_connected_parts(states: usize, edges: &[Edge]) -> Vec<usize> {
 
 /// The cheapest choices that lead from behind the first transition of a loop back to its beginning, through
 /// all that the loop has to have.
-fn way_back(inside: &[Edge], begin: &Edge, facts: &[u64], wanted: &Loop) -> Vec<usize> {
+fn way_back(
+    inside: &[Edge],
+    begin: &Edge,
+    facts: &[u64],
+    wanted: &AcceptanceCondition,
+) -> Vec<usize> {
     let mut leaving: HashMap<usize, Vec<&Edge>> = HashMap::new();
     for edge in inside {
         leaving.entry(edge.from).or_default().push(edge);
@@ -127,7 +137,7 @@ fn way_back(inside: &[Edge], begin: &Edge, facts: &[u64], wanted: &Loop) -> Vec<
 }
 
 /// What a transition contributes, one bit each.
-fn had_by(edge: &Edge, facts: &[u64], wanted: &Loop) -> u64 {
+fn had_by(edge: &Edge, facts: &[u64], wanted: &AcceptanceCondition) -> u64 {
     let each = wanted.each.iter().map(|mask| edge.marks & mask != 0);
     let fair = wanted
         .fair
@@ -154,8 +164,8 @@ mod tests {
         }
     }
 
-    fn wanted(each: &[u32]) -> Loop {
-        Loop {
+    fn wanted(each: &[u32]) -> AcceptanceCondition {
+        AcceptanceCondition {
             property: Property::StuckLock,
             with: 0,
             without: 0,
@@ -166,7 +176,7 @@ mod tests {
     }
 
     /// States are cheaper the lower their number.
-    fn find_in(edges: &[Edge], wanted: &Loop) -> Option<Lasso> {
+    fn find_in(edges: &[Edge], wanted: &AcceptanceCondition) -> Option<Lasso> {
         find(&[0; 4], edges, wanted, |states| states.into_iter().min())
     }
 
@@ -218,7 +228,7 @@ mod tests {
 
     #[test]
     fn a_slow_thread_goes_on_or_has_nothing_to_do() {
-        let fair = Loop {
+        let fair = AcceptanceCondition {
             fair: vec![(WANTS, 1)],
             ..wanted(&[TICK])
         };

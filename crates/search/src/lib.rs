@@ -1,23 +1,23 @@
 //! How the space is walked.
 //!
-//! A space is states and transitions. The interpreter is one ([`fencepost_semantics::world`]); the compiled world
+//! A space is states and transitions. The interpreter is one ([`fencepost_semantics::interpreter`]); the compiled world
 //! is one, of slots and groups ([`rules`]), and the fast search knows nothing else. An [`Engine`] turns a
 //! program into an [`Outcome`].
 
 pub(crate) mod cancel;
 mod engine;
 pub mod fast;
-pub mod found;
-mod guards;
 pub mod lasso;
 pub mod memory;
 pub mod outcome;
-pub mod plain;
+pub mod parallel;
 mod reductions;
 pub mod reference;
-pub(crate) mod sets;
-pub mod stock;
-pub mod swift;
+pub mod result;
+pub mod sequential;
+pub mod stateright_bfs;
+mod static_cutoffs;
+pub(crate) mod symbolic;
 #[cfg(test)]
 mod tests;
 mod threads;
@@ -28,15 +28,16 @@ pub use engine::{Engine, Task};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use outcome::{
-    Cause, Counterexample, Extent, Failure, Limit, Limits, Outcome, Spent, Verdict, Watch,
+    Cause, Counterexample, Failure, Limit, Limits, Outcome, Progress, ProgressHandle, SharedUsage,
+    Verdict,
 };
 pub use reference::Reference;
-pub use stock::Stock;
+pub use stateright_bfs::StaterightBfs;
 
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::cutoff::Cutoff;
 
 /// The walks that answer what is asked: one for all properties that a transition can violate, and one for
 /// each of those of infinite executions.
@@ -137,7 +138,7 @@ fn explore_values(
     limits: &Limits,
 ) -> Result<(Outcome, Arc<Program>), Failure> {
     let mut program = Arc::clone(program);
-    let mut bounds = guards::known_in_advance(&program, asked);
+    let mut bounds = static_cutoffs::known_in_advance(&program, asked);
     // The compiled model does not record which of several values a snapshot is of.
     let mut needs_interpreter = program.has_ambiguous_snapshots();
     loop {

@@ -79,14 +79,14 @@ fn number(text: &str, name: &str) -> Option<usize> {
 
 /// Looks every now and then whether there is memory left, for searches that keep no account of it.
 #[derive(Debug, Default)]
-pub struct Lookout {
+pub struct MemoryGuard {
     asked: AtomicUsize,
 }
 
 /// How many states are explored before it is looked again: they take some megabytes.
 const EVERY: usize = 256;
 
-impl Lookout {
+impl MemoryGuard {
     /// Asked for each state that is explored. `at_once` says how much more may be needed in one piece.
     pub fn limit(&self, at_once: impl FnOnce() -> usize) -> Option<Limit> {
         let asked = self.asked.fetch_add(1, Ordering::Relaxed) + 1;

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::ClassId;
 use fencepost_loader::Model;
-use fencepost_semantics::coverage::{Coverage, Deed};
+use fencepost_semantics::coverage::{Coverage, Trigger};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Level, Property, PropertySet};
-use fencepost_semantics::world::cutoff::Cutoff;
 use serde::{Deserialize, Serialize};
 
 /// When to stop before the space is exhausted.
@@ -26,14 +26,14 @@ pub struct Limits {
     /// Set by somebody else when the search shall stop.
     pub interrupt: Option<Arc<AtomicBool>>,
     /// Where a search tells how far it is.
-    pub watch: Option<Arc<Watch>>,
+    pub watch: Option<Arc<ProgressHandle>>,
     /// What other searches have taken of these limits before; nothing, if each has its own.
-    pub spent: Spent,
+    pub spent: SharedUsage,
 }
 
 /// What several searches have taken so far of limits that they share.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Spent {
+pub struct SharedUsage {
     /// When the first of them began; `None` if the time counts from the beginning of the next.
     pub since: Option<Instant>,
     /// How many distinct states they have found.
@@ -42,7 +42,7 @@ pub struct Spent {
 
 /// How far a search is, for somebody who looks on from another thread.
 #[derive(Debug, Default)]
-pub struct Watch {
+pub struct ProgressHandle {
     /// Distinct states found so far.
     pub states: AtomicUsize,
     /// Transitions on the cheapest path to the state that is explored now.
@@ -51,9 +51,9 @@ pub struct Watch {
     pub waiting: AtomicUsize,
 }
 
-impl Watch {
+impl ProgressHandle {
     /// Tells how far the search is.
-    pub(crate) fn tell(&self, extent: Extent) {
+    pub(crate) fn tell(&self, extent: Progress) {
         self.states.store(extent.states, Ordering::Relaxed);
         self.depth.store(extent.depth, Ordering::Relaxed);
         self.waiting.store(extent.waiting, Ordering::Relaxed);
@@ -62,7 +62,7 @@ impl Watch {
 
 /// How far a search is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Extent {
+pub struct Progress {
     /// Distinct states found so far.
     pub states: usize,
     /// Transitions on the cheapest path to the state that is explored now.
@@ -84,7 +84,7 @@ impl Limits {
 
     /// The limit that a search has reached which began then and is so far. Memory is not looked at:
     /// only an engine that keeps account of its memory can.
-    pub(crate) fn exceeded(&self, begin: Instant, extent: Extent) -> Option<Limit> {
+    pub(crate) fn exceeded(&self, begin: Instant, extent: Progress) -> Option<Limit> {
         if let Some(watch) = &self.watch {
             watch.tell(extent);
         }
@@ -296,7 +296,7 @@ impl Outcome {
 
     /// Why a proof of the property would be vacuous: the event that a violation needs never happens.
     pub fn vacuity(&self, property: Property) -> Option<&'static str> {
-        let (deed, never) = Deed::needed_by(property);
+        let (deed, never) = Trigger::needed_by(property);
         (!self.coverage.as_ref()?.deeds.contains(&deed)).then_some(never)
     }
 

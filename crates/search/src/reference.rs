@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use fencepost_semantics::coverage::Coverage;
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::rules::Loop;
-use fencepost_semantics::space::{Interpreted, Space};
-use fencepost_semantics::world::Checked;
+use fencepost_semantics::space::{InterpretedSpace, StateSpace};
 
 use super::cancel::{self, Deadline};
 use super::lasso::{self, Edge};
-use super::memory::{self, Lookout};
-use super::plain::{self, Explored, Panicked};
+use super::memory::{self, MemoryGuard};
+use super::sequential::{self, Explored, Panicked};
 use super::{Cause, Counterexample, Engine, Failure, Limit, Limits, Outcome, Task};
 
 /// The plain search over the interpreter.
@@ -21,7 +21,7 @@ pub struct Reference;
 
 impl Engine for Reference {
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        let space = Interpreted::new(Checked::new(&task.program, task.asked));
+        let space = InterpretedSpace::new(Product::new(&task.program, task.asked));
         let mut outcome = walk(&space, task.asked, limits)?;
         outcome.lagged = space.lagged();
         outcome.bounds = space.checked.cutoffs.reasons();
@@ -36,16 +36,20 @@ impl Engine for Reference {
 ///
 /// # Errors
 /// If the model makes a mistake, or the checker panics.
-pub fn walk<S: Space>(space: &S, asked: PropertySet, limits: &Limits) -> Result<Outcome, Failure> {
+pub fn walk<S: StateSpace>(
+    space: &S,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<Outcome, Failure> {
     let begin = Instant::now();
-    let lookout = Lookout::default();
+    let lookout = MemoryGuard::default();
     let stop = |extent| {
         let limit = limits.exceeded(begin, extent);
         limit.or_else(|| lookout.limit(|| 0))
     };
     let deadline = Deadline::new(limits, begin);
     let _scope = deadline.enter();
-    let found = plain::explore(space, stop).map_err(|panicked| failure(&panicked))?;
+    let found = sequential::explore(space, stop).map_err(|panicked| failure(&panicked))?;
     let rebuilt = deadline
         .with_grace()
         .run(|| first_violations(space, &found, asked));
@@ -79,7 +83,7 @@ pub fn walk<S: Space>(space: &S, asked: PropertySet, limits: &Limits) -> Result<
 }
 
 /// The cheapest path to a violation of each property that has one.
-fn first_violations<S: Space>(
+fn first_violations<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
     asked: PropertySet,
@@ -103,7 +107,7 @@ fn first_violations<S: Space>(
 const LITTLE: usize = 1 << 20;
 
 /// The infinite executions that are looked for, and exist: of each property the first.
-fn endless<S: Space>(
+fn endless<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
     begin: Instant,
@@ -151,7 +155,7 @@ fn endless<S: Space>(
 }
 
 /// Every transition without a fault.
-fn edges<S: Space>(
+fn edges<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
     begin: Instant,
@@ -183,7 +187,7 @@ fn edges<S: Space>(
 }
 
 /// The transitions that this loop may have.
-fn of(wanted: &Loop, edges: &[Edge], facts: &[u64]) -> Vec<Edge> {
+fn of(wanted: &AcceptanceCondition, edges: &[Edge], facts: &[u64]) -> Vec<Edge> {
     let may_be_in = |state: usize| {
         facts[state] & wanted.with == wanted.with && facts[state] & wanted.without == 0
     };

@@ -4,9 +4,9 @@ use std::collections::{BTreeSet, HashMap};
 use std::mem::{Discriminant, discriminant};
 use std::sync::atomic::{AtomicU8, Ordering};
 
+use crate::interpreter::Event;
 use crate::property::Property;
-use crate::world::Event;
-use fencepost_language::program::{CodeId, Line, Pc, Program};
+use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 
 /// The line was executed.
 const EXECUTED: u8 = 1;
@@ -17,19 +17,19 @@ const WAS_NOT_SO: u8 = 4;
 
 /// What was taken so far. Threads that search at the same time add to the same.
 #[derive(Debug)]
-pub struct Taken {
+pub struct CoverageRecorder {
     lines: Vec<Vec<AtomicU8>>,
 }
 
-impl Taken {
+impl CoverageRecorder {
     /// Nothing was taken yet.
     #[must_use]
-    pub fn of(program: &Program) -> Taken {
+    pub fn of(program: &Program) -> CoverageRecorder {
         let lines = program
             .codes
             .iter()
             .map(|code| code.lines.iter().map(|_| AtomicU8::new(0)).collect());
-        Taken {
+        CoverageRecorder {
             lines: lines.collect(),
         }
     }
@@ -55,14 +55,14 @@ impl Taken {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coverage {
     /// In the order of the program.
-    pub never: Vec<Untaken>,
+    pub never: Vec<Uncovered>,
     /// What properties are about, as far as it ever happened.
-    pub deeds: BTreeSet<Deed>,
+    pub deeds: BTreeSet<Trigger>,
 }
 
 /// Something that a property is about: where it never happens, nothing can violate the property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Deed {
+pub enum Trigger {
     /// A lock is promised.
     Grant,
     /// A lock is freed.
@@ -81,60 +81,60 @@ pub enum Deed {
     Want,
 }
 
-impl Deed {
+impl Trigger {
     /// What has to happen before a property can be violated, and the words for its absence.
-    pub fn needed_by(property: Property) -> (Deed, &'static str) {
+    pub fn needed_by(property: Property) -> (Trigger, &'static str) {
         match property {
             Property::GrantOverlap | Property::DoubleGrant => {
-                (Deed::Grant, "no lock is ever granted")
+                (Trigger::Grant, "no lock is ever granted")
             }
-            Property::TokenOrder => (Deed::Token, "no token is ever shown"),
-            Property::ForeignRelease => (Deed::Release, "no lock is ever given back"),
+            Property::TokenOrder => (Trigger::Token, "no token is ever shown"),
+            Property::ForeignRelease => (Trigger::Release, "no lock is ever given back"),
             Property::BeliefOverlap | Property::BeliefWithoutEnd => {
-                (Deed::Hold, "no client ever acts as holder")
+                (Trigger::Hold, "no client ever acts as holder")
             }
             Property::StaleOverwrite
             | Property::LostUpdate
             | Property::FalseRejection
-            | Property::UnlockedWrite => (Deed::Write, "no write is ever accepted"),
-            Property::StaleRead => (Deed::Serve, "no `serve` is ever reached"),
-            Property::DuplicateEffect => (Deed::Effect, "no `effect` is ever reached"),
+            | Property::UnlockedWrite => (Trigger::Write, "no write is ever accepted"),
+            Property::StaleRead => (Trigger::Serve, "no `serve` is ever reached"),
+            Property::DuplicateEffect => (Trigger::Effect, "no `effect` is ever reached"),
             Property::StuckLock | Property::WorkDone => {
-                (Deed::Want, "no client ever wants the lock")
+                (Trigger::Want, "no client ever wants the lock")
             }
         }
     }
 }
 
 /// What happens when a line is executed.
-fn deeds(line: &Line) -> &'static [Deed] {
+fn deeds(line: &Instruction) -> &'static [Trigger] {
     match line {
-        Line::Grant { .. } => &[Deed::Grant],
-        Line::Clear(_) => &[Deed::Release],
-        Line::Hold { with: Some(_), .. } => &[Deed::Hold, Deed::Token],
-        Line::Hold { with: None, .. } => &[Deed::Hold],
-        Line::Write(..) => &[Deed::Write],
-        Line::Serve(_) => &[Deed::Serve],
-        Line::Effect(..) => &[Deed::Effect],
-        Line::Want(_) => &[Deed::Want],
+        Instruction::Grant { .. } => &[Trigger::Grant],
+        Instruction::Clear(_) => &[Trigger::Release],
+        Instruction::Hold { with: Some(_), .. } => &[Trigger::Hold, Trigger::Token],
+        Instruction::Hold { with: None, .. } => &[Trigger::Hold],
+        Instruction::Write(..) => &[Trigger::Write],
+        Instruction::Serve(_) => &[Trigger::Serve],
+        Instruction::Effect(..) => &[Trigger::Effect],
+        Instruction::Want(_) => &[Trigger::Want],
         _ => &[],
     }
 }
 
 /// Something that was never taken.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Untaken {
+pub struct Uncovered {
     /// The code that it belongs to.
     pub code: CodeId,
     /// Its first line.
     pub pc: Pc,
     /// What it is.
-    pub what: What,
+    pub what: UncoveredKind,
 }
 
 /// What was never taken.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum What {
+pub enum UncoveredKind {
     /// A whole piece of code: an operation that nobody calls, an act or a fault that never happens, a
     /// thread that never takes a step.
     Code,
@@ -168,10 +168,10 @@ impl Coverage {
                     .is_some_and(|span| !span.is_empty())
             };
             if !lines.clone().any(|(pc, _)| of_this(code, pc).0) {
-                never.push(Untaken {
+                never.push(Uncovered {
                     code,
                     pc: 0,
-                    what: What::Code,
+                    what: UncoveredKind::Code,
                 });
                 continue;
             }
@@ -182,15 +182,23 @@ impl Coverage {
                     all_deeds.extend(deeds(line));
                 }
                 if !executed && before_was_taken && is_written(pc) && !is_glue(line) {
-                    never.push(Untaken {
+                    never.push(Uncovered {
                         code,
                         pc,
-                        what: What::Line,
+                        what: UncoveredKind::Line,
                     });
                 }
-                if executed && matches!(line, Line::Branch(..)) && so != not_so && is_written(pc) {
-                    let what = if so { What::AlwaysSo } else { What::NeverSo };
-                    never.push(Untaken { code, pc, what });
+                if executed
+                    && matches!(line, Instruction::Branch(..))
+                    && so != not_so
+                    && is_written(pc)
+                {
+                    let what = if so {
+                        UncoveredKind::AlwaysSo
+                    } else {
+                        UncoveredKind::NeverSo
+                    };
+                    never.push(Uncovered { code, pc, what });
                 }
                 if !is_glue(line) {
                     before_was_taken = executed;
@@ -200,9 +208,9 @@ impl Coverage {
         // A branch that never went one way says so; that the lines behind it were not taken follows.
         never.dedup_by(|later, earlier| later.code == earlier.code && later.pc == earlier.pc);
         let mut told = BTreeSet::new();
-        never.retain(|untaken: &Untaken| {
+        never.retain(|untaken: &Uncovered| {
             let place = place(program, untaken.code, untaken.pc);
-            untaken.what == What::Code || place.is_none_or(|place| told.insert(place))
+            untaken.what == UncoveredKind::Code || place.is_none_or(|place| told.insert(place))
         });
         Coverage {
             never,
@@ -212,7 +220,7 @@ impl Coverage {
 
     /// What was taken according to an interpreter.
     #[must_use]
-    pub fn of(program: &Program, taken: &Taken) -> Coverage {
+    pub fn of(program: &Program, taken: &CoverageRecorder) -> Coverage {
         Coverage::new(program, |code, pc| {
             let bits = taken.lines[usize::from(code)][usize::from(pc)].load(Ordering::Relaxed);
             (
@@ -237,7 +245,7 @@ fn place(program: &Program, code: CodeId, pc: Pc) -> Option<Place> {
 /// What was taken of each line as it was written. A procedure and the body of a `repeat` stand in a program
 /// several times, and so does the code of a client of which there are several kinds; to say of a line that it
 /// is never reached, all of these have to be looked at.
-struct Written(HashMap<(Place, Discriminant<Line>), (bool, bool, bool)>);
+struct Written(HashMap<(Place, Discriminant<Instruction>), (bool, bool, bool)>);
 
 impl Written {
     fn of(program: &Program, was: &impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Written {
@@ -263,9 +271,9 @@ impl Written {
 }
 
 /// Lines that nobody wrote as such.
-fn is_glue(line: &Line) -> bool {
+fn is_glue(line: &Instruction) -> bool {
     matches!(
         line,
-        Line::Jump(_) | Line::End | Line::NextTick | Line::Step
+        Instruction::Jump(_) | Instruction::End | Instruction::NextTick | Instruction::Step
     )
 }

@@ -3,9 +3,9 @@
 
 pub mod cancel;
 pub mod coverage;
+pub mod interpreter;
 pub mod naive;
+pub mod next_state;
 pub mod property;
-pub mod rules;
 pub mod space;
 pub mod trap;
-pub mod world;

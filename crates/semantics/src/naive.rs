@@ -5,11 +5,11 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::rules::{IDS_PER_POOL, Kind, Meaning, Rules, Slot, Slots};
+use super::next_state::{IDS_PER_POOL, NextState, Slot, SlotType, Slots, TransitionLabel};
 
 /// What a walk found.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Walked {
+pub struct SearchSummary {
     /// How many states there are.
     pub states: usize,
     /// How many transitions, from each state, equal ones included.
@@ -23,12 +23,12 @@ pub struct Walked {
 }
 
 /// A transition: what it is, and where it leads.
-pub type Transition = (Kind, Vec<u16>);
+pub type Transition = (TransitionLabel, Vec<u16>);
 
 /// All transitions out of a state, in their order, renamed; what each violates stands in its state. A
 /// group in which the model makes a mistake is the last.
 #[must_use]
-pub fn each_transition(rules: &dyn Rules, state: &Slots) -> Vec<Result<Transition, String>> {
+pub fn each_transition(rules: &dyn NextState, state: &Slots) -> Vec<Result<Transition, String>> {
     let mut all: Vec<Result<Transition, String>> = Vec::new();
     let mut before = state.to_vec();
     if let Some((slot, _)) = rules.violated() {
@@ -67,7 +67,7 @@ pub fn each_transition(rules: &dyn Rules, state: &Slots) -> Vec<Result<Transitio
 ///
 /// # Errors
 /// If the model does what is an error of the model, in words.
-pub fn transitions(rules: &dyn Rules, state: &Slots) -> Result<Vec<Transition>, String> {
+pub fn transitions(rules: &dyn NextState, state: &Slots) -> Result<Vec<Transition>, String> {
     each_transition(rules, state).into_iter().collect()
 }
 
@@ -75,13 +75,13 @@ pub fn transitions(rules: &dyn Rules, state: &Slots) -> Result<Vec<Transition>, 
 ///
 /// # Errors
 /// If the model does what is an error of the model, in words.
-pub fn walk(rules: &dyn Rules, most: usize) -> Result<Walked, String> {
+pub fn walk(rules: &dyn NextState, most: usize) -> Result<SearchSummary, String> {
     let mut initial = rules.initial();
     rename(rules, &mut initial);
-    let mut walked = Walked {
+    let mut walked = SearchSummary {
         states: 1,
         is_complete: true,
-        ..Walked::default()
+        ..SearchSummary::default()
     };
     let mut known: HashSet<Vec<u16>> = HashSet::from([initial.clone()]);
     let mut level = vec![initial];
@@ -112,7 +112,7 @@ pub fn walk(rules: &dyn Rules, most: usize) -> Result<Walked, String> {
 }
 
 /// Gives counters and ids their ranks.
-pub fn rename(rules: &dyn Rules, state: &mut Slots) {
+pub fn rename(rules: &dyn NextState, state: &mut Slots) {
     let slots = rules.slots();
     let names = names(slots, state);
     for (slot, value) in slots.iter().zip(state.iter_mut()) {
@@ -152,7 +152,7 @@ enum Class {
 fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
     let mut names: HashMap<Class, Vec<u16>> = HashMap::new();
     for (slot, value) in slots.iter().zip(state) {
-        if matches!(slot.meaning, Meaning::Rank(..) | Meaning::Id(_))
+        if matches!(slot.meaning, SlotType::Rank(..) | SlotType::Id(_))
             && let Some((class, _, number)) = number(slot, *value)
         {
             names.entry(class).or_default().push(number);
@@ -168,14 +168,14 @@ fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
 /// The number in a slot that is renamed: its class, by how much it is moved, and itself.
 fn number(slot: &Slot, value: u16) -> Option<(Class, u16, u16)> {
     match slot.meaning {
-        Meaning::Rank(class, moved) | Meaning::WeakRank(class, moved) => {
+        SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) => {
             let number = value.checked_sub(moved)?;
             Some((Class::Counter(class), moved, number))
         }
-        Meaning::Id(moved) | Meaning::WeakId(moved) => {
+        SlotType::Id(moved) | SlotType::WeakId(moved) => {
             let id = value.checked_sub(moved).filter(|id| *id > 0)?;
             Some((Class::Pool(id / IDS_PER_POOL), moved, id % IDS_PER_POOL))
         }
-        Meaning::Plain | Meaning::Client(_) | Meaning::Server(..) | Meaning::Clients => None,
+        SlotType::Plain | SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => None,
     }
 }

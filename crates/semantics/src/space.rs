@@ -1,23 +1,23 @@
 //! A space as the plain search walks it: states, and transitions out of them.
 //!
-//! The interpreter is one ([`crate::world::Checked`]), and so is every world of slots and groups.
+//! The interpreter is one ([`crate::interpreter::Product`]), and so is every world of slots and groups.
 
 use std::hash::Hash;
 use std::sync::Arc;
 
 use fencepost_language::program::ClassId;
 
-use super::rules::{Kind, Loop, Rules};
+use super::next_state::{AcceptanceCondition, NextState, TransitionLabel};
 use super::trap::{self, Traps};
 use super::{cancel, naive};
+use crate::interpreter::{Event, Product, ProductState, may_stop_time};
 use crate::property::{Property, PropertySet, marks};
-use crate::world::{Checked, Event, Node, may_stop_time};
 
 /// A transition: what it is and where it leads; or the mistake that the model makes in it.
-pub type Transition<S> = Result<(Kind, S), String>;
+pub type Transition<S> = Result<(TransitionLabel, S), String>;
 
 /// States and transitions.
-pub trait Space {
+pub trait StateSpace {
     /// A state.
     type State: Clone + Eq + Hash;
 
@@ -30,7 +30,7 @@ pub trait Space {
     /// Facts of a state, as far as infinite executions are concerned.
     fn facts(&self, state: &Self::State) -> u64;
     /// The infinite executions that are looked for.
-    fn loops(&self) -> Vec<Loop>;
+    fn loops(&self) -> Vec<AcceptanceCondition>;
     /// A class of counters whose numbers turned out not to be ranks: then nothing that was found means
     /// anything.
     fn lagged(&self) -> Option<ClassId>;
@@ -42,21 +42,23 @@ pub trait Space {
 
 /// The interpreter as a space; it notes what it has executed.
 #[derive(Debug)]
-pub struct Interpreted {
+pub struct InterpretedSpace {
     /// What is interpreted.
-    pub checked: Checked,
+    pub checked: Product,
     lagged: std::sync::OnceLock<ClassId>,
-    taken: Arc<crate::coverage::Taken>,
+    taken: Arc<crate::coverage::CoverageRecorder>,
     /// `None` if the program cannot stop time.
-    traps: Option<Traps<Node>>,
+    traps: Option<Traps<ProductState>>,
 }
 
-impl Interpreted {
+impl InterpretedSpace {
     /// A space of what is interpreted here.
     #[must_use]
-    pub fn new(checked: Checked) -> Interpreted {
-        let taken = Arc::new(crate::coverage::Taken::of(&checked.world.program));
-        Interpreted {
+    pub fn new(checked: Product) -> InterpretedSpace {
+        let taken = Arc::new(crate::coverage::CoverageRecorder::of(
+            &checked.world.program,
+        ));
+        InterpretedSpace {
             traps: may_stop_time(&checked.world.program).then(Traps::default),
             checked,
             lagged: std::sync::OnceLock::new(),
@@ -66,11 +68,11 @@ impl Interpreted {
 
     /// What was executed so far.
     #[must_use]
-    pub fn taken(&self) -> &crate::coverage::Taken {
+    pub fn taken(&self) -> &crate::coverage::CoverageRecorder {
         &self.taken
     }
 
-    fn transition(&self, node: &Node, event: &Event) -> Transition<Node> {
+    fn transition(&self, node: &ProductState, event: &Event) -> Transition<ProductState> {
         let told = self
             .checked
             .told(node, event)
@@ -81,7 +83,7 @@ impl Interpreted {
         self.taken.note(event, &told.lines, &told.branches);
         let faults = u8::try_from(told.faults).unwrap_or(u8::MAX);
         Ok((
-            Kind {
+            TransitionLabel {
                 faults,
                 marks: told.marks,
             },
@@ -90,31 +92,31 @@ impl Interpreted {
     }
 }
 
-impl Space for Interpreted {
-    type State = Node;
+impl StateSpace for InterpretedSpace {
+    type State = ProductState;
 
-    fn initial(&self) -> Node {
+    fn initial(&self) -> ProductState {
         self.checked.initial()
     }
 
-    fn transitions(&self, node: &Node) -> Vec<Transition<Node>> {
+    fn transitions(&self, node: &ProductState) -> Vec<Transition<ProductState>> {
         let mut transitions = Vec::new();
         for event in self.checked.events(node) {
-            cancel::checkpoint_growing(transitions.len(), size_of::<Transition<Node>>());
+            cancel::checkpoint_growing(transitions.len(), size_of::<Transition<ProductState>>());
             transitions.push(self.transition(node, &event));
         }
         transitions
     }
 
-    fn violated(&self, node: &Node) -> PropertySet {
+    fn violated(&self, node: &ProductState) -> PropertySet {
         node.violated
     }
 
-    fn facts(&self, node: &Node) -> u64 {
+    fn facts(&self, node: &ProductState) -> u64 {
         self.checked.facts(node)
     }
 
-    fn loops(&self) -> Vec<Loop> {
+    fn loops(&self) -> Vec<AcceptanceCondition> {
         self.checked.loops()
     }
 
@@ -122,7 +124,11 @@ impl Space for Interpreted {
         self.lagged.get().copied()
     }
 
-    fn stops_time(&self, node: &Node, transitions: &[Transition<Node>]) -> Option<String> {
+    fn stops_time(
+        &self,
+        node: &ProductState,
+        transitions: &[Transition<ProductState>],
+    ) -> Option<String> {
         let traps = self.traps.as_ref().filter(|_| self.lagged().is_none())?;
         // Most states have a tick or a thread step, and need no search.
         let progress = (0..marks::THREADS)
@@ -142,12 +148,12 @@ impl Space for Interpreted {
 
 /// A world of slots and groups as a space.
 #[derive(Clone, Copy, Debug)]
-pub struct Laid<'a> {
+pub struct SlotSpace<'a> {
     /// The world.
-    pub rules: &'a dyn Rules,
+    pub rules: &'a dyn NextState,
 }
 
-impl Space for Laid<'_> {
+impl StateSpace for SlotSpace<'_> {
     type State = Vec<u16>;
 
     fn initial(&self) -> Vec<u16> {
@@ -177,7 +183,7 @@ impl Space for Laid<'_> {
         self.rules.facts(state)
     }
 
-    fn loops(&self) -> Vec<Loop> {
+    fn loops(&self) -> Vec<AcceptanceCondition> {
         self.rules.loops().to_vec()
     }
 

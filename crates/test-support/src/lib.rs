@@ -3,8 +3,8 @@
 #![allow(missing_docs, clippy::unwrap_used, reason = "test code")]
 
 pub mod catalogue;
-pub mod dice;
 pub mod effort;
-pub mod guide;
-pub mod random;
-pub mod text;
+pub mod random_model;
+pub mod random_program;
+pub mod rng;
+pub mod study_guide;

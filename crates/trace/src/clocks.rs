@@ -1,25 +1,25 @@
 //! What is told of clocks that differ from true time: how far they are off, how fast they run, and when
 //! they jump.
 
-use fencepost_language::clocks::{ClockOf, Rate};
+use fencepost_language::clocks::{ClockOwner, Rate};
 use fencepost_language::program::{ClientId, Program, ServiceId};
-use fencepost_semantics::world::Observation;
+use fencepost_semantics::interpreter::Observation;
 
 use super::timeline::cell::Look;
 use super::timeline::row::Row;
-use super::{Moment, Step, Trace, phrase};
+use super::{Frame, Step, Trace, phrase};
 
 /// Whose clock it is, as people say it: "A's clock", "the clock of lock 2".
 pub(super) fn clock(program: &Program, number: u8) -> String {
     let clock = &program.adversary.clocks.all[usize::from(number)];
     match clock.of {
-        ClockOf::Node(_) => format!("{}'s clock", clock.name),
-        ClockOf::Server(..) | ClockOf::Shared(_) => format!("the clock of {}", clock.name),
+        ClockOwner::Node(_) => format!("{}'s clock", clock.name),
+        ClockOwner::Server(..) | ClockOwner::Shared(_) => format!("the clock of {}", clock.name),
     }
 }
 
 /// What each clock shows that can differ from true time.
-pub(super) fn shown(program: &Program, now: &Moment) -> Vec<(String, String)> {
+pub(super) fn shown(program: &Program, now: &Frame) -> Vec<(String, String)> {
     let clocks = (0..).zip(&now.clocks);
     clocks
         .map(|(number, shown)| (clock(program, number), shown.to_string()))
@@ -41,8 +41,8 @@ pub(super) fn jumps_at(program: &Program, step: &Step, service: ServiceId) -> bo
     step.seen.iter().any(|seen| match seen {
         Observation::Jumped { clock, .. } => {
             match program.adversary.clocks.all[usize::from(*clock)].of {
-                ClockOf::Server(of, _) | ClockOf::Shared(of) => of == service,
-                ClockOf::Node(_) => false,
+                ClockOwner::Server(of, _) | ClockOwner::Shared(of) => of == service,
+                ClockOwner::Node(_) => false,
             }
         }
         _ => false,
@@ -102,15 +102,15 @@ pub(super) fn row(program: &Program, step: &Step) -> Row {
     for (number, text) in told(&step.seen) {
         let clock = &program.adversary.clocks.all[usize::from(number)];
         match clock.of {
-            ClockOf::Node(node) => {
+            ClockOwner::Node(node) => {
                 let clients = (0..).zip(&program.clients);
                 let here = clients.filter(|(_, client)| client.node == node);
                 deeds.extend(here.map(|(id, _)| (id, format!("its clock {text}"), look)));
             }
-            ClockOf::Server(of, _) if program.services[usize::from(of)].servers == 1 => {
+            ClockOwner::Server(of, _) if program.services[usize::from(of)].servers == 1 => {
                 service(of, format!("its clock {text}"));
             }
-            ClockOf::Server(of, _) | ClockOf::Shared(of) => {
+            ClockOwner::Server(of, _) | ClockOwner::Shared(of) => {
                 service(
                     of,
                     format!("the clock of {} {text}", phrase::plain(&clock.name)),

@@ -1,12 +1,12 @@
 //! Crashes and restarts in words.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
-use fencepost_semantics::world::{By, Event, Observation};
+use fencepost_semantics::interpreter::{ClearedBy, Event, Observation};
 
 use super::phrase::{self, capital, listed};
 use super::timeline::cell::{Cell, Look};
 use super::timeline::row::Row;
-use super::{Moment, Step, Trace, beginning};
+use super::{Frame, Step, Trace, initial_state};
 
 /// The clients that live on a node.
 pub(super) fn clients_of(program: &Program, machine: Machine) -> Vec<ClientId> {
@@ -18,7 +18,7 @@ pub(super) fn clients_of(program: &Program, machine: Machine) -> Vec<ClientId> {
 }
 
 /// The clients that have crashed and not come back.
-pub(super) fn down(program: &Program, now: &Moment) -> Vec<ClientId> {
+pub(super) fn down(program: &Program, now: &Frame) -> Vec<ClientId> {
     let clients = (0..).zip(&program.clients);
     clients
         .filter(|(_, client)| !now.node.state.is_up(Machine::Node(client.node)))
@@ -51,7 +51,7 @@ pub(super) fn in_words(trace: &Trace, position: usize) -> Option<String> {
     };
     let forgets = forgotten(trace, position);
     let forgets = forgets.map_or(String::new(), |what| format!(" and {what}"));
-    let begun = beginning::begun(trace, position);
+    let begun = initial_state::begun(trace, position);
     let begun = begun.iter().map(|text| format!("; {text}"));
     Some(format!(
         "{who} {does}{forgets}{}",
@@ -82,7 +82,7 @@ fn forgotten(trace: &Trace, position: usize) -> Option<String> {
     let whose = |seen: &Observation| match seen {
         Observation::Cleared {
             client,
-            by: By::Nobody,
+            by: ClearedBy::Nobody,
             ..
         } => Some(phrase::name(program, *client)),
         _ => None,
@@ -102,7 +102,7 @@ pub(super) fn row(trace: &Trace, position: usize, machine: Machine, does: &str) 
     };
     match machine {
         Machine::Node(_) => {
-            let begun = beginning::begun(trace, position).into_iter();
+            let begun = initial_state::begun(trace, position).into_iter();
             let text: Vec<String> = std::iter::once(does.to_string()).chain(begun).collect();
             let text = text.join("; ");
             let clients = clients_of(program, machine).into_iter();
@@ -114,7 +114,7 @@ pub(super) fn row(trace: &Trace, position: usize, machine: Machine, does: &str) 
             if let Some(forgets) = forgotten(trace, position) {
                 cell.push(forgets, Look::Plain);
             }
-            for begun in beginning::begun(trace, position) {
+            for begun in initial_state::begun(trace, position) {
                 cell.push(begun, Look::Plain);
             }
             row.services[usize::from(service)] = cell;

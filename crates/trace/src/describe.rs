@@ -1,20 +1,22 @@
 //! One event in a sentence, one moment as a small table: for whoever steps through the space by hand.
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::{
-    ClientId, Line, LockId, Machine, PauseOf, Program, ServerId, ServiceId, ThreadId,
+    ClientId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+};
+use fencepost_semantics::interpreter::{
+    DeliveryStage, Event, Observation, Product, ProductState, Response,
 };
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::{Answered, Checked, Event, Node, Observation, Way};
 
-use super::arrival::Arrival;
-use super::deed::Deed;
+use super::delivery::Arrival;
 use super::phrase::{self, on_some, third_person};
+use super::step_summary::Deed;
 use super::timeline::cell::{Cell, Look};
 use super::timeline::row::Row;
 use super::{
-    Moment, Trace, beginning, clocks, crash, heard, partition, reason, relay, unheard, unreached,
-    variables,
+    Frame, Trace, clocks, crash, initial_state, lost_replies, lost_requests, partition, refusal,
+    replies, server_messages, variables,
 };
 
 /// The event of the step at this position as a sentence without its full stop, such as "A acquires: 5 of
@@ -32,29 +34,29 @@ pub fn describe_event(trace: &Trace, position: usize) -> String {
 }
 
 /// The same of an event that could be the next in a state.
-pub fn describe_next(model: &Checked, node: &Node, event: &Event) -> Option<String> {
+pub fn describe_next(model: &Product, node: &ProductState, event: &Event) -> Option<String> {
     let next = std::slice::from_ref(event);
     let trace = Trace::replay_from(model, node.clone(), next, None).ok()?;
     Some(describe_event(&trace, 0))
 }
 
 /// "A", "A's heart".
-fn paused(program: &Program, of: PauseOf) -> String {
+fn paused(program: &Program, of: PauseTarget) -> String {
     match of {
-        PauseOf::Node(_) => phrase::names(program, &clients_of(program, of)),
-        PauseOf::Thread(thread) => phrase::thread(program, thread),
+        PauseTarget::Node(_) => phrase::names(program, &clients_of(program, of)),
+        PauseTarget::Thread(thread) => phrase::thread(program, thread),
     }
 }
 
 /// The clients that stand still while this is paused.
-pub(super) fn clients_of(program: &Program, of: PauseOf) -> Vec<ClientId> {
+pub(super) fn clients_of(program: &Program, of: PauseTarget) -> Vec<ClientId> {
     match of {
-        PauseOf::Node(node) => (0..)
+        PauseTarget::Node(node) => (0..)
             .zip(&program.clients)
             .filter(|(_, client)| client.node == node)
             .map(|(id, _)| id)
             .collect(),
-        PauseOf::Thread(thread) => vec![program.threads[usize::from(thread)].client],
+        PauseTarget::Thread(thread) => vec![program.threads[usize::from(thread)].client],
     }
 }
 
@@ -182,14 +184,14 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
         Deed::Read { data, .. } => {
             format!(
                 "{name} reads: refused{}",
-                because(&reason::of_data(trace, position, *data))
+                because(&refusal::of_data(trace, position, *data))
             )
         }
         Deed::Write { accepted: true, .. } => format!("{name} writes: accepted"),
         Deed::Write { data, .. } => {
             format!(
                 "{name} writes: refused{}",
-                because(&reason::of_data(trace, position, *data))
+                because(&refusal::of_data(trace, position, *data))
             )
         }
         Deed::Released { lock, servers } if servers.is_empty() => {
@@ -228,13 +230,13 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
         } => {
             let verb = verb(program, *service, *operation);
             let said = match answer {
-                Answered::No => {
-                    let why = reason::of(trace, position, *service, *operation);
+                Response::No => {
+                    let why = refusal::of(trace, position, *service, *operation);
                     format!(": refused{}", because(&why))
                 }
-                Answered::Silence => ": no answer".to_string(),
-                Answered::Later => ": under way".to_string(),
-                Answered::Yes => {
+                Response::Silence => ": no answer".to_string(),
+                Response::Later => ": under way".to_string(),
+                Response::Yes => {
                     let values = values.iter().map(|value| variables::shown(program, *value));
                     let changed =
                         variables::changed(program, trace.before(position), &step.after, *service);
@@ -270,7 +272,7 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
         Deed::Wants(lock) => format!("{name} wants {}", phrase::lock(program, *lock)),
         Deed::WentOn => {
             let label = variables::label(program, trace.before(position), thread);
-            match (heard::refusal(trace, position, thread), label) {
+            match (replies::refusal(trace, position, thread), label) {
                 (Some((operation, how)), _) => format!("{name} goes on after {operation}: {how}"),
                 _ if ends_round(trace, position, thread) => format!("{name} ends its round"),
                 (None, Some(label)) => format!("{name}: {}", label.replace('-', " ")),
@@ -278,9 +280,9 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
             }
         }
     };
-    let requests = unreached::in_words(program, step, thread).into_iter();
+    let requests = lost_requests::in_words(program, step, thread).into_iter();
     let requests = requests.map(|(_, lost)| lost.replace(": lost", " is lost"));
-    let answers = unheard::answers(program, &step.seen).into_iter();
+    let answers = lost_replies::answers(program, &step.seen).into_iter();
     let lost = requests.chain(answers.map(|(_, lost)| lost));
     let lost = lost.map(|lost| format!("; {lost}"));
     text + aftermath(trace, position, thread, &deed) + &lost.collect::<String>()
@@ -373,7 +375,7 @@ fn verb(program: &Program, service: ServiceId, operation: u8) -> String {
 /// Whether a thread that did nothing in this step came to the end of a round of its loop: after a `continue`.
 pub(super) fn ends_round(trace: &Trace, position: usize, thread: ThreadId) -> bool {
     let line = variables::line(trace.program(), trace.before(position), thread);
-    matches!(line, Some(Line::NextTick))
+    matches!(line, Some(Instruction::NextTick))
 }
 
 /// What the client makes of an answer it did not want.
@@ -392,7 +394,7 @@ pub(super) fn aftermath(
     match deed {
         // Nobody may have looked at the answer.
         Deed::Called {
-            answer: Answered::Silence,
+            answer: Response::Silence,
             ..
         } => "",
         _ if is_over => "; gives up",
@@ -489,7 +491,7 @@ fn happening_in_words(trace: &Trace, position: usize) -> String {
         Event::Part { .. } | Event::Heal => {
             partition::in_words(program, &step.seen).unwrap_or_default()
         }
-        Event::Begin { .. } => beginning::first(trace, position),
+        Event::Begin { .. } => initial_state::first(trace, position),
         Event::Jump { .. } => {
             let clocks = std::iter::once(clocks::in_words(program, &step.seen));
             let passings = passings(program, &step.seen);
@@ -506,7 +508,7 @@ fn consequences(trace: &Trace, position: usize, service: ServiceId) -> String {
         matches!(
             seen,
             Observation::Called {
-                answer: Answered::No,
+                answer: Response::No,
                 ..
             }
         )
@@ -543,7 +545,7 @@ fn consequence_list(trace: &Trace, position: usize, service: ServiceId) -> Vec<S
         &step.after,
         service,
     ));
-    told.extend(relay::sent(program, &step.seen, service));
+    told.extend(server_messages::sent(program, &step.seen, service));
     told
 }
 
@@ -609,7 +611,7 @@ pub(super) fn happening(trace: &Trace, position: usize) -> Row {
             row.deeds.push((*client, words, Look::Plain));
         }
         Event::Part { .. } | Event::Heal => partition::add_to(&mut row, program, &step.seen),
-        Event::Begin { .. } => row = beginning::row(trace, position),
+        Event::Begin { .. } => row = initial_state::row(trace, position),
         Event::Jump { .. } => {
             row = clocks::row(program, step);
             add_passings(&mut row, program, &step.seen);
@@ -665,10 +667,10 @@ fn proceeding(trace: &Trace, position: usize, thread: ThreadId) -> String {
                 let it = &program.services[usize::from(service)];
                 let name = phrase::plain(&it.operations[usize::from(operation)].name);
                 let how = match answer {
-                    Answered::Yes => "is done",
-                    Answered::No => "is refused",
-                    Answered::Silence => "has no answer",
-                    Answered::Later => "goes on",
+                    Response::Yes => "is done",
+                    Response::No => "is refused",
+                    Response::Silence => "has no answer",
+                    Response::Later => "goes on",
                 };
                 format!("its {name} {how}")
             }
@@ -712,7 +714,7 @@ fn arrival(trace: &Trace, position: usize) -> Option<Arrival> {
     // Nobody waits for the answer to what a server sends.
     let is_down = link.from.server.is_some() && !before.is_up(to);
     let is_in_vain = is_down || !before.reaches(program, from, to);
-    let asks = matches!(letter.way, Way::Asks { .. });
+    let asks = matches!(letter.way, DeliveryStage::Asks { .. });
     let lost = lost.or((asks && is_in_vain).then_some(false));
     let (what, outcome) = match lost {
         Some(true) => (
@@ -722,7 +724,7 @@ fn arrival(trace: &Trace, position: usize) -> Option<Arrival> {
         Some(false) => (request, "lost".to_string()),
         None => {
             let called = |seen: &Observation| matches!(seen, Observation::Called { .. });
-            if !step.seen.iter().any(called) && !matches!(letter.way, Way::Asks { .. }) {
+            if !step.seen.iter().any(called) && !matches!(letter.way, DeliveryStage::Asks { .. }) {
                 return None;
             }
             let outcome = arrived(trace, position, link.service);
@@ -778,7 +780,7 @@ fn arrived(trace: &Trace, position: usize, service: ServiceId) -> String {
                 told.push("refused".to_string());
             }
             Observation::Called {
-                answer: Answered::Silence,
+                answer: Response::Silence,
                 ..
             } => told.push("no answer".to_string()),
             _ => {}
@@ -795,7 +797,7 @@ fn arrived(trace: &Trace, position: usize, service: ServiceId) -> String {
         let before = trace.before(position);
         told.extend(variables::changed(program, before, &step.after, service));
     }
-    told.extend(relay::sent(program, &step.seen, service));
+    told.extend(server_messages::sent(program, &step.seen, service));
     told.join(", ")
 }
 
@@ -811,7 +813,7 @@ fn told(name: String, is_fault: bool, trace: &Trace, position: usize, service: S
 /// A moment as a small table: the services with their variables, the clients, the protected values,
 /// and what the last event violated. Servers that are alike share a line.
 #[must_use]
-pub fn describe_node(trace: &Trace, now: &Moment) -> String {
+pub fn describe_node(trace: &Trace, now: &Frame) -> String {
     let program = trace.program();
     let mut lines = Vec::new();
     for service in 0..program.services.len() {
@@ -829,7 +831,7 @@ pub fn describe_node(trace: &Trace, now: &Moment) -> String {
 }
 
 /// The properties of one kind that the last event violated, after these words.
-fn judged(now: &Moment, words: &str, kind: impl Fn(Property) -> bool) -> Option<String> {
+fn judged(now: &Frame, words: &str, kind: impl Fn(Property) -> bool) -> Option<String> {
     let names: Vec<_> = now
         .node
         .violated
@@ -840,7 +842,7 @@ fn judged(now: &Moment, words: &str, kind: impl Fn(Property) -> bool) -> Option<
     (!names.is_empty()).then(|| format!("{words} {}", names.join(", ")))
 }
 
-fn client_rows(trace: &Trace, now: &Moment) -> Vec<Vec<String>> {
+fn client_rows(trace: &Trace, now: &Frame) -> Vec<Vec<String>> {
     let program = trace.program();
     let mut rows = Vec::new();
     for (id, client) in (0..).zip(&program.clients) {
@@ -863,7 +865,7 @@ fn client_rows(trace: &Trace, now: &Moment) -> Vec<Vec<String>> {
 }
 
 /// Where a thread stands, and whether it is paused.
-pub(super) fn standing(trace: &Trace, now: &Moment, thread: ThreadId) -> String {
+pub(super) fn standing(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
     let mut text = variables::standing(trace.program(), now, thread);
     match variables::pause_left(trace.program(), now, thread) {
         Some(Some(ticks)) => {

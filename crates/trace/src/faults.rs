@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-use fencepost_language::document::words::counted;
-use fencepost_semantics::world::{Event, Observation};
+use fencepost_language::document::wording::counted;
+use fencepost_semantics::interpreter::{Event, Observation};
 
-use super::harmless::printable;
+use super::escape::printable;
 use super::phrase::listed;
 use super::{Step, Trace};
 

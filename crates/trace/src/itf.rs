@@ -8,14 +8,14 @@ use serde_json::{Value, json};
 
 use super::snapshot::{ClientState, ResourceState, ServerState};
 use super::view::{self, StepView};
-use super::{About, Snapshot, Trace};
+use super::{Metadata, Snapshot, Trace};
 
 /// What stands in `event` of the first state.
 const BEGINNING: &str = "the beginning";
 
 /// The trace, with a line break at its end.
 #[must_use]
-pub fn draw(trace: &Trace, about: &About) -> String {
+pub fn draw(trace: &Trace, about: &Metadata) -> String {
     let mut document = json!({
         "#meta": meta(about),
         "vars": ["tick", "event", "servers", "clients", "resource", "variables", "violated"],
@@ -30,7 +30,7 @@ pub fn draw(trace: &Trace, about: &About) -> String {
 }
 
 /// Some readers take nothing but text here.
-fn meta(about: &About) -> Value {
+fn meta(about: &Metadata) -> Value {
     json!({
         "format": "ITF",
         "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",

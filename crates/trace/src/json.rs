@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use super::view::{self, LeaseView, ObservationView, StepView};
-use super::{About, Snapshot, Trace};
+use super::{Metadata, Snapshot, Trace};
 
 /// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
 /// not change it.
@@ -14,7 +14,7 @@ pub const FORMAT: u32 = 1;
 ///
 /// # Errors
 /// If the JSON library refuses a value, which none of ours gives it reason to.
-pub fn draw(trace: &Trace, about: &About) -> serde_json::Result<String> {
+pub fn draw(trace: &Trace, about: &Metadata) -> serde_json::Result<String> {
     let mut snapshots = trace.snapshots();
     let document = Document {
         format: FORMAT,
@@ -33,7 +33,7 @@ struct Document<'a> {
     format: u32,
     fencepost: &'static str,
     #[serde(flatten)]
-    about: &'a About,
+    about: &'a Metadata,
     loop_from: Option<usize>,
     initial: Option<Snapshot>,
     steps: Vec<FullStep<'a>>,

@@ -1,8 +1,8 @@
 //! The leases of a trace as intervals of absolute time.
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId};
+use fencepost_semantics::interpreter::{ClearedBy, Observation, ObservedValue, Response};
 use fencepost_semantics::property::{Monitors, Property};
-use fencepost_semantics::world::{Answered, By, Observation, Shown};
 
 /// One lease that one server granted: a promise of the lock to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -133,13 +133,13 @@ impl Registry {
                 thread,
                 service,
                 server,
-                answer: Answered::Yes,
+                answer: Response::Yes,
                 values,
                 ..
             } => {
                 let client = self.clients[usize::from(*thread)];
                 let token = values.iter().find_map(|value| match value {
-                    Shown::Counter(token) => Some(*token),
+                    ObservedValue::Counter(token) => Some(*token),
                     _ => None,
                 });
                 let services = &self.services;
@@ -276,15 +276,22 @@ impl Registry {
             .filter(|lease| lease.ended.is_none())
     }
 
-    fn cleared(&mut self, tick: u64, lock: LockId, server: ServerId, client: ClientId, by: By) {
+    fn cleared(
+        &mut self,
+        tick: u64,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+        by: ClearedBy,
+    ) {
         let runs_on = self.is_promised(lock, server, client);
         if let Some(out) = self.out(lock, server) {
             out.ended = Some(match by {
-                By::Client(own) if own == client && runs_on => LeaseEnd::FreedLate(tick),
-                By::Client(own) if own == client => LeaseEnd::Released,
-                By::Client(other) => LeaseEnd::FreedFor(other, tick),
-                By::Contract => LeaseEnd::Revoked,
-                By::Nobody => LeaseEnd::Forgotten(tick),
+                ClearedBy::Client(own) if own == client && runs_on => LeaseEnd::FreedLate(tick),
+                ClearedBy::Client(own) if own == client => LeaseEnd::Released,
+                ClearedBy::Client(other) => LeaseEnd::FreedFor(other, tick),
+                ClearedBy::Contract => LeaseEnd::Revoked,
+                ClearedBy::Nobody => LeaseEnd::Forgotten(tick),
             });
         }
         self.truncate(tick, lock, server, client);

@@ -6,66 +6,66 @@
 //! them from labels and observations: it works for every model.
 //!
 //! Reading order: `replay` and `leases` (how a trace is made), `deed` (what a step did), `facts` (what
-//! can be asked of a trace), then the drawings: [`timeline`], [`words`], [`svg`], [`mermaid`], and what
+//! can be asked of a trace), then the drawings: [`timeline`], [`explanation`], [`svg`], [`mermaid`], and what
 //! programs read: `snapshot` and [`view`], which [`json`] and [`itf`] are made of.
 
-mod about;
-mod arrival;
-mod beginning;
 mod clocks;
 mod crash;
-mod deed;
+mod delivery;
 mod describe;
-mod facts;
+pub mod escape;
+pub mod explanation;
 mod faults;
-pub mod harmless;
-mod heard;
+mod frame;
+mod initial_state;
 pub mod itf;
 pub mod json;
 mod leases;
+mod lost_replies;
+mod lost_requests;
 pub mod mermaid;
 mod messages;
-mod moment;
+mod metadata;
 mod partition;
 mod phrase;
-mod reason;
-mod relay;
+mod queries;
+mod refusal;
 mod replay;
-pub mod situation;
+mod replies;
+mod server_messages;
 mod snapshot;
+pub mod state_tables;
+mod step_summary;
 pub mod svg;
 pub mod timeline;
-mod unheard;
-mod unreached;
 mod value;
 mod variables;
 pub mod view;
-pub mod words;
 pub(crate) mod writes;
 
 #[cfg(test)]
 mod tests;
 
-pub use about::About;
 pub use describe::describe_next;
 pub use describe::{describe_event, describe_node};
 pub use faults::Faults;
+pub use frame::{DataValue, Frame};
 pub use leases::{LeaseEnd, LeaseInterval};
-pub use moment::{Moment, Value};
+pub use metadata::Metadata;
 pub use phrase::capital;
 pub use snapshot::Snapshot;
 
 use fencepost_language::program::{ClientId, CodeId, LockId, Pc, ServerId};
+use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::PropertySet;
-use fencepost_semantics::world::{Checked, Event, Observation};
 
 /// A path from the initial state, with everything a person wants to know about it.
 #[derive(Clone, Debug)]
 pub struct Trace {
     /// The world it happens in, and the properties that watch it.
-    pub model: Checked,
+    pub model: Product,
     /// How things are before anything has happened.
-    pub initial: Moment,
+    pub initial: Frame,
     /// What happens, in order.
     pub steps: Vec<Step>,
     /// For an infinite execution: the steps from this position on are repeated for ever.
@@ -87,7 +87,7 @@ pub struct Step {
     /// What an onlooker saw of it, in order.
     pub seen: Vec<Observation>,
     /// How things are after the event.
-    pub after: Moment,
+    pub after: Frame,
     /// The properties that the event violates, of those that were asked.
     pub violated: PropertySet,
     /// The grants that began with it.

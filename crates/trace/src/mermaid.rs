@@ -4,17 +4,17 @@
 
 use std::fmt::Write;
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
+use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::{Event, Observation};
 
-use super::arrival::Arrival;
-use super::deed::Deed;
+use super::delivery::Arrival;
+use super::step_summary::Deed;
 use super::timeline::cell::{Cell, Look, TIE};
 use super::timeline::row::Row;
 use super::timeline::rows::{Line, rows, unmarked};
-use super::{Trace, clocks, phrase, relay};
+use super::{Trace, clocks, phrase, server_messages};
 
 /// The diagram, with a mark where the trace violates the property.
 #[must_use]
@@ -102,7 +102,7 @@ impl Diagram<'_> {
         let (client, role_of) = (id(client), role(self.trace, whom));
         // What travels has an open arrow: it arrives later.
         let step = &self.trace.steps[row.position];
-        let travels = |seen: &Observation| relay::is_own(self.trace.program(), seen);
+        let travels = |seen: &Observation| server_messages::is_own(self.trace.program(), seen);
         let arrow = if step.seen.iter().any(travels) {
             "-)"
         } else {

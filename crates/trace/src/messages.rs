@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, Program, ServerId, ServiceId, ThreadId};
-use fencepost_semantics::world::{Answered, Event, Observation, State, Way};
+use fencepost_semantics::interpreter::{DeliveryStage, Event, Observation, Response, State};
 
 use super::Trace;
 
@@ -38,7 +38,7 @@ pub(super) fn of(trace: &Trace) -> Vec<Message> {
             arrived = under_way.get(&letter).cloned();
             let lost = |seen: &Observation| matches!(seen, Observation::Lost { .. });
             let refused = |seen: &Observation| {
-                let no = Answered::No;
+                let no = Response::No;
                 matches!(seen, Observation::Called { thread, answer, .. }
                     if (*thread, answer) == (letter, &no))
             };
@@ -81,7 +81,7 @@ fn is_answered(program: &Program, state: &State, letter: ThreadId) -> bool {
         let number = usize::from(letter - program.network.links[at].first);
         state.letters[at].get(number)
     });
-    place.is_some_and(|letter| matches!(letter.way, Way::Answers { .. }))
+    place.is_some_and(|letter| matches!(letter.way, DeliveryStage::Answers { .. }))
 }
 
 /// A message that is sent in the step at this position, by the number of its letter.

@@ -1,7 +1,7 @@
 //! Partitions in words.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ServiceId};
-use fencepost_semantics::world::Observation;
+use fencepost_semantics::interpreter::Observation;
 
 use super::crash::clients_of;
 use super::phrase::{self, capital, listed};

@@ -1,10 +1,10 @@
 //! Small pieces of English that every drawing uses.
 
 use fencepost_language::program::{
-    ClientId, LockId, PauseOf, Program, ServerId, ServiceId, ThreadId,
+    ClientId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
 
-use super::harmless::printable;
+use super::escape::printable;
 
 /// "A", "A and B", "A, B and C".
 pub(super) fn listed(items: &[String]) -> String {
@@ -45,8 +45,8 @@ pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
 }
 
 /// The thread that is paused alone, where its client has several.
-pub(super) fn part_of(program: &Program, of: PauseOf) -> Option<String> {
-    let PauseOf::Thread(thread) = of else {
+pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
+    let PauseTarget::Thread(thread) = of else {
         return None;
     };
     let it = &program.threads[usize::from(thread)];

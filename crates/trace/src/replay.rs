@@ -1,10 +1,12 @@
 //! Walks a path once more, with absolute times and values.
 
 use fencepost_language::program::{ClientId, LockId, Machine, Program};
-use fencepost_semantics::world::{Checked, Event, From, ModelError, Node, Observation};
+use fencepost_semantics::interpreter::{
+    Event, ModelError, Observation, Product, ProductState, Provenance,
+};
 
 use super::leases::Registry;
-use super::{Grant, LeaseInterval, Moment, Step, Trace, Value};
+use super::{DataValue, Frame, Grant, LeaseInterval, Step, Trace};
 
 impl Trace {
     /// Replays a path from the initial state. `loop_from` is the position of the first event of the
@@ -13,7 +15,7 @@ impl Trace {
     /// # Errors
     /// If an event is an error of the model.
     pub fn replay(
-        model: &Checked,
+        model: &Product,
         events: &[Event],
         loop_from: Option<usize>,
     ) -> Result<Trace, ModelError> {
@@ -22,13 +24,13 @@ impl Trace {
 
     /// Likewise, from any state: what has happened before is not known.
     pub(super) fn replay_from(
-        model: &Checked,
-        node: Node,
+        model: &Product,
+        node: ProductState,
         events: &[Event],
         loop_from: Option<usize>,
     ) -> Result<Trace, ModelError> {
         let program = &model.world.program;
-        let initial = Moment::first(program, node);
+        let initial = Frame::first(program, node);
         let mut replay = Replay {
             model,
             program,
@@ -54,7 +56,7 @@ impl Trace {
     /// Replays a path that a search found: for each event its place among those that are possible. A path
     /// that leads to a mistake of the model ends before it.
     #[must_use]
-    pub fn of_choices(model: &Checked, choices: &[usize], loop_from: Option<usize>) -> Trace {
+    pub fn of_choices(model: &Product, choices: &[usize], loop_from: Option<usize>) -> Trace {
         let mut events = Vec::with_capacity(choices.len());
         let mut node = model.initial();
         for choice in choices {
@@ -72,10 +74,10 @@ impl Trace {
 
     /// The trace in which nothing has happened.
     #[must_use]
-    pub fn beginning(model: &Checked) -> Trace {
+    pub fn beginning(model: &Product) -> Trace {
         Trace {
             model: model.clone(),
-            initial: Moment::first(&model.world.program, model.initial()),
+            initial: Frame::first(&model.world.program, model.initial()),
             steps: Vec::new(),
             loop_from: None,
             leases: Vec::new(),
@@ -104,9 +106,9 @@ impl Trace {
 const QUORUMS: [fn(&LeaseInterval) -> bool; 2] = [|_| true, |lease| lease.ended.is_none()];
 
 struct Replay<'a> {
-    model: &'a Checked,
+    model: &'a Product,
     program: &'a Program,
-    now: Moment,
+    now: Frame,
     tick: u64,
     leases: Registry,
 }
@@ -213,10 +215,12 @@ impl Replay<'_> {
                 let memory = &now.memory[usize::from(thread)][usize::from(data)];
                 let client = self.program.client_of(thread);
                 let value = match from {
-                    From::Nothing => appended(None, client),
-                    From::LastRead => appended(memory.as_ref(), client),
-                    From::Kept(true) => appended(Some(&now.values[usize::from(data)]), client),
-                    From::Kept(false) => appended(memory.as_ref(), client),
+                    Provenance::Nothing => appended(None, client),
+                    Provenance::LastRead => appended(memory.as_ref(), client),
+                    Provenance::Kept(true) => {
+                        appended(Some(&now.values[usize::from(data)]), client)
+                    }
+                    Provenance::Kept(false) => appended(memory.as_ref(), client),
                 };
                 now.values[usize::from(data)] = value.clone();
                 now.memory[usize::from(thread)][usize::from(data)] = Some(value);
@@ -292,7 +296,7 @@ impl Replay<'_> {
 
 /// What a client writes: what it has in memory, and itself. One that has not read anything writes only
 /// itself.
-pub(super) fn appended(memory: Option<&Value>, client: ClientId) -> Value {
+pub(super) fn appended(memory: Option<&DataValue>, client: ClientId) -> DataValue {
     let mut value = memory.cloned().unwrap_or_default();
     value.push(client);
     value

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use fencepost_language::program::{ClientId, Machine, Ticks};
 use serde::Serialize;
 
-use super::{Moment, Trace, clocks, variables};
+use super::{Frame, Trace, clocks, variables};
 
 /// The state of everything.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -74,7 +74,7 @@ impl Trace {
         std::iter::once(first).chain(after)
     }
 
-    fn snapshot(&self, tick: u64, now: &Moment) -> Snapshot {
+    fn snapshot(&self, tick: u64, now: &Frame) -> Snapshot {
         let value = now.values.first().map_or(&[][..], |value| value);
         Snapshot {
             tick,
@@ -91,7 +91,7 @@ impl Trace {
         }
     }
 
-    fn servers(&self, now: &Moment) -> Vec<ServerState> {
+    fn servers(&self, now: &Frame) -> Vec<ServerState> {
         let Some(holders) = now.holders.first() else {
             return Vec::new();
         };
@@ -104,7 +104,7 @@ impl Trace {
         (0..).zip(holders).map(state).collect()
     }
 
-    fn client(&self, now: &Moment, id: ClientId) -> ClientState {
+    fn client(&self, now: &Frame, id: ClientId) -> ClientState {
         let it = &self.program().clients[usize::from(id)];
         let thread = it.threads.start;
         let status = if now.is_paused(self.program(), id) {

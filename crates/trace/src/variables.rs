@@ -1,60 +1,64 @@
 //! The variables of a moment, by the names that the author of the model gave them.
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::{
-    Base, ClientId, DataId, Domain, Expr, Line, LockId, Machine, Pc, Place, Program, Rest,
-    ServerId, ServiceId, ThreadId, Ticks, Type, Value, Variable,
+    Base, ClientId, DataId, Domain, Expr, Instruction, Literal, LockId, Machine, Pc, Place,
+    Program, ServerId, ServiceId, ThreadId, Ticks, Type, Variable, YieldPoint,
 };
-use fencepost_semantics::world::{Held, Shown, State};
+use fencepost_semantics::interpreter::{ObservedValue, State, Value};
 
 use super::phrase::{self, capital, plain};
-use super::{Moment, Trace};
+use super::{Frame, Trace};
 
 /// Nobody and nothing.
 const NONE: &str = "none";
 
 /// The label of the step that is next for a thread.
-pub(super) fn label(program: &Program, now: &Moment, thread: ThreadId) -> Option<String> {
+pub(super) fn label(program: &Program, now: &Frame, thread: ThreadId) -> Option<String> {
     rest(program, now, thread)?.label.as_deref().map(plain)
 }
 
-fn rest<'a>(program: &'a Program, now: &Moment, thread: ThreadId) -> Option<&'a Rest> {
+fn rest<'a>(program: &'a Program, now: &Frame, thread: ThreadId) -> Option<&'a YieldPoint> {
     let pc = pc(now, thread)?;
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
     code.rests.iter().find(|rest| rest.pc == pc)
 }
 
-fn pc(now: &Moment, thread: ThreadId) -> Option<Pc> {
+fn pc(now: &Frame, thread: ThreadId) -> Option<Pc> {
     let thread = &now.node.state.threads[usize::from(thread)];
     thread.running.then_some(thread.pc)
 }
 
 /// The line at which a thread is.
-pub(super) fn line<'a>(program: &'a Program, now: &Moment, thread: ThreadId) -> Option<&'a Line> {
+pub(super) fn line<'a>(
+    program: &'a Program,
+    now: &Frame,
+    thread: ThreadId,
+) -> Option<&'a Instruction> {
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
     code.lines.get(usize::from(pc(now, thread)?))
 }
 
 /// Whether the thread does not run.
-pub(super) fn is_stopped(now: &Moment, thread: ThreadId) -> bool {
+pub(super) fn is_stopped(now: &Frame, thread: ThreadId) -> bool {
     pc(now, thread).is_none()
 }
 
 /// Whether the thread wants nothing for the time being.
-pub(super) fn is_at_rest(program: &Program, now: &Moment, thread: ThreadId) -> bool {
+pub(super) fn is_at_rest(program: &Program, now: &Frame, thread: ThreadId) -> bool {
     let is_first = || {
         let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
         code.rests.first().map(|rest| rest.pc) == pc(now, thread)
     };
     match line(program, now, thread) {
-        Some(Line::WaitAny) => true,
-        Some(Line::Wait { .. }) => is_first(),
+        Some(Instruction::WaitAny) => true,
+        Some(Instruction::Wait { .. }) => is_first(),
         _ => false,
     }
 }
 
 /// Whether the thread has used this tick.
-pub(super) fn has_acted(now: &Moment, thread: ThreadId) -> bool {
+pub(super) fn has_acted(now: &Frame, thread: ThreadId) -> bool {
     let thread = &now.node.state.threads[usize::from(thread)];
     thread.running && thread.acted
 }
@@ -62,14 +66,14 @@ pub(super) fn has_acted(now: &Moment, thread: ThreadId) -> bool {
 /// If the thread is paused, for how many ticks more; `Some(None)` if nobody knows.
 pub(super) fn pause_left(
     program: &Program,
-    now: &Moment,
+    now: &Frame,
     thread: ThreadId,
 ) -> Option<Option<Ticks>> {
     now.node.state.pause_of(program, thread)
 }
 
 /// Where in its program a thread stands.
-pub(super) fn standing(program: &Program, now: &Moment, thread: ThreadId) -> String {
+pub(super) fn standing(program: &Program, now: &Frame, thread: ThreadId) -> String {
     let left = now.node.state.threads[usize::from(thread)].left;
     let next = label(program, now, thread);
     let client = program.threads[usize::from(thread)].client;
@@ -79,19 +83,19 @@ pub(super) fn standing(program: &Program, now: &Moment, thread: ThreadId) -> Str
     }
     match line(program, now, thread) {
         None => "is done".to_string(),
-        Some(Line::WaitAny) => "has not asked yet".to_string(),
-        Some(Line::Wait { .. }) if left > 0 && is_at_rest(program, now, thread) => {
+        Some(Instruction::WaitAny) => "has not asked yet".to_string(),
+        Some(Instruction::Wait { .. }) if left > 0 && is_at_rest(program, now, thread) => {
             format!("arrives in {}", counted(left, "tick"))
         }
-        Some(Line::Wait { .. }) if left > 0 => {
+        Some(Instruction::Wait { .. }) if left > 0 => {
             let waits = format!("waits {}", counted(left, "tick"));
             next.map_or(waits.clone(), |label| format!("{waits}, next: {label}"))
         }
-        Some(Line::WaitUntil(_)) => match next {
+        Some(Instruction::WaitUntil(_)) => match next {
             Some(label) => format!("waits to {label}"),
             None => "waits".to_string(),
         },
-        Some(Line::Await { notice, .. }) => {
+        Some(Instruction::Await { notice, .. }) => {
             format!(
                 "waits for {}",
                 plain(&program.notices[usize::from(*notice)].name)
@@ -105,47 +109,47 @@ pub(super) fn standing(program: &Program, now: &Moment, thread: ThreadId) -> Str
 }
 
 /// A value that was observed, in words.
-pub(super) fn shown(program: &Program, value: Shown) -> String {
+pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
     match value {
-        Shown::None => NONE.to_string(),
-        Shown::YesNo(true) => "yes".to_string(),
-        Shown::YesNo(false) => "no".to_string(),
-        Shown::Number(number) => number.to_string(),
-        Shown::Choice(word) => format!("choice {}", u16::from(word) + 1),
-        Shown::Client(client) => phrase::name(program, client),
-        Shown::Server(server) => format!("server {}", u16::from(server) + 1),
-        Shown::Id(id) => format!("id {id}"),
-        Shown::Counter(number) => number.to_string(),
-        Shown::Timer(0) => "over".to_string(),
-        Shown::Timer(left) => format!("{} left", counted(left, "tick")),
-        Shown::Snapshot(true) => "current".to_string(),
-        Shown::Snapshot(false) => "replaced".to_string(),
-        Shown::Whole => "…".to_string(),
+        ObservedValue::None => NONE.to_string(),
+        ObservedValue::YesNo(true) => "yes".to_string(),
+        ObservedValue::YesNo(false) => "no".to_string(),
+        ObservedValue::Number(number) => number.to_string(),
+        ObservedValue::Choice(word) => format!("choice {}", u16::from(word) + 1),
+        ObservedValue::Client(client) => phrase::name(program, client),
+        ObservedValue::Server(server) => format!("server {}", u16::from(server) + 1),
+        ObservedValue::Id(id) => format!("id {id}"),
+        ObservedValue::Counter(number) => number.to_string(),
+        ObservedValue::Timer(0) => "over".to_string(),
+        ObservedValue::Timer(left) => format!("{} left", counted(left, "tick")),
+        ObservedValue::Snapshot(true) => "current".to_string(),
+        ObservedValue::Snapshot(false) => "replaced".to_string(),
+        ObservedValue::Whole => "…".to_string(),
     }
 }
 
 /// A constant as it would be observed.
-pub(super) fn constant(value: &Value) -> Shown {
+pub(super) fn constant(value: &Literal) -> ObservedValue {
     match value {
-        Value::None | Value::Any => Shown::None,
-        Value::YesNo(flag) => Shown::YesNo(*flag),
-        Value::Number(number) => Shown::Number(*number),
-        Value::Choice(word) => Shown::Choice(*word),
-        Value::Client(client) => Shown::Client(*client),
-        Value::Server(server) => Shown::Server(*server),
-        Value::Lowest => Shown::Counter(0),
-        Value::Empty => Shown::Timer(0),
-        Value::Record(_) | Value::Each(_) => Shown::Whole,
+        Literal::None | Literal::Any => ObservedValue::None,
+        Literal::YesNo(flag) => ObservedValue::YesNo(*flag),
+        Literal::Number(number) => ObservedValue::Number(*number),
+        Literal::Choice(word) => ObservedValue::Choice(*word),
+        Literal::Client(client) => ObservedValue::Client(*client),
+        Literal::Server(server) => ObservedValue::Server(*server),
+        Literal::Lowest => ObservedValue::Counter(0),
+        Literal::Empty => ObservedValue::Timer(0),
+        Literal::Record(_) | Literal::Each(_) => ObservedValue::Whole,
     }
 }
 
 /// What a variable of a server holds: the part at this place, if its indices are constants.
 pub(super) fn at(
-    now: &Moment,
+    now: &Frame,
     service: ServiceId,
     server: ServerId,
     place: &Place,
-) -> Option<Shown> {
+) -> Option<ObservedValue> {
     let service = &now.node.state.services[usize::from(service)];
     let value = match place.base {
         Base::Server(field) => service.servers[usize::from(server)].get(usize::from(field))?,
@@ -158,7 +162,7 @@ pub(super) fn at(
 /// The variables of a server and of its whole service that say something, with their values in words.
 fn of_server(
     trace: &Trace,
-    now: &Moment,
+    now: &Frame,
     service: ServiceId,
     server: ServerId,
 ) -> Vec<(String, String)> {
@@ -180,13 +184,13 @@ fn of_server(
 /// Something that is held, in words.
 pub(super) fn in_words(
     trace: &Trace,
-    now: &Moment,
+    now: &Frame,
     ty: &Type,
-    value: &Held,
+    value: &Value,
     server: ServerId,
 ) -> String {
     let program = trace.program();
-    let each = |ty: &Type, values: &[Held]| {
+    let each = |ty: &Type, values: &[Value]| {
         values
             .iter()
             .map(|value| in_words(trace, now, ty, value, server))
@@ -199,13 +203,13 @@ pub(super) fn in_words(
                 .get(usize::from(data))
                 .map_or(String::new(), |value| trace.show(value))
         }
-        (Type::Choice { words, .. }, Held::Choice(word)) => words
+        (Type::Choice { words, .. }, Value::Choice(word)) => words
             .get(usize::from(*word))
             .map_or(String::new(), |word| plain(word)),
-        (Type::Grant(_), Held::Grant { to: None, .. }) => "nobody".to_string(),
+        (Type::Grant(_), Value::Grant { to: None, .. }) => "nobody".to_string(),
         (
             Type::Grant(_),
-            Held::Grant {
+            Value::Grant {
                 to: Some(client),
                 left,
             },
@@ -216,10 +220,10 @@ pub(super) fn in_words(
                 None => format!("{name} (no end)"),
             }
         }
-        (Type::Queue(of, _) | Type::Set(of, _), Held::List(values)) => {
+        (Type::Queue(of, _) | Type::Set(of, _), Value::List(values)) => {
             format!("[{}]", each(of, values).join(", "))
         }
-        (Type::Record(fields), Held::Record(values)) => {
+        (Type::Record(fields), Value::Record(values)) => {
             let parts = fields.iter().zip(values).map(|((name, ty), value)| {
                 format!(
                     "{} {}",
@@ -229,14 +233,14 @@ pub(super) fn in_words(
             });
             format!("({})", parts.collect::<Vec<_>>().join(", "))
         }
-        (Type::Table(domain, of), Held::Table(values)) => {
+        (Type::Table(domain, of), Value::Table(values)) => {
             let parts = values.iter().enumerate().map(|(index, value)| {
                 let value = in_words(trace, now, of, value, server);
                 format!("{} {value}", index_in_words(program, domain, index))
             });
             parts.collect::<Vec<_>>().join(", ")
         }
-        (Type::Client, Held::None) => "nobody".to_string(),
+        (Type::Client, Value::None) => "nobody".to_string(),
         (_, value) => shown(program, value.shown()),
     }
 }
@@ -265,7 +269,7 @@ fn of_which(program: &Program, first: DataId, server: ServerId) -> DataId {
 }
 
 /// Rows of a service for a small table: the servers that are alike in one, each with its variables.
-pub(super) fn of_service(trace: &Trace, now: &Moment, service: ServiceId) -> Vec<Vec<String>> {
+pub(super) fn of_service(trace: &Trace, now: &Frame, service: ServiceId) -> Vec<Vec<String>> {
     let program = trace.program();
     let mut rows: Vec<(Vec<String>, Vec<ServerId>)> = Vec::new();
     for server in 0..program.services[usize::from(service)].servers {
@@ -314,7 +318,7 @@ pub(super) fn columns(trace: &Trace, service: ServiceId) -> Vec<String> {
 /// The cells of a server in the table of its service. Leases are said with the tick at which they end.
 pub(super) fn cells(
     trace: &Trace,
-    now: &Moment,
+    now: &Frame,
     service: ServiceId,
     server: ServerId,
     tick: u64,
@@ -326,10 +330,10 @@ pub(super) fn cells(
     let shared = it.shared.iter().zip(&state.shared);
     own.chain(shared)
         .map(|(variable, value)| match (&variable.ty, value) {
-            (Type::Grant(_), Held::Grant { to: None, .. }) => "free".to_string(),
+            (Type::Grant(_), Value::Grant { to: None, .. }) => "free".to_string(),
             (
                 Type::Grant(_),
-                Held::Grant {
+                Value::Grant {
                     to: Some(client),
                     left,
                 },
@@ -340,14 +344,14 @@ pub(super) fn cells(
                     None => format!("held by {holder}, without end"),
                 }
             }
-            (Type::Counter(_), Held::Counter(0)) => "–".to_string(),
+            (Type::Counter(_), Value::Counter(0)) => "–".to_string(),
             (ty, value) => in_words(trace, now, ty, value, server),
         })
         .collect()
 }
 
 /// The locals of a thread that hold something, "token 1".
-pub(super) fn of_thread(trace: &Trace, now: &Moment, thread: ThreadId) -> Vec<String> {
+pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<String> {
     let program = trace.program();
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
     let locals = &now.node.state.threads[usize::from(thread)].locals;
@@ -355,18 +359,18 @@ pub(super) fn of_thread(trace: &Trace, now: &Moment, thread: ThreadId) -> Vec<St
 }
 
 /// The variables of a client that hold something.
-pub(super) fn of_client(trace: &Trace, now: &Moment, client: ClientId) -> Vec<String> {
+pub(super) fn of_client(trace: &Trace, now: &Frame, client: ClientId) -> Vec<String> {
     let program = trace.program();
     let kind = program.clients[usize::from(client)].kind;
     let state = &now.node.state.clients[usize::from(client)].state;
     named(trace, now, &program.kinds[usize::from(kind)].state, state)
 }
 
-fn named(trace: &Trace, now: &Moment, variables: &[Variable], values: &[Held]) -> Vec<String> {
-    let holds = |value: &Held| {
+fn named(trace: &Trace, now: &Frame, variables: &[Variable], values: &[Value]) -> Vec<String> {
+    let holds = |value: &Value| {
         !matches!(
             value,
-            Held::None | Held::Timer(0) | Held::Counter(0) | Held::YesNo(false)
+            Value::None | Value::Timer(0) | Value::Counter(0) | Value::YesNo(false)
         )
     };
     variables
@@ -381,7 +385,7 @@ fn named(trace: &Trace, now: &Moment, variables: &[Variable], values: &[Held]) -
 }
 
 /// Every variable by its full name.
-pub(super) fn all(trace: &Trace, now: &Moment) -> Vec<(String, String)> {
+pub(super) fn all(trace: &Trace, now: &Frame) -> Vec<(String, String)> {
     let program = trace.program();
     let mut all = Vec::new();
     for (service, it) in (0..).zip(&program.services) {
@@ -422,8 +426,8 @@ fn split(owner: &str, text: &str) -> Option<(String, String)> {
 /// What an event changed in the variables of a service, protected values and grants left out: "last 2".
 pub(super) fn changed(
     program: &Program,
-    before: &Moment,
-    after: &Moment,
+    before: &Frame,
+    after: &Frame,
     service: ServiceId,
 ) -> Vec<String> {
     let it = &program.services[usize::from(service)];
@@ -433,7 +437,7 @@ pub(super) fn changed(
         &new.services[usize::from(service)],
     );
     let mut told: Vec<String> = Vec::new();
-    let mut compare = |variables: &[Variable], old: &[Held], new: &[Held]| {
+    let mut compare = |variables: &[Variable], old: &[Value], new: &[Value]| {
         for (variable, (old, new)) in variables.iter().zip(old.iter().zip(new)) {
             let text = format!("{} {}", plain(&variable.name), shown(program, new.shown()));
             if old != new && is_simple(&variable.ty) && !told.contains(&text) {
@@ -458,7 +462,7 @@ fn is_simple(ty: &Type) -> bool {
 /// The counters that the service of a protected value compares with what calls carry: "bar 2".
 pub(super) fn compared(
     program: &Program,
-    now: &Moment,
+    now: &Frame,
     service: ServiceId,
     server: Option<ServerId>,
 ) -> Vec<String> {
@@ -505,9 +509,9 @@ fn is_used(program: &Program, service: usize, variable: &Variable) -> bool {
     };
     it.operations.iter().any(|operation| {
         let lines = &program.codes[usize::from(operation.code)].lines;
-        lines
-            .iter()
-            .any(|line| matches!(line, Line::Branch(condition, _) if mentions(condition, &is_it)))
+        lines.iter().any(
+            |line| matches!(line, Instruction::Branch(condition, _) if mentions(condition, &is_it)),
+        )
     })
 }
 
@@ -534,7 +538,7 @@ pub(super) fn has_bar(program: &Program) -> bool {
 }
 
 /// The highest token that the service of this protected value has taken note of, if it compares any.
-pub(super) fn bar(program: &Program, now: &Moment, data: DataId) -> Option<u16> {
+pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
     let it = program.data.get(usize::from(data))?;
     let service = usize::from(it.service);
     let state = &now.node.state.services[service];
@@ -545,7 +549,7 @@ pub(super) fn bar(program: &Program, now: &Moment, data: DataId) -> Option<u16> 
         .zip(&state.servers[usize::from(it.server.unwrap_or(0))]);
     let shared = variables.shared.iter().zip(&state.shared);
     own.chain(shared).find_map(|(variable, value)| match value {
-        Held::Counter(number) if variable.name == "bar" && is_used(program, service, variable) => {
+        Value::Counter(number) if variable.name == "bar" && is_used(program, service, variable) => {
             Some(*number)
         }
         _ => None,
@@ -555,7 +559,7 @@ pub(super) fn bar(program: &Program, now: &Moment, data: DataId) -> Option<u16> 
 /// How many ticks the lease has left that this server has out.
 pub(super) fn lease_left(
     program: &Program,
-    now: &Moment,
+    now: &Frame,
     lock: LockId,
     server: ServerId,
 ) -> Option<Ticks> {
@@ -568,13 +572,13 @@ pub(super) fn lease_left(
         .flatten()
         .chain(&state.shared);
     all.into_iter().find_map(|value| match value {
-        Held::Grant { to: Some(_), left } => *left,
+        Value::Grant { to: Some(_), left } => *left,
         _ => None,
     })
 }
 
 /// The token of the latest grant of this server: its first counter.
-pub(super) fn count(program: &Program, now: &Moment, lock: LockId, server: ServerId) -> u16 {
+pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: ServerId) -> u16 {
     let service = usize::from(program.locks[usize::from(lock)].service);
     let state = &now.node.state.services[service];
     let all = state
@@ -585,7 +589,7 @@ pub(super) fn count(program: &Program, now: &Moment, lock: LockId, server: Serve
         .chain(&state.shared);
     all.into_iter()
         .find_map(|value| match value {
-            Held::Counter(number) => Some(*number),
+            Value::Counter(number) => Some(*number),
             _ => None,
         })
         .unwrap_or(0)

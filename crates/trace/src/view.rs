@@ -1,8 +1,8 @@
 //! Steps and leases as programs read them, in the JSON of a report and of a trace alike.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
+use fencepost_semantics::interpreter::{Observation, Response};
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::{Answered, Observation};
 use serde::Serialize;
 
 use super::{LeaseInterval, Trace, clocks, describe_event};
@@ -135,9 +135,9 @@ impl<'a> ObservationView<'a> {
                 let client = program.client_of(*thread);
                 let view = ObservationView {
                     answer: match answer {
-                        Answered::Yes => Some(true),
-                        Answered::No => Some(false),
-                        Answered::Silence | Answered::Later => None,
+                        Response::Yes => Some(true),
+                        Response::No => Some(false),
+                        Response::Silence | Response::Later => None,
                     },
                     ..at("called", *server, client)
                 };
@@ -308,7 +308,7 @@ fn crashed<'a>(program: &'a Program, kind: &'static str, machine: Machine) -> Ob
 fn paused<'a>(
     program: &'a Program,
     kind: &'static str,
-    it: fencepost_language::program::PauseOf,
+    it: fencepost_language::program::PauseTarget,
 ) -> ObservationView<'a> {
     let clients = super::describe::clients_of(program, it);
     let client = clients

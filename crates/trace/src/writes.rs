@@ -1,11 +1,11 @@
 //! Every write that reached a protected value: whose it was, under which grant, and what became of it.
 
 use fencepost_language::program::{DataId, ThreadId};
+use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::PropertySet;
-use fencepost_semantics::world::Observation;
 
 use super::phrase::{self, interval};
-use super::{LeaseInterval, Trace, reason};
+use super::{LeaseInterval, Trace, refusal};
 
 /// A write that reached a protected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,9 +43,11 @@ impl Trace {
     fn write(&self, position: usize, seen: &Observation) -> Option<Write> {
         let (thread, data, refused) = match seen {
             Observation::Wrote { thread, data, .. } => (*thread, *data, None),
-            Observation::WriteRefused(thread, data) => {
-                (*thread, *data, Some(reason::of_data(self, position, *data)))
-            }
+            Observation::WriteRefused(thread, data) => (
+                *thread,
+                *data,
+                Some(refusal::of_data(self, position, *data)),
+            ),
             _ => return None,
         };
         Some(self.written_down(position, thread, data, refused))

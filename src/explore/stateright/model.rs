@@ -1,11 +1,11 @@
-//! The [`stateright::Model`] behind the Explorer. It has the action indices of [`Checked`].
+//! The [`stateright::Model`] behind the Explorer. It has the action indices of [`Product`].
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use fencepost_search::memory::{self, Lookout};
+use fencepost_search::memory::{self, MemoryGuard};
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::Checked;
 use stateright::{Model, Path};
 
 use super::failure::Failure;
@@ -20,7 +20,7 @@ pub(super) struct Fencepost {
     /// left out: stateright's `eventually` does not detect cycles.
     properties: Vec<(Property, OnceLock<Arc<State>>)>,
     listing: Listing,
-    memory: Lookout,
+    memory: MemoryGuard,
     failure: Failure,
 }
 
@@ -50,7 +50,7 @@ const CONDITIONS: &[Condition] = conditions!(
 const _: () = assert!(Property::ALL.len() <= CONDITIONS.len());
 
 impl Fencepost {
-    pub(super) fn new(checked: Checked, listing: Listing, failure: Failure) -> Fencepost {
+    pub(super) fn new(checked: Product, listing: Listing, failure: Failure) -> Fencepost {
         let safety = checked
             .asked
             .iter()
@@ -59,7 +59,7 @@ impl Fencepost {
             properties: safety.map(|property| (property, OnceLock::new())).collect(),
             initial: State::initial(checked),
             listing,
-            memory: Lookout::default(),
+            memory: MemoryGuard::default(),
             failure,
         }
     }

@@ -6,7 +6,7 @@ use std::{io, thread};
 
 use fencepost_loader::Model;
 use fencepost_search::Outcome;
-use fencepost_semantics::world::Checked;
+use fencepost_semantics::interpreter::Product;
 use hyper::{Method, StatusCode};
 use stateright::Model as _;
 
@@ -19,7 +19,7 @@ use crate::explore::http::{self, Response};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Stateright {
-    pub(in crate::explore) checked: Checked,
+    pub(in crate::explore) checked: Product,
     addr: SocketAddr,
     failure: Failure,
 }
@@ -37,7 +37,7 @@ impl Stateright {
     pub fn start(model: &Model, outcome: &Outcome, listing: &Listing) -> io::Result<Stateright> {
         // stateright accepts port 0 but does not report which port it was given.
         let addr = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let checked = Checked::new(&model.program, outcome.asked);
+        let checked = Product::new(&model.program, outcome.asked);
         let server = Stateright::spawn(checked, listing, addr)?;
         loop {
             server.health()?;
@@ -51,7 +51,7 @@ impl Stateright {
         }
     }
 
-    fn spawn(checked: Checked, listing: &Listing, addr: SocketAddr) -> io::Result<Stateright> {
+    fn spawn(checked: Product, listing: &Listing, addr: SocketAddr) -> io::Result<Stateright> {
         let failure = Failure::default();
         let model = Fencepost::new(checked.clone(), listing.clone(), failure.clone());
         let server = Stateright {
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn a_failure_of_stateright_stops_the_front_server_with_the_reason() {
         let file = crate::resolve("study-guide").unwrap().remove(0);
-        let checked = Checked::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
+        let checked = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
         let listing = Listing {
             world: String::new(),
             findings: Vec::new(),

@@ -1,18 +1,18 @@
 //! A search state together with the path that reached it.
 //!
-//! Equality and hashing use only the normalised [`Node`], which keeps the state space finite. The path
+//! Equality and hashing use only the normalised [`ProductState`], which keeps the state space finite. The path
 //! is replayed for display, to recover the real tokens, times and values.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
-use fencepost_semantics::world::{Checked, Event, Node};
+use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_trace::Trace;
 
 pub(super) struct State {
-    checked: Arc<Checked>,
-    pub node: Node,
+    checked: Arc<Product>,
+    pub node: ProductState,
     /// Why the last action could not be executed. Such a state has no successors.
     pub error: Option<String>,
     /// The previous state, and the index of the action taken in it.
@@ -28,7 +28,7 @@ struct Edge {
 }
 
 impl State {
-    pub(super) fn initial(checked: Checked) -> Arc<State> {
+    pub(super) fn initial(checked: Product) -> Arc<State> {
         Arc::new(State {
             node: checked.initial(),
             checked: Arc::new(checked),
@@ -79,7 +79,7 @@ impl State {
     }
 
     /// Only fails beyond the states that Fencepost's search reached: it handles both errors itself.
-    fn step(&self, event: &Event) -> Result<Node, String> {
+    fn step(&self, event: &Event) -> Result<ProductState, String> {
         match self.checked.told(&self.node, event) {
             Ok(step) if step.lagged.is_none() => Ok(step.node),
             Ok(_) => Err(

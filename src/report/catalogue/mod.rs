@@ -13,7 +13,7 @@ use fencepost_loader::{ExpectedVerdict, ModelFile, Variant, path_of};
 use fencepost_semantics::property::Property;
 
 use super::json::FORMAT;
-use super::look::wrapped;
+use super::options::wrapped;
 
 /// Columns that the names of variants take, with what stands before and after them.
 const NAMES: usize = 26;
@@ -138,7 +138,7 @@ fn variant_view(variant: &Variant) -> VariantView<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::look::WIDTH;
+    use super::super::options::WIDTH;
     use super::*;
 
     #[test]

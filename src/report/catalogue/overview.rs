@@ -6,7 +6,7 @@ use fencepost_loader::{ModelFile, Settings, Variant};
 use fencepost_semantics::property::Property;
 
 use super::cell::{cell, violated};
-use crate::check::Known;
+use crate::check::VariantVerdicts;
 use crate::report::remedies::{in_words, price};
 
 /// The columns: what people ask first.
@@ -24,8 +24,8 @@ struct Tried<'a> {
 }
 
 impl Tried<'_> {
-    fn known(&self) -> Known<'_> {
-        Known::expected(self.variant, &self.settings)
+    fn known(&self) -> VariantVerdicts<'_> {
+        VariantVerdicts::expected(self.variant, &self.settings)
     }
 }
 

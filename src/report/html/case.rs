@@ -1,14 +1,14 @@
 //! One counterexample: what went wrong, the drawing, the steps, the writes, the leases, and how to see
 //! it again.
 
-use fencepost_trace::harmless::markup;
+use fencepost_trace::escape::markup;
 use fencepost_trace::svg::{self, Picture};
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, view};
 
 use super::moves::mark;
 use super::parts::{cell, table, world_name};
-use crate::check::Standing;
+use crate::check::Status;
 use crate::report::{Case, Invocation, advice, finding, human};
 
 /// A drawing that is wider does not fit on a sheet of paper; the timeline in text stands in for it.
@@ -51,7 +51,7 @@ fn story(case: &Case<'_>, invocation: &Invocation) -> String {
     let meaning = human::meaning(case.run, case.row);
     let advice = advice::of_finding(case.run, case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", markup(advice)));
-    let beyond = matches!(case.row.standing, Standing::Finding | Standing::Note);
+    let beyond = matches!(case.row.standing, Status::Finding | Status::Note);
     let beyond = if beyond { " beyond" } else { "" };
     format!(
         "<div class=\"story{beyond}\"><p><strong>{}.</strong></p>\n<p>{}</p>\n{}\

@@ -12,9 +12,9 @@ mod moves;
 mod parts;
 mod verdicts;
 
-use fencepost_trace::harmless::{json_in_html, markup};
+use fencepost_trace::escape::{json_in_html, markup};
 
-use super::stems::stems;
+use super::file_names::stems;
 use super::{Case, Invocation};
 use crate::check::Run;
 use moves::Moves;

@@ -1,7 +1,7 @@
 //! What the script needs to walk through the steps of a counterexample.
 
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_trace::situation::Situation;
+use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::svg::Picture;
 use fencepost_trace::view;
 use serde::Serialize;
@@ -15,7 +15,7 @@ pub(super) struct Moves<'a> {
     id: &'a str,
     steps: Vec<Move>,
     /// One more than there are steps: the first is the one before anything has happened.
-    states: Vec<Situation>,
+    states: Vec<StateTables>,
     /// The position of the step that is shown first.
     shown: usize,
     /// Where in the drawing the lanes begin and end.

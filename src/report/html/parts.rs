@@ -1,7 +1,7 @@
 //! What both parts of the page are made of.
 
 use fencepost_language::document::Override;
-use fencepost_trace::harmless::markup;
+use fencepost_trace::escape::markup;
 
 use crate::check::Run;
 

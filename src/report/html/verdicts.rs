@@ -1,11 +1,11 @@
 //! The verdicts on one world as a table.
 
-use fencepost_trace::harmless::markup;
+use fencepost_trace::escape::markup;
 
 use super::parts::{cell, table, world_name};
-use crate::check::{Row, Run, Standing};
+use crate::check::{Row, Run, Status};
 use crate::report::assumptions::Assumptions;
-use crate::report::{human, untaken, warning};
+use crate::report::{coverage, human, warning};
 
 /// The verdicts, each with a way to its counterexample. `ids` are the names of the counterexamples.
 pub(super) fn table_of(run: &Run, ids: &[String]) -> String {
@@ -40,7 +40,7 @@ pub(super) fn section(run: &Run, ids: &[String]) -> String {
 
 /// What the search never took, as a list.
 fn never_taken(run: &Run) -> String {
-    let lines = untaken::lines(run);
+    let lines = coverage::lines(run);
     if lines.is_empty() {
         return String::new();
     }
@@ -74,11 +74,11 @@ fn in_words(run: &Run, row: &Row) -> String {
         return format!("{meaning} (warning: {warning})");
     }
     match row.standing {
-        Standing::Unexpected(expected) => {
+        Status::Unexpected(expected) => {
             format!("{meaning}; NOT AS EXPECTED: {}", expected.verdict.word())
         }
-        Standing::NoExpectation => format!("{meaning}; the model file expects nothing of it"),
-        Standing::Note => format!("{meaning} (a note, no failure)"),
-        Standing::Good | Standing::Violated | Standing::Finding | Standing::Unknown => meaning,
+        Status::NoExpectation => format!("{meaning}; the model file expects nothing of it"),
+        Status::Note => format!("{meaning} (a note, no failure)"),
+        Status::Good | Status::Violated | Status::Finding | Status::Unknown => meaning,
     }
 }

@@ -4,18 +4,18 @@
 //! comparisons, `and`, `or`, `not` and parentheses. Nothing else, so that a formula is about the axes
 //! and always ends. See `docs/sweep.md`.
 
+mod error;
 mod evaluate;
-mod mistake;
 mod parse;
 mod resolve;
 mod tree;
 
 use std::sync::Arc;
 
-use fencepost_language::document::{SpecError, Text};
+use fencepost_language::document::{SourceText, SpecError};
 
 use super::Axis;
-use mistake::mistake;
+use error::mistake;
 use tree::Truth;
 
 /// The longest formula, in bytes.
@@ -24,7 +24,7 @@ const LONGEST: usize = 1000;
 /// A formula over the axes of a sweep.
 #[derive(Clone, Debug)]
 pub struct Formula {
-    text: Arc<Text>,
+    text: Arc<SourceText>,
     truth: Truth,
 }
 
@@ -34,7 +34,7 @@ impl Formula {
     /// # Errors
     /// If it is no formula, if it names what is no axis, or if it is a number and no statement.
     pub fn parse(argument: &str, axes: &[Axis]) -> Result<Formula, SpecError> {
-        let text = Text::argument("--formula", argument);
+        let text = SourceText::argument("--formula", argument);
         if argument.len() > LONGEST {
             let title = format!("a formula has at most {LONGEST} characters");
             return Err(mistake(&text, LONGEST..argument.len(), &title, "too long"));

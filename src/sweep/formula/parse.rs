@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::{SpecError, Text};
+use fencepost_language::document::{SourceText, SpecError};
 use winnow::ascii::{digit1, multispace0};
 use winnow::combinator::{
     alt, cut_err, delimited, eof, fail, opt, preceded, repeat, separated, terminated,
@@ -13,7 +13,7 @@ use winnow::prelude::*;
 use winnow::stream::LocatingSlice;
 use winnow::token::{take_till, take_while};
 
-use super::mistake::mistake;
+use super::error::mistake;
 use super::tree::{Arithmetic, Comparison, Extreme, Part, What};
 
 type Input<'a> = LocatingSlice<&'a str>;
@@ -29,7 +29,7 @@ const DEEPEST: usize = 50;
 ///
 /// # Errors
 /// If it is none.
-pub(super) fn parse(text: &Arc<Text>) -> Result<Part, SpecError> {
+pub(super) fn parse(text: &Arc<SourceText>) -> Result<Part, SpecError> {
     if let Some(at) = too_deep(&text.content) {
         let title = format!("parentheses are nested more than {DEEPEST} deep");
         return Err(mistake(text, at..at + 1, &title, "one too many"));

@@ -3,20 +3,24 @@
 
 use std::sync::Arc;
 
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::document::{SpecError, Text};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::{SourceText, SpecError};
 
 use super::Axis;
-use super::mistake::mistake;
+use super::error::mistake;
 use super::tree::{Part, Truth, What, Whole, WholeWhat};
 
 /// The part as a statement about cells.
-pub(super) fn truth(text: &Arc<Text>, axes: &[Axis], part: &Part) -> Result<Truth, SpecError> {
+pub(super) fn truth(
+    text: &Arc<SourceText>,
+    axes: &[Axis],
+    part: &Part,
+) -> Result<Truth, SpecError> {
     Resolver { text, axes }.truth(part)
 }
 
 struct Resolver<'a> {
-    text: &'a Arc<Text>,
+    text: &'a Arc<SourceText>,
     axes: &'a [Axis],
 }
 

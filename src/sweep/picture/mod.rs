@@ -10,7 +10,7 @@ mod layout;
 mod paint;
 mod signs;
 
-use fencepost_trace::harmless::markup;
+use fencepost_trace::escape::markup;
 use plotters::backend::{BitMapBackend, SVGBackend};
 use plotters::drawing::IntoDrawingArea;
 

@@ -3,11 +3,12 @@
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use fencepost::property::Property;
-use fencepost::search::{Limits, Reference};
-use fencepost::spec::{Override, catalogue};
+use fencepost::catalogue;
 use fencepost::sweep::boundary::{Shape, boundary};
-use fencepost::sweep::{Axis, Effort, Formula, Grid, Kind, Plan, Prediction};
+use fencepost::sweep::{Axis, Formula, Grid, Kind, Plan, Prediction, SweepOptions};
+use fencepost_loader::Override;
+use fencepost_search::{Limits, Reference};
+use fencepost_semantics::property::Property;
 
 fn plan(axes: &[&str], fencing: &str) -> Plan {
     let file = catalogue::get("pause-against-lease").unwrap();
@@ -18,7 +19,7 @@ fn plan(axes: &[&str], fencing: &str) -> Plan {
 
 fn computed(plan: &Plan, threads: Option<usize>) -> Grid {
     let done = AtomicUsize::new(0);
-    let effort = Effort {
+    let effort = SweepOptions {
         engine: &Reference,
         limits: Limits::default(),
         threads: threads.and_then(NonZeroUsize::new),
@@ -124,7 +125,7 @@ fn the_number_of_threads_changes_nothing() {
 fn a_sweep_that_is_stopped_knows_what_it_has_done() {
     let plan = plan(&["pause=1..5", "ttl=1..5"], "off");
     let (stop, done) = (AtomicBool::new(false), AtomicUsize::new(0));
-    let effort = Effort {
+    let effort = SweepOptions {
         engine: &Reference,
         limits: Limits::default(),
         threads: NonZeroUsize::new(1),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost::spec::catalogue;
+use fencepost::catalogue;
 
 use crate::process::{fencepost, stderr, stdout};
 

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use fencepost_loader::{Fencing, Model};
+use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::parallel::cluster::Cluster;
+use fencepost_search::{Cause, Engine, Failure, Limit, Limits, Outcome, Task};
+use fencepost_semantics::property::PropertySet;
+
 use super::hosts;
 use crate::common::{asked_of, study_guide, study_guide_with, task};
-use fencepost::property::PropertySet;
-use fencepost::search::fast::{Fast, Reductions};
-use fencepost::search::swift::cluster::Cluster;
-use fencepost::search::{Cause, Engine, Failure, Limit, Limits, Outcome, Task};
-use fencepost::spec::{Fencing, Model};
 
 /// Everything that a transition can violate.
 fn at_once(model: &Model) -> Task {

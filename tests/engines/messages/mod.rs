@@ -2,10 +2,10 @@
 
 mod relays;
 
-use fencepost::property::{Property, PropertySet};
-use fencepost::search::swift::cross_checked;
-use fencepost::search::{self, Fast, Limits, Reference, Stock};
-use fencepost::spec::{Model, ModelFile, Override};
+use fencepost_loader::{Model, ModelFile, Override};
+use fencepost_search::parallel::cross_checked;
+use fencepost_search::{Fast, Limits, Reference, StaterightBfs};
+use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::common::{asked_of, model, violable, violated};
 
@@ -43,10 +43,15 @@ loop
 fn finds(model: &Model) -> PropertySet {
     let limits = Limits::default();
     let asked = asked_of(model);
-    let plain = search::explore(&Reference, model, asked, &limits).expect("no mistake");
-    let fast = cross_checked(|| search::explore(&Fast::default(), model, asked, &limits))
+    let plain = fencepost_search::explore(&Reference, model, asked, &limits).expect("no mistake");
+    let fast = cross_checked(|| fencepost_search::explore(&Fast::default(), model, asked, &limits))
         .expect("no mistake");
-    let stock = search::explore(&Stock { threads: 1 }, model, violable(model), &limits);
+    let stock = fencepost_search::explore(
+        &StaterightBfs { threads: 1 },
+        model,
+        violable(model),
+        &limits,
+    );
     let found = violated(&plain);
     assert_eq!(violated(&fast), found);
     for (property, one) in &plain.violations {
@@ -74,7 +79,7 @@ fn progress_can_be_asked_for_alone() {
     let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));
     let model = file.expect("no mistake").model(None, &[]);
     let asked = [Property::WorkDone].into_iter().collect();
-    let found = search::explore(
+    let found = fencepost_search::explore(
         &Fast::default(),
         &model.expect("no mistake"),
         asked,
@@ -234,7 +239,7 @@ fn redlock_keeps_its_promise_and_the_data_are_not_safe() {
             .model(None, &set.collect::<Vec<_>>());
         let model = model.expect("no mistake");
         let limits = Limits::default();
-        let fast = search::explore(&Fast::default(), &model, violable(&model), &limits);
+        let fast = fencepost_search::explore(&Fast::default(), &model, violable(&model), &limits);
         let fast = fast.expect("no mistake of the model");
         assert!(fast.cut_off.is_none());
         violated(&fast)
@@ -254,12 +259,12 @@ fn redlock_keeps_its_promise_and_the_data_are_not_safe() {
 #[test]
 #[ignore = "exhaustive"]
 fn each_property_alone_has_its_verdict() {
-    let text = fencepost::spec::catalogue::text("redis-single").expect("a model of the catalogue");
+    let text = fencepost::catalogue::text("redis-single").expect("a model of the catalogue");
     let file = ModelFile::parse("redis-single.toml", text).expect("it has no mistake");
     let model = file
         .model(Some("plain-delete"), &[])
         .expect("a variant of it");
-    let together = search::explore(
+    let together = fencepost_search::explore(
         &Fast::default(),
         &model,
         asked_of(&model),
@@ -268,7 +273,7 @@ fn each_property_alone_has_its_verdict() {
     let together = violated(&together.expect("no mistake"));
     for property in asked_of(&model).iter() {
         let alone = [property].into_iter().collect();
-        let alone = search::explore(&Fast::default(), &model, alone, &Limits::default());
+        let alone = fencepost_search::explore(&Fast::default(), &model, alone, &Limits::default());
         let is_violated = violated(&alone.expect("no mistake")).contains(property);
         assert_eq!(
             is_violated,

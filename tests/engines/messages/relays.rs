@@ -1,6 +1,6 @@
 //! What servers send to one another, where that takes its time: small models whose verdicts can be told by hand.
 
-use fencepost::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::common::model;
 

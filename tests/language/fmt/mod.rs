@@ -7,13 +7,13 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
-use fencepost::language::{format, parse};
-use fencepost::spec::formatted::{self, Formatted};
+use fencepost_language::{format, parse};
+use fencepost_loader::formatted::{self, Formatted};
 use proptest::prelude::*;
-use random::Style;
 
 use crate::common::effort::cases;
 use crate::process::{command, fencepost, stderr, stdout};
+use random::Style;
 
 /// Lays out a code text, and makes sure that it says the same and stays as it is.
 fn laid_out(code: &str) -> String {

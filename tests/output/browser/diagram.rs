@@ -1,7 +1,7 @@
 //! Sequence diagrams, parsed and drawn by Mermaid itself.
 
 use fencepost::check::Run;
-use fencepost::report::{Form, files};
+use fencepost::report::{TraceFormat, files};
 
 use super::chrome::Chrome;
 use crate::runs::{checked, hostile, invocation, wandering};
@@ -25,7 +25,7 @@ fn page(text: &str) -> String {
 
 /// Has Mermaid draw every counterexample of the run.
 fn draw(chrome: &Chrome, run: Run, name: &str) {
-    for diagram in files::in_form(Form::Mermaid, &[run], &invocation()).unwrap() {
+    for diagram in files::in_form(TraceFormat::Mermaid, &[run], &invocation()).unwrap() {
         let file = tempfile::Builder::new().suffix(".html").tempfile().unwrap();
         std::fs::write(file.path(), page(&diagram.content)).unwrap();
         chrome.visit(

@@ -9,13 +9,12 @@ mod report;
 mod stateright;
 
 use fencepost::explore;
-use fencepost::property::{Property, PropertySet};
-use fencepost::spec::Fencing;
-use fencepost::world::Checked;
-
-use chrome::Chrome;
+use fencepost_loader::Fencing;
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::server::Server;
+use chrome::Chrome;
 
 /// The address of the counterexample of a property, and how many steps it has.
 fn counterexample(server: &Server, fencing: Fencing, property: Property) -> (String, usize) {
@@ -228,7 +227,7 @@ fn it_fits_a_phone_and_the_dark() {
 /// The address of some path of so many steps in which everything happens that can.
 fn wandering(server: &Server, steps: usize) -> String {
     let program = crate::common::study_guide(Fencing::Off).program;
-    let model = Checked::new(&program, PropertySet::EMPTY);
+    let model = Product::new(&program, PropertySet::EMPTY);
     let mut node = model.initial();
     let mut address = explore::start(server.addr) + "#/steps/0";
     for step in 0..steps {

@@ -1,7 +1,7 @@
 //! The page of a report, opened from disk.
 
 use fencepost::check::Run;
-use fencepost::report::{Form, files, html};
+use fencepost::report::{TraceFormat, files, html};
 use tempfile::NamedTempFile;
 
 use super::chrome::Chrome;
@@ -203,7 +203,7 @@ fn names_do_nothing_in_a_page_or_a_picture() {
     assert_eq!(chrome.text("document.scripts.length"), "2");
     assert_eq!(chrome.complaints(), Vec::<String>::new());
 
-    for picture in files::in_form(Form::Svg, &[hostile()], &invocation()).unwrap() {
+    for picture in files::in_form(TraceFormat::Svg, &[hostile()], &invocation()).unwrap() {
         // A picture alone, and as a part of a page.
         let (_file, address) = written(".svg", &picture.content);
         chrome.visit(&address, "document.documentElement.localName === 'svg'");
@@ -227,7 +227,7 @@ fn a_picture_can_be_opened_by_itself() {
         checked("study-guide", &["resource.fencing=off"]),
         wandering(&["resource.fencing=on"], 200),
     ] {
-        let pictures = files::in_form(Form::Svg, &[run], &invocation()).unwrap();
+        let pictures = files::in_form(TraceFormat::Svg, &[run], &invocation()).unwrap();
         let (_file, address) = written(".svg", &pictures[0].content);
         chrome.visit(&address, "document.documentElement.localName === 'svg'");
         // Every text lies inside the picture.

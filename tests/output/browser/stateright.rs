@@ -3,7 +3,7 @@
 use std::sync::atomic::AtomicBool;
 
 use fencepost::explore::{self, Listing, Stateright};
-use fencepost::property::Property;
+use fencepost_semantics::property::Property;
 
 use super::chrome::Chrome;
 use crate::runs::{HOSTILE, hostile};

@@ -1,7 +1,7 @@
 //! ITF, read by the crate `itf` of those who made the format.
 
-use fencepost::property::Property;
-use fencepost::report::Form;
+use fencepost::report::TraceFormat;
+use fencepost_semantics::property::Property;
 use itf::de::{As, Option as ItfOption};
 use serde::Deserialize;
 
@@ -55,7 +55,7 @@ fn read(text: &str) -> itf::Trace<State> {
 fn a_counterexample_is_read_with_everything_in_it() {
     let lost_update = [Property::LostUpdate];
     let run = asked("study-guide", &["resource.fencing=on"], &lost_update);
-    let trace = read(&first(Form::Itf, run));
+    let trace = read(&first(TraceFormat::Itf, run));
     assert_eq!(trace.meta.format.as_deref(), Some("ITF"));
     assert_eq!(trace.meta.source.as_deref(), Some("study-guide"));
     assert_eq!(
@@ -102,7 +102,10 @@ fn a_counterexample_is_read_with_everything_in_it() {
 /// The states of the loop follow one another, and after the last comes the first of them again.
 #[test]
 fn a_lasso_says_where_its_loop_begins() {
-    let trace = read(&first(Form::Itf, checked("no-expiry", &["lock.servers=3"])));
+    let trace = read(&first(
+        TraceFormat::Itf,
+        checked("no-expiry", &["lock.servers=3"]),
+    ));
     let start = usize::try_from(trace.loop_index.expect("a loop")).expect("an index");
     let (before, last) = (
         &trace.states[start - 1].value,
@@ -116,6 +119,9 @@ fn a_lasso_says_where_its_loop_begins() {
 #[test]
 #[ignore = "exhaustive"]
 fn a_long_trace_is_read() {
-    let trace = read(&first(Form::Itf, wandering(&["lock.servers=51"], 200)));
+    let trace = read(&first(
+        TraceFormat::Itf,
+        wandering(&["lock.servers=51"], 200),
+    ));
     assert_eq!(trace.states.len(), 201);
 }

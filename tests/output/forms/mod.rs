@@ -6,13 +6,13 @@ mod names;
 mod schema;
 
 use fencepost::check::{Conclusion, Run};
-use fencepost::property::Property;
-use fencepost::report::{Form, files};
+use fencepost::report::{TraceFormat, files};
+use fencepost_semantics::property::Property;
 
 use crate::runs::{asked, checked, invocation, wandering};
 
 /// The first counterexample in this form.
-fn first(form: Form, run: Run) -> String {
+fn first(form: TraceFormat, run: Run) -> String {
     let files = files::in_form(form, &[run], &invocation()).expect("a form");
     files.into_iter().next().expect("a counterexample").content
 }
@@ -22,13 +22,16 @@ fn a_sequence_diagram_reads_like_the_timeline() {
     let lost_update = [Property::LostUpdate];
     let run = asked("study-guide", &["resource.fencing=on"], &lost_update);
     insta::with_settings!({ omit_expression => true }, {
-        insta::assert_snapshot!(first(Form::Mermaid, run));
+        insta::assert_snapshot!(first(TraceFormat::Mermaid, run));
     });
 }
 
 #[test]
 fn a_loop_of_a_sequence_diagram_is_closed() {
-    let text = first(Form::Mermaid, checked("no-expiry", &["lock.servers=3"]));
+    let text = first(
+        TraceFormat::Mermaid,
+        checked("no-expiry", &["lock.servers=3"]),
+    );
     assert!(text.contains("loop for ever"), "{text}");
     let opened = text.matches("  loop ").count() + text.matches("  rect ").count();
     assert_eq!(
@@ -59,7 +62,7 @@ fn files_of_several_worlds_are_named_after_them() {
         checked("study-guide", &["resource.fencing=on"]),
         checked("study-guide", &["resource.fencing=off"]),
     ];
-    let files = files::in_form(Form::Svg, &runs, &invocation()).expect("files");
+    let files = files::in_form(TraceFormat::Svg, &runs, &invocation()).expect("files");
     let names: Vec<_> = files.iter().map(|file| file.name.as_str()).collect();
     assert!(names.contains(&"study-guide-lost-update.svg"), "{names:?}");
     assert!(
@@ -75,13 +78,13 @@ fn a_long_trace_has_every_form() {
     for servers in ["lock.servers=5", "lock.servers=51"] {
         let settings = ["resource.fencing=on", servers];
         for (form, most) in [
-            (Form::Timeline, 40_000),
-            (Form::Svg, 150_000),
-            (Form::Html, 700_000),
+            (TraceFormat::Timeline, 40_000),
+            (TraceFormat::Svg, 150_000),
+            (TraceFormat::Html, 700_000),
             // Mermaid refuses more than 50,000 characters.
-            (Form::Mermaid, 49_000),
-            (Form::Itf, 8_000_000),
-            (Form::Json, 8_000_000),
+            (TraceFormat::Mermaid, 49_000),
+            (TraceFormat::Itf, 8_000_000),
+            (TraceFormat::Json, 8_000_000),
         ] {
             let text = first(form, wandering(&settings, 200));
             assert!(text.len() < most, "{form:?} has {} bytes", text.len());

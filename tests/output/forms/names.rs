@@ -1,10 +1,10 @@
 //! No name can become markup, syntax or a command of a terminal.
 
-use fencepost::report::{Form, files, human};
+use fencepost::report::{TraceFormat, files, human};
 
 use crate::runs::{HOSTILE, hostile, invocation};
 
-fn drawn(form: Form) -> Vec<files::File> {
+fn drawn(form: TraceFormat) -> Vec<files::File> {
     files::in_form(form, &[hostile()], &invocation()).expect("a form")
 }
 
@@ -19,19 +19,24 @@ fn assert_printable(text: &str) {
 
 #[test]
 fn text_moves_no_cursor() {
-    for form in [Form::Timeline, Form::Svg, Form::Html, Form::Mermaid] {
+    for form in [
+        TraceFormat::Timeline,
+        TraceFormat::Svg,
+        TraceFormat::Html,
+        TraceFormat::Mermaid,
+    ] {
         for file in drawn(form) {
             assert_printable(&file.content);
         }
     }
-    let look = human::Look::plain(invocation());
+    let look = human::ReportOptions::plain(invocation());
     assert_printable(&human::model_heading(&hostile(), &look));
     assert_printable(&human::run(&hostile(), &look));
 }
 
 #[test]
 fn names_are_text_of_a_picture() {
-    for file in drawn(Form::Svg) {
+    for file in drawn(TraceFormat::Svg) {
         let document = roxmltree::Document::parse(&file.content).expect("XML");
         let elements = document.descendants().filter(roxmltree::Node::is_element);
         for element in elements {
@@ -51,7 +56,7 @@ fn names_are_text_of_a_picture() {
 
 #[test]
 fn names_are_text_of_the_page() {
-    let page = &drawn(Form::Html)[0].content;
+    let page = &drawn(TraceFormat::Html)[0].content;
     assert!(!page.contains("<img") && !page.contains("<script>hacked"));
     assert_eq!(page.matches("<script").count(), 2, "the data and the code");
     assert_eq!(page.matches("</script").count(), 2);
@@ -64,7 +69,7 @@ fn names_are_text_of_the_page() {
 
 #[test]
 fn names_are_text_of_a_diagram() {
-    for file in drawn(Form::Mermaid) {
+    for file in drawn(TraceFormat::Mermaid) {
         assert!(!file.content.contains("%%") && !file.content.contains("$$"));
         for line in file.content.lines() {
             // Every `;` ends an entity.
@@ -80,7 +85,7 @@ fn names_are_text_of_a_diagram() {
 #[test]
 fn names_of_files_lead_nowhere() {
     let runs = [hostile(), hostile()];
-    for file in files::in_form(Form::Svg, &runs, &invocation()).expect("files") {
+    for file in files::in_form(TraceFormat::Svg, &runs, &invocation()).expect("files") {
         let harmless = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
         assert!(file.name.chars().all(harmless), "{}", file.name);
         assert!(!file.name.contains(".."));
@@ -89,7 +94,7 @@ fn names_of_files_lead_nowhere() {
 
 #[test]
 fn programs_get_names_as_they_are() {
-    for file in drawn(Form::Json) {
+    for file in drawn(TraceFormat::Json) {
         let json: serde_json::Value = serde_json::from_str(&file.content).expect("JSON");
         assert_eq!(json["model"], HOSTILE);
         assert_eq!(

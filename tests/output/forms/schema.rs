@@ -5,9 +5,9 @@ use std::io::Write;
 use std::path::Path;
 use std::process::Command;
 
+use fencepost::catalogue;
 use fencepost::check::{Conclusion, Run};
-use fencepost::report::{Form, files, json};
-use fencepost::spec::catalogue;
+use fencepost::report::{TraceFormat, files, json};
 
 use crate::runs::{checked, hostile, invocation, wandering};
 
@@ -65,7 +65,7 @@ fn long() -> impl Iterator<Item = Run> {
 #[test]
 #[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
 fn traces_are_as_their_schema_says() {
-    for file in files::in_form(Form::Json, &worlds(), &invocation()).expect("JSON") {
+    for file in files::in_form(TraceFormat::Json, &worlds(), &invocation()).expect("JSON") {
         assert_eq!(
             complaints("trace.schema.json", &file.content),
             "",

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use fencepost::property::Property;
-use fencepost::spec::{Fencing, Model};
-use fencepost::trace::Trace;
-use fencepost::trace::timeline::{Style, draw};
+use fencepost_loader::{Fencing, Model};
+use fencepost_semantics::property::Property;
+use fencepost_trace::Trace;
+use fencepost_trace::timeline::{Style, draw};
 use proptest::prelude::*;
 
 use super::worlds::*;

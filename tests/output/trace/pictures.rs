@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use fencepost::property::Property;
 use fencepost::schedule::ScheduleFile;
-use fencepost::spec::Fencing;
-use fencepost::trace::{Trace, svg};
-use fencepost::world::Observation;
+use fencepost_loader::Fencing;
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::property::Property;
+use fencepost_trace::{Trace, svg};
 
 use super::worlds::*;
 

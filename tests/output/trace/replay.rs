@@ -1,9 +1,9 @@
 //! Replayed paths: times, tokens, values, and events in words.
 
-use fencepost::property::Property;
-use fencepost::spec::{Fencing, Model};
-use fencepost::trace::{Trace, describe_event, describe_node, timeline};
-use fencepost::world::Event;
+use fencepost_loader::{Fencing, Model};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::property::Property;
+use fencepost_trace::{Trace, describe_event, describe_node, timeline};
 
 use super::worlds::*;
 

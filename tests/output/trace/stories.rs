@@ -1,9 +1,10 @@
 //! The cheapest violation of every property, drawn and told. The snapshots are read line by line.
 
-use fencepost::property::Property::{self, *};
-use fencepost::spec::{Fencing, Model};
-use fencepost::trace::timeline::{Style, draw};
-use fencepost::trace::words::explain;
+use fencepost_loader::{Fencing, Model};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::property::Property::*;
+use fencepost_trace::explanation::explain;
+use fencepost_trace::timeline::{Style, draw};
 
 use super::truth;
 use super::worlds::*;

@@ -1,11 +1,11 @@
 //! What a story says, held against the path that it tells: each clause with a tick is looked up among what
 //! was seen in that tick. A clause that nobody here knows is a failure, so that none goes unchecked.
 
-use fencepost::language::program::Machine;
 use std::collections::BTreeSet;
 
-use fencepost::trace::{Step, Trace};
-use fencepost::world::{Answered, Event, Observation};
+use fencepost_language::program::Machine;
+use fencepost_semantics::interpreter::{Event, Observation, Response};
+use fencepost_trace::{Step, Trace};
 
 /// Checks every clause of the story that is about one client and one tick; how many those were.
 pub(crate) fn check(trace: &Trace, story: &str) -> usize {
@@ -82,7 +82,7 @@ fn is_true(trace: &Trace, client: u8, clause: &str, tick: u64) -> bool {
     let steps = || trace.steps.iter().filter(|step| step.tick == tick);
     let is_own = |thread: u8| trace.program().client_of(thread) == client;
     let seen = |of: &dyn Fn(&Observation) -> bool| steps().any(|step| step.seen.iter().any(of));
-    let called = |name: Option<&str>, answers: &[Answered]| {
+    let called = |name: Option<&str>, answers: &[Response]| {
         seen(&|seen| match seen {
             Observation::Called {
                 thread,
@@ -103,10 +103,10 @@ fn is_true(trace: &Trace, client: u8, clause: &str, tick: u64) -> bool {
     let is_lost =
         || seen(&|seen| matches!(seen, Observation::Lost { thread, .. } if is_own(*thread)));
     let any = [
-        Answered::Yes,
-        Answered::No,
-        Answered::Silence,
-        Answered::Later,
+        Response::Yes,
+        Response::No,
+        Response::Silence,
+        Response::Later,
     ];
     let (verb, rest) = clause.split_once(' ').unwrap_or((clause, ""));
     match (verb, rest) {
@@ -129,10 +129,10 @@ fn is_true(trace: &Trace, client: u8, clause: &str, tick: u64) -> bool {
             seen(&|seen| matches!(seen, Observation::Dropped(who, _) if *who == client))
         }
         ("was", "denied the lock") => {
-            called(None, &[Answered::No]) || is_lost() && called(None, &[Answered::Yes])
+            called(None, &[Response::No]) || is_lost() && called(None, &[Response::Yes])
         }
         ("had", "no answer when it asked for the lock") => {
-            is_lost() || called(None, &[Answered::Silence])
+            is_lost() || called(None, &[Response::Silence])
         }
         ("was", rest) if rest.starts_with("promised the lock") => {
             seen(&|seen| matches!(seen, Observation::Granted { client: who, .. } if *who == client))
@@ -147,17 +147,17 @@ fn is_true(trace: &Trace, client: u8, clause: &str, tick: u64) -> bool {
             seen(&|seen| matches!(seen, Observation::WriteRefused(thread, _) if is_own(*thread)))
         }
         ("was", rest) if rest.starts_with("refused ") => {
-            called(rest.strip_prefix("refused "), &[Answered::No])
+            called(rest.strip_prefix("refused "), &[Response::No])
         }
-        ("called", name) => called(Some(name), &[Answered::Yes, Answered::Later]),
+        ("called", name) => called(Some(name), &[Response::Yes, Response::Later]),
         ("had", "its write take effect") => {
             seen(&|seen| matches!(seen, Observation::Wrote { thread, .. } if is_own(*thread)))
         }
         ("had", rest) if rest.starts_with("no answer to ") => {
-            is_lost() || called(rest.strip_prefix("no answer to "), &[Answered::Silence])
+            is_lost() || called(rest.strip_prefix("no answer to "), &[Response::Silence])
         }
         ("had", rest) if rest.ends_with(" answered") => {
-            called(rest.strip_suffix(" answered"), &[Answered::Yes])
+            called(rest.strip_suffix(" answered"), &[Response::Yes])
         }
         ("sent", name) => seen(&|seen| match seen {
             Observation::Sent {
@@ -179,8 +179,8 @@ fn is_true(trace: &Trace, client: u8, clause: &str, tick: u64) -> bool {
         ("renewed", "its lease") => {
             seen(&|seen| matches!(seen, Observation::Granted { client: who, .. } if *who == client))
         }
-        ("raised", "the bar") => called(Some("seal"), &[Answered::Yes]),
-        ("could", "not raise the bar") => called(Some("seal"), &[Answered::No, Answered::Silence]),
+        ("raised", "the bar") => called(Some("seal"), &[Response::Yes]),
+        ("could", "not raise the bar") => called(Some("seal"), &[Response::No, Response::Silence]),
         ("learned" | "asked", _) => called(None, &any),
         ("saw", "on its clock") => {
             seen(&|seen| matches!(seen, Observation::LookedAtTimer(thread, _) if is_own(*thread)))

@@ -1,11 +1,12 @@
 //! Who is cut off, whose messages are lost, and who is promised the lock by some servers only: what a timeline and
 //! a story say of it, and what they do not.
 
-use fencepost::property::Property::{self, *};
-use fencepost::spec::Model;
-use fencepost::trace::timeline::{Style, draw};
-use fencepost::trace::words::explain;
-use fencepost::trace::{Trace, describe_event, svg};
+use fencepost_loader::Model;
+use fencepost_semantics::property::Property;
+use fencepost_semantics::property::Property::*;
+use fencepost_trace::explanation::explain;
+use fencepost_trace::timeline::{Style, draw};
+use fencepost_trace::{Trace, describe_event, svg};
 
 use super::truth;
 use super::worlds::*;

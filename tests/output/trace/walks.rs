@@ -1,11 +1,12 @@
 //! Whatever happens, in whatever model: nothing panics, nothing is too wide, every picture is XML.
 
-use fencepost::spec::Model;
-use fencepost::trace::timeline::{Style, draw};
-use fencepost::trace::words::explain;
-use fencepost::trace::{Trace, describe_event, describe_node, svg};
-use proptest::prelude::*;
 use std::sync::Arc;
+
+use fencepost_loader::Model;
+use fencepost_trace::explanation::explain;
+use fencepost_trace::timeline::{Style, draw};
+use fencepost_trace::{Trace, describe_event, describe_node, svg};
+use proptest::prelude::*;
 use textwrap::core::display_width;
 
 use super::truth;

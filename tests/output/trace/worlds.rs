@@ -1,10 +1,11 @@
 //! Small models, and the paths that a search finds in them.
 
-use fencepost::property::Property;
-use fencepost::search::{self, Counterexample, Fast, Limits};
-use fencepost::spec::{Fencing, Model, Override, catalogue};
-use fencepost::trace::Trace;
-use fencepost::world::{Checked, Event};
+use fencepost::catalogue;
+use fencepost_loader::{Fencing, Model, Override};
+use fencepost_search::{Counterexample, Fast, Limits};
+use fencepost_semantics::interpreter::{Event, Product};
+use fencepost_semantics::property::Property;
+use fencepost_trace::Trace;
 
 pub(crate) use crate::common::{checked, model, study_guide, study_guide_with};
 
@@ -77,7 +78,7 @@ pub(crate) fn without_expiry() -> Model {
 /// The cheapest path that violates the property.
 pub(crate) fn counterexample(model: &Model, property: Property) -> Option<Counterexample> {
     let asked = [property].into_iter().collect();
-    let outcome = search::explore(&Fast::default(), model, asked, &Limits::default());
+    let outcome = fencepost_search::explore(&Fast::default(), model, asked, &Limits::default());
     outcome
         .expect("the model makes no mistake")
         .violations
@@ -91,7 +92,7 @@ pub(crate) fn violation(model: &Model, property: Property) -> Trace {
 }
 
 /// The path on which these numbers choose among the events of every state.
-pub(crate) fn walk(model: &Checked, choices: &[u8]) -> Vec<Event> {
+pub(crate) fn walk(model: &Product, choices: &[u8]) -> Vec<Event> {
     let mut node = model.initial();
     let mut events = Vec::new();
     for choice in choices {

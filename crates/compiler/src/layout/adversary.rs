@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{Machine, PauseOf};
-use fencepost_semantics::rules::Meaning;
+use fencepost_language::program::{Machine, PauseTarget};
+use fencepost_semantics::next_state::SlotType;
 
 use super::{Belongs, Lay, MachineSlots, PauseSlots};
 use crate::parted::PartitionSlots;
 
 impl Lay<'_> {
     pub(super) fn pauses(&mut self) {
-        let mut targets: BTreeMap<PauseOf, Vec<usize>> = BTreeMap::new();
+        let mut targets: BTreeMap<PauseTarget, Vec<usize>> = BTreeMap::new();
         for (number, rule) in self.program.adversary.pauses.iter().enumerate() {
             if rule.count == Some(0) {
                 continue;
@@ -34,7 +34,7 @@ impl Lay<'_> {
                 format!("{name} is paused"),
                 most,
                 belongs,
-                Meaning::Plain,
+                SlotType::Plain,
                 0,
             );
             self.layout.pauses.push(PauseSlots {
@@ -61,7 +61,7 @@ impl Lay<'_> {
             if !crashes.is_empty() {
                 let (name, belongs) = self.machine_name(of);
                 let name = format!("{name} is down");
-                let slot = self.slot(name, 1, belongs, Meaning::Plain, 0);
+                let slot = self.slot(name, 1, belongs, SlotType::Plain, 0);
                 self.layout.downs.insert(of, slot);
             }
             self.layout.machines.push(MachineSlots {
@@ -79,12 +79,12 @@ impl Lay<'_> {
         let mut cut_off = BTreeMap::new();
         for of in &rule.of {
             let (name, belongs) = self.machine_name(*of);
-            let slot = self.slot(format!("{name} is cut off"), 1, belongs, Meaning::Plain, 0);
+            let slot = self.slot(format!("{name} is cut off"), 1, belongs, SlotType::Plain, 0);
             cut_off.insert(*of, slot);
         }
         let length = rule.length.unwrap_or(0);
         let name = "the network is parted".into();
-        let lasts = self.slot(name, 1 + length, Belongs::default(), Meaning::Plain, 0);
+        let lasts = self.slot(name, 1 + length, Belongs::default(), SlotType::Plain, 0);
         self.layout.partition = Some(PartitionSlots {
             lasts,
             length,
@@ -117,10 +117,10 @@ impl Lay<'_> {
         }
     }
 
-    pub(super) fn pause_name(&self, of: PauseOf) -> (String, Belongs) {
+    pub(super) fn pause_name(&self, of: PauseTarget) -> (String, Belongs) {
         match of {
-            PauseOf::Node(node) => self.node_name(node),
-            PauseOf::Thread(thread) => {
+            PauseTarget::Node(node) => self.node_name(node),
+            PauseTarget::Thread(thread) => {
                 let client = self.program.threads[usize::from(thread)].client;
                 (self.program.thread_name(thread), Belongs::client(client))
             }
@@ -164,6 +164,6 @@ impl Lay<'_> {
 
     pub(crate) fn budget(&mut self, name: &str, bound: Option<u16>) -> Option<u16> {
         let most = bound.filter(|bound| *bound > 0)?;
-        Some(self.slot(name.into(), most, Belongs::default(), Meaning::Plain, most))
+        Some(self.slot(name.into(), most, Belongs::default(), SlotType::Plain, most))
     }
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::clocks::ClockOf;
+use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Code, Domain, Expr, Line, Machine, PathStep, Pc, Place, Program,
+    Code, Domain, Expr, Instruction, Machine, PathStep, Pc, Place, Program,
 };
-use fencepost_semantics::rules::Meaning;
+use fencepost_semantics::next_state::SlotType;
 
 use super::{
     Belief, Belongs, CALL_NONE, CALL_WAITS, CallSlots, Lay, NoticeSlots, ThreadSlots,
@@ -20,7 +20,7 @@ impl Lay<'_> {
         for (number, node) in (0u8..).zip(&self.program.nodes) {
             let belongs = self.belongs_to_node(number);
             let mut variables = Vec::new();
-            self.runs_on(ClockOf::Node(number));
+            self.runs_on(ClockOwner::Node(number));
             for variable in &node.state {
                 let name = format!("{}.{}", node.name, variable.name);
                 variables.push(self.variable(&name, variable, belongs, false)?);
@@ -33,7 +33,7 @@ impl Lay<'_> {
                 &self.program.kinds[usize::from(client.kind)],
             );
             let mut variables = Vec::new();
-            self.runs_on(ClockOf::Node(client.node));
+            self.runs_on(ClockOwner::Node(client.node));
             for variable in &kind.state {
                 let name = format!("{}.{}", client.name, variable.name);
                 variables.push(self.variable(&name, variable, belongs, false)?);
@@ -73,17 +73,17 @@ impl Lay<'_> {
             format!("{name}: step"),
             most,
             belongs,
-            Meaning::Plain,
+            SlotType::Plain,
             first,
         );
-        let acted = self.slot(format!("{name}: has acted"), 1, belongs, Meaning::Plain, 0);
+        let acted = self.slot(format!("{name}: has acted"), 1, belongs, SlotType::Plain, 0);
         let left = match longest_wait(code, self.program.adversary.clocks.set_back())? {
             0 => None,
             most => {
                 let first = if stopped { 0 } else { code.waits_first() };
                 let name = format!("{name}: waits");
                 let most = self.longest(most);
-                let left = self.slot(name, most, belongs, Meaning::Plain, first);
+                let left = self.slot(name, most, belongs, SlotType::Plain, first);
                 self.runs(left, 0, None);
                 Some(left)
             }
@@ -122,7 +122,9 @@ impl Lay<'_> {
     ) -> Result<BTreeMap<Pc, Vec<CallSlots>>, String> {
         let mut calls = BTreeMap::new();
         for (pc, line) in (0u16..).zip(&code.lines) {
-            let Line::Call(call) = line else { continue };
+            let Instruction::Call(call) = line else {
+                continue;
+            };
             let service = &self.program.services[usize::from(call.service)];
             let operation = &service.operations[usize::from(call.operation)];
             if !operation.waits || self.program.network.delay(call.service).is_some() {
@@ -138,7 +140,7 @@ impl Lay<'_> {
             for server in 0..service.servers {
                 let at = server_name(&service.name, service.servers, server, &operation.name);
                 let belongs = belongs.at(&Domain::Server(call.service), server);
-                self.runs_on(ClockOf::Server(call.service, server));
+                self.runs_on(ClockOwner::Server(call.service, server));
                 servers.push(self.call(&format!("{name}: {at}"), belongs, operation)?);
             }
             calls.insert(pc, servers);
@@ -155,12 +157,12 @@ impl Lay<'_> {
         let code = &self.program.codes[usize::from(operation.code)];
         let rests = u16::try_from(code.rests.len()).unwrap_or(u16::MAX);
         let most = CALL_WAITS + rests.saturating_sub(1);
-        let state = self.slot(name.into(), most, belongs, Meaning::Plain, CALL_NONE);
+        let state = self.slot(name.into(), most, belongs, SlotType::Plain, CALL_NONE);
         let left = match longest_wait(code, self.program.adversary.clocks.set_back())? {
             0 => None,
             most => {
                 let most = self.longest(most);
-                let left = self.slot(format!("{name} waits"), most, belongs, Meaning::Plain, 0);
+                let left = self.slot(format!("{name} waits"), most, belongs, SlotType::Plain, 0);
                 self.runs(left, 0, None);
                 Some(left)
             }
@@ -186,7 +188,7 @@ impl Lay<'_> {
             let name = format!("{}: {}", client.name, known.name);
             let belongs = Belongs::client(number);
             let most = if within > 0 { 2 + within } else { 1 };
-            let state = self.slot(name.clone(), most, belongs, Meaning::Plain, 0);
+            let state = self.slot(name.clone(), most, belongs, SlotType::Plain, 0);
             let value = match &known.value {
                 Some(ty) => {
                     let ty = optional(ty);
@@ -210,7 +212,7 @@ impl Lay<'_> {
         let mut timers: BTreeMap<u8, Vec<u16>> = BTreeMap::new();
         for (code, thread) in codes_of_client(self.program, number) {
             for line in &self.program.codes[usize::from(code)].lines {
-                if let Line::Hold {
+                if let Instruction::Hold {
                     lock,
                     while_: Some(place),
                     ..
@@ -231,7 +233,7 @@ impl Lay<'_> {
                 self.program.locks[usize::from(lock)].name
             );
             let most = u16::try_from(timers.len()).unwrap_or(u16::MAX);
-            let slot = self.slot(name, most, Belongs::client(number), Meaning::Plain, 0);
+            let slot = self.slot(name, most, Belongs::client(number), SlotType::Plain, 0);
             self.layout.beliefs.push(Belief {
                 client: number,
                 lock,
@@ -284,11 +286,11 @@ impl Lay<'_> {
 
 fn can_stop(program: &Program, number: u8) -> bool {
     let thread = &program.threads[usize::from(number)];
-    let stops = |line: &Line| matches!(line, Line::Stop | Line::End);
+    let stops = |line: &Instruction| matches!(line, Instruction::Stop | Instruction::End);
     let code = &program.codes[usize::from(thread.code)];
     let client = &program.clients[usize::from(thread.client)];
     let kind = &program.kinds[usize::from(client.kind)];
-    let is_stopped = |line: &Line| *line == Line::StopThread(thread.number);
+    let is_stopped = |line: &Instruction| *line == Instruction::StopThread(thread.number);
     program.adversary.can_be_down(Machine::Node(client.node))
         || kind
             .threads

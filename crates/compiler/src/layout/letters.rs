@@ -1,8 +1,10 @@
 //! Messages that travel, as slots: for each link as many as there can be under way on it.
 
-use fencepost_language::clocks::ClockOf;
-use fencepost_language::program::{Domain, Line, Link, Machine, Operation, Program, ThreadId};
-use fencepost_semantics::rules::Meaning;
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{
+    Domain, Instruction, Link, Machine, Operation, Program, ThreadId,
+};
+use fencepost_semantics::next_state::SlotType;
 
 use super::{
     Belongs, Lay, Layout, LetterSlots, LinkSlots, OperationSlots, Var, empty, longest_wait,
@@ -94,8 +96,8 @@ impl Layout {
 /// The operations of a link's service that are asked for on it: by its thread itself, by its client's handlers, or
 /// by operations of the server that sends on it.
 fn is_asked_for(program: &Program, link: &Link, operation: u8) -> bool {
-    let asks = |line: &Line| {
-        matches!(line, Line::Call(call) | Line::Send(call)
+    let asks = |line: &Instruction| {
+        matches!(line, Instruction::Call(call) | Instruction::Send(call)
             if (call.service, call.operation) == (link.service, operation))
     };
     if let Some((service, _)) = link.from.server {
@@ -131,7 +133,7 @@ impl Lay<'_> {
                 format!("{name}: something has to arrive"),
                 1,
                 belongs,
-                Meaning::Plain,
+                SlotType::Plain,
                 0,
             );
             let letters = first..self.layout.letters.len();
@@ -182,14 +184,14 @@ impl Lay<'_> {
         }
         let delay = program.network.delay(link.service);
         let most = delay.map_or(0, |delay| delay.most);
-        let stage = self.slot(name.into(), next - 1, belongs, Meaning::Plain, LETTER_NONE);
-        let left = self.slot(format!("{name}: left"), most, belongs, Meaning::Plain, 0);
-        let at_server = ClockOf::Server(link.service, link.server);
-        let at_sender = ClockOf::Node(program.node_of(link.from.thread));
+        let stage = self.slot(name.into(), next - 1, belongs, SlotType::Plain, LETTER_NONE);
+        let left = self.slot(format!("{name}: left"), most, belongs, SlotType::Plain, 0);
+        let at_server = ClockOwner::Server(link.service, link.server);
+        let at_sender = ClockOwner::Node(program.node_of(link.from.thread));
         self.runs_on(at_server);
         let waits = (longest > 0).then(|| {
             let most = self.longest(longest);
-            self.slot(format!("{name}: waits"), most, belongs, Meaning::Plain, 0)
+            self.slot(format!("{name}: waits"), most, belongs, SlotType::Plain, 0)
         });
         waits.into_iter().for_each(|slot| self.runs(slot, 0, None));
         let doubles = program.adversary.doubles(link.service) != Some(0);
@@ -197,12 +199,12 @@ impl Lay<'_> {
             format!("{name}: who waits"),
             if doubles { COPY } else { LAST },
             belongs,
-            Meaning::Plain,
+            SlotType::Plain,
             UNWANTED,
         );
         let turn = self.most_turns(link).map(|most| {
             let name = format!("{name}: turn");
-            self.slot(name, most, belongs, Meaning::Plain, 0)
+            self.slot(name, most, belongs, SlotType::Plain, 0)
         });
         let mut operations = Vec::new();
         for (operation, stage) in asked.into_iter().zip(stages) {

@@ -1,7 +1,7 @@
 //! What people call a slot.
 
 use fencepost_language::program::{Domain, Type};
-use fencepost_semantics::rules::Meaning;
+use fencepost_semantics::next_state::SlotType;
 
 use super::{Belongs, Lay, Timed};
 use crate::shape::MOST_RAISED;
@@ -18,7 +18,7 @@ impl Lay<'_> {
                         format!("left of {name}"),
                         *longest,
                         belongs,
-                        Meaning::Plain,
+                        SlotType::Plain,
                         0,
                     );
                     self.layout.timed.push(Timed::Grant { to: left - 1, left });
@@ -28,7 +28,7 @@ impl Lay<'_> {
             (_, Shape::Clients(_)) => {
                 let most =
                     u16::try_from((1u32 << self.program.clients.len()) - 1).unwrap_or(u16::MAX);
-                self.slot(name.into(), most, belongs, Meaning::Clients, 0);
+                self.slot(name.into(), most, belongs, SlotType::Clients, 0);
             }
             (
                 Type::Queue(ty, _) | Type::Set(ty, _),
@@ -38,7 +38,7 @@ impl Lay<'_> {
                     format!("length of {name}"),
                     *most,
                     belongs,
-                    Meaning::Plain,
+                    SlotType::Plain,
                     0,
                 );
                 for at in 1..=*most {
@@ -47,7 +47,7 @@ impl Lay<'_> {
             }
             (Type::Record(types), Shape::Record { none, fields }) => {
                 if *none {
-                    self.slot(format!("{name} is there"), 1, belongs, Meaning::Plain, 0);
+                    self.slot(format!("{name} is there"), 1, belongs, SlotType::Plain, 0);
                 }
                 for ((field, ty), shape) in types.iter().zip(fields) {
                     self.name_slots(&format!("{name}.{field}"), ty, shape, belongs);
@@ -67,7 +67,7 @@ impl Lay<'_> {
     pub(super) fn name_scalar(&mut self, name: &str, scalar: &Scalar, belongs: Belongs) {
         // What is raised in a step is higher than what can stand in a state.
         let most = match scalar.meaning {
-            Meaning::Rank(..) => scalar.most() - MOST_RAISED,
+            SlotType::Rank(..) => scalar.most() - MOST_RAISED,
             _ => scalar.most(),
         };
         let at = self.slot(name.into(), most, belongs, scalar.meaning, 0);

@@ -1,6 +1,6 @@
 //! What is written when the beginning is settled.
 
-use fencepost_language::beginning::Home;
+use fencepost_language::initial_state::VariableOwner;
 
 use super::Walk;
 use crate::known::{Known, only};
@@ -22,7 +22,7 @@ impl Walk<'_> {
     }
 
     /// Variables begin with any of their values.
-    pub(super) fn settles(&mut self, variables: &[(Home, usize)], known: &mut Known) {
+    pub(super) fn settles(&mut self, variables: &[(VariableOwner, usize)], known: &mut Known) {
         for (home, at) in variables {
             for slot in self.world.layout.variable_of(*home, *at).slots() {
                 self.write(slot, None, known);

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{Answer, Lost, Machine, Pc};
-use fencepost_semantics::world::observation::Observation;
+use fencepost_language::program::{LossKind, Machine, Pc, ReplyMode};
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::{DEEP, Possible, Walk, join_at};
 use crate::calls::call_slots;
@@ -42,7 +42,7 @@ impl<'a> Walk<'a> {
         self.signals_reads(caller, call, known);
         let asked = (caller, call);
         let is_lossy = caller.is.server.is_none()
-            && self.loses(call.service, call.operation, Lost::Request, known);
+            && self.loses(call.service, call.operation, LossKind::Request, known);
         match &call.to {
             Whom::Servers(servers) => {
                 for server in servers {
@@ -73,7 +73,7 @@ impl<'a> Walk<'a> {
             }
         }
         if caller.is.server.is_none()
-            && self.loses(call.service, call.operation, Lost::Answer, known)
+            && self.loses(call.service, call.operation, LossKind::Answer, known)
         {
             for server in 0..call.routines.len() {
                 let server = u8::try_from(server).unwrap_or(u8::MAX);
@@ -159,7 +159,7 @@ impl<'a> Walk<'a> {
         &mut self,
         service: u8,
         operation: u8,
-        what: Lost,
+        what: LossKind,
         known: &mut Known,
     ) -> bool {
         let world = self.world;
@@ -360,7 +360,7 @@ impl<'a> Walk<'a> {
     pub(super) fn answers(&mut self, call: &CallOp, known: &mut Known) {
         for place in &call.into {
             let possible = match call.answer {
-                Answer::YesNo => Some(vec![Val::NO, Val::yes_no(true)]),
+                ReplyMode::YesNo => Some(vec![Val::NO, Val::yes_no(true)]),
                 _ => None,
             };
             self.store(place, possible, known);

@@ -1,7 +1,7 @@
 //! What crashes and restarts read and write.
 
 use fencepost_language::program::{Machine, Variable};
-use fencepost_semantics::world::observation::Observation;
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::Walk;
 use crate::crash::{calls_at, pauses_of_node};

@@ -1,7 +1,9 @@
 //! What single lines read and write.
 
 use fencepost_language::program::Machine;
-use fencepost_semantics::world::observation::{By, From, Observation, Shown};
+use fencepost_semantics::interpreter::observation::{
+    ClearedBy, Observation, ObservedValue, Provenance,
+};
 
 use super::{Possible, Walk};
 use crate::code::{Addr, Basis, DataAt, Op, Routine};
@@ -76,7 +78,7 @@ impl<'a> Walk<'a> {
                     self.term(term, known);
                 }
                 let thread = self.world.thread_of(routine);
-                let from = From::LastRead;
+                let from = Provenance::LastRead;
                 let wrote = |data| Observation::Wrote { thread, data, from };
                 self.each_data(data, known, &wrote, false);
             }
@@ -102,17 +104,23 @@ impl<'a> Walk<'a> {
             Op::Drop(lock) => self.drops(routine, *lock, known),
             Op::ServeLast(data) => {
                 let thread = self.world.thread_of(routine);
-                self.see(&Observation::Served(thread, *data, From::LastRead), known);
+                self.see(
+                    &Observation::Served(thread, *data, Provenance::LastRead),
+                    known,
+                );
             }
             Op::ServeCopy(term, data) => {
                 self.term(term, known);
                 let thread = self.world.thread_of(routine);
-                self.may_see(&Observation::Served(thread, *data, From::Kept(true)), known);
+                self.may_see(
+                    &Observation::Served(thread, *data, Provenance::Kept(true)),
+                    known,
+                );
             }
             Op::Effect(effect, job, _) => {
                 job.as_ref().map(|term| self.term(term, known));
                 let thread = self.world.thread_of(routine);
-                let (effect, job) = (*effect, Shown::Id(1));
+                let (effect, job) = (*effect, ObservedValue::Id(1));
                 self.may_see(
                     &Observation::Effect {
                         thread,
@@ -335,9 +343,9 @@ impl<'a> Walk<'a> {
         let is_sure = places.len() == 1;
         let caller = routine.is.operation.and(routine.is.client);
         let by = match caller {
-            _ if revokes => By::Contract,
-            Some(caller) => By::Client(caller),
-            None => By::Nobody,
+            _ if revokes => ClearedBy::Contract,
+            Some(caller) => ClearedBy::Client(caller),
+            None => ClearedBy::Nobody,
         };
         for (at, lock) in places {
             self.read(at, known);

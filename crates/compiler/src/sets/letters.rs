@@ -1,8 +1,8 @@
 //! What messages read and write. How many are under way is not followed: whatever happens on a link can
 //! touch all of it.
 
-use fencepost_language::program::{Lost, Machine, Pc, Sender};
-use fencepost_semantics::world::observation::{Observation, Values};
+use fencepost_language::program::{LossKind, Machine, Pc, Sender};
+use fencepost_semantics::interpreter::observation::{Observation, Values};
 
 use super::super::code::CallOp;
 use super::super::known::Known;
@@ -75,12 +75,13 @@ impl Walk<'_> {
         self.touches_link(slots.link, known);
         for (operation, routine) in (0u8..).zip(&world.letters[letter]) {
             let Some(number) = routine else { continue };
-            if self.loses(link.service, operation, Lost::Nothing, known) {
+            if self.loses(link.service, operation, LossKind::Nothing, known) {
                 self.doubles(slots.link, known);
             }
-            for what in [Lost::Request, Lost::Answer] {
+            for what in [LossKind::Request, LossKind::Answer] {
                 if self.loses(link.service, operation, what, known) {
-                    let (thread, server, answer) = (slots.id, link.server, what == Lost::Answer);
+                    let (thread, server, answer) =
+                        (slots.id, link.server, what == LossKind::Answer);
                     let lost = Observation::Lost {
                         thread,
                         server,

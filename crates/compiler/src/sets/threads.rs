@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{Lost, Machine, Pc};
-use fencepost_semantics::world::observation::Observation;
+use fencepost_language::program::{LossKind, Machine, Pc};
+use fencepost_semantics::interpreter::observation::Observation;
 
 use super::{Walk, join_at, world_client};
 use crate::calls::call_slots;
@@ -43,7 +43,7 @@ impl<'a> Walk<'a> {
             self.is_cut_off(machine, world.program.home(thread), known);
         }
         if let (Some((service, _)), Some(operation)) = (routine.is.server, routine.is.operation) {
-            self.loses(service, operation, Lost::Answer, known);
+            self.loses(service, operation, LossKind::Answer, known);
         }
         if let Some(slots) = call_slots(world, routine.is) {
             self.may_note(slots, known);

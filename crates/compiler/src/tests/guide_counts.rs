@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use fencepost_semantics::naive::{Walked, walk};
+use fencepost_semantics::naive::{SearchSummary, walk};
+use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::rules::Rules;
-use fencepost_test_support::guide::{Fencing, program};
+use fencepost_test_support::study_guide::{Fencing, program};
 
 use crate::{Compiled, Options};
 
-fn walked(servers: u8, fencing: Fencing, options: Options) -> (Compiled, Walked) {
+fn walked(servers: u8, fencing: Fencing, options: Options) -> (Compiled, SearchSummary) {
     let program = Arc::new(program(2, servers, 10, fencing));
     let compiled = Compiled::new(&program, six(), options).expect("it compiles");
     let walked = walk(&compiled, 1_000_000).expect("no error of the model");

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_semantics::naive::{rename, transitions};
+use fencepost_semantics::next_state::{NextState, TransitionLabel};
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::rules::{Kind, Rules};
-use fencepost_test_support::dice::{Dice, seeds};
-use fencepost_test_support::guide;
-use fencepost_test_support::random::{program, show};
+use fencepost_test_support::random_program::{program, show};
+use fencepost_test_support::rng::{Rng, seeds};
+use fencepost_test_support::study_guide;
 
 use crate::{Compiled, Options};
 
@@ -18,7 +18,7 @@ fn all() -> PropertySet {
 }
 
 /// The first states of a world; what is an error of the model has no successors.
-fn some_states(rules: &dyn Rules, most: usize) -> Vec<Vec<u16>> {
+fn some_states(rules: &dyn NextState, most: usize) -> Vec<Vec<u16>> {
     let mut initial = rules.initial();
     rename(rules, &mut initial);
     let mut known = HashSet::from([initial.clone()]);
@@ -38,9 +38,9 @@ fn some_states(rules: &dyn Rules, most: usize) -> Vec<Vec<u16>> {
     states
 }
 
-type Fired = Result<Vec<(Kind, Vec<u16>)>, String>;
+type Fired = Result<Vec<(TransitionLabel, Vec<u16>)>, String>;
 
-fn fire(rules: &dyn Rules, group: usize, state: &[u16]) -> Fired {
+fn fire(rules: &dyn NextState, group: usize, state: &[u16]) -> Fired {
     let mut all = Vec::new();
     rules.fire(group, state, &mut |kind, after| {
         all.push((kind, after.to_vec()));
@@ -49,7 +49,7 @@ fn fire(rules: &dyn Rules, group: usize, state: &[u16]) -> Fired {
 }
 
 /// The state, with what is not in the set taken from another.
-fn mixed(rules: &dyn Rules, state: &[u16], other: &[u16], kept: &[u16]) -> Vec<u16> {
+fn mixed(rules: &dyn NextState, state: &[u16], other: &[u16], kept: &[u16]) -> Vec<u16> {
     let mut mixed = other.to_vec();
     for slot in kept {
         mixed[usize::from(*slot)] = state[usize::from(*slot)];
@@ -59,7 +59,7 @@ fn mixed(rules: &dyn Rules, state: &[u16], other: &[u16], kept: &[u16]) -> Vec<u
 }
 
 /// What is wrong with a group in two states that agree in what it reads.
-fn wrong(rules: &dyn Rules, group: usize, state: &[u16], mixed: &[u16]) -> Option<String> {
+fn wrong(rules: &dyn NextState, group: usize, state: &[u16], mixed: &[u16]) -> Option<String> {
     let known = &rules.groups()[group];
     let (one, other) = (fire(rules, group, state), fire(rules, group, mixed));
     let (one, other) = match (one, other) {
@@ -67,8 +67,9 @@ fn wrong(rules: &dyn Rules, group: usize, state: &[u16], mixed: &[u16]) -> Optio
         (Err(_), Err(_)) => return None,
         (one, other) => return Some(format!("{one:?} or {other:?}")),
     };
-    let kinds =
-        |fired: &[(Kind, Vec<u16>)]| fired.iter().map(|(kind, _)| *kind).collect::<Vec<_>>();
+    let kinds = |fired: &[(TransitionLabel, Vec<u16>)]| {
+        fired.iter().map(|(kind, _)| *kind).collect::<Vec<_>>()
+    };
     if kinds(&one) != kinds(&other) {
         return Some(format!("kinds {:?} or {:?}", kinds(&one), kinds(&other)));
     }
@@ -93,7 +94,7 @@ fn wrong(rules: &dyn Rules, group: usize, state: &[u16], mixed: &[u16]) -> Optio
 }
 
 /// Holds every group of a world against what it says of itself.
-fn check(rules: &dyn Rules, dice: &mut Dice, most: usize) -> Result<usize, String> {
+fn check(rules: &dyn NextState, dice: &mut Rng, most: usize) -> Result<usize, String> {
     let states = some_states(rules, most);
     for state in &states {
         let mut state = state.clone();
@@ -145,18 +146,18 @@ fn compile(program: &Arc<Program>, options: Options) -> Compiled {
 #[test]
 fn the_study_guide_does_what_it_says() {
     for fencing in [
-        guide::Fencing::Off,
-        guide::Fencing::On,
-        guide::Fencing::Reads,
+        study_guide::Fencing::Off,
+        study_guide::Fencing::On,
+        study_guide::Fencing::Reads,
     ] {
-        let program = Arc::new(guide::program(2, 3, 4, fencing));
+        let program = Arc::new(study_guide::program(2, 3, 4, fencing));
         for merges_servers in [true, false] {
             let options = Options {
                 merges_servers,
                 ..Options::default()
             };
             let compiled = compile(&program, options);
-            check(&compiled, &mut Dice::new(1), 1_500).unwrap_or_else(|wrong| panic!("{wrong}"));
+            check(&compiled, &mut Rng::new(1), 1_500).unwrap_or_else(|wrong| panic!("{wrong}"));
         }
     }
 }
@@ -175,7 +176,7 @@ fn random_programs_do_what_they_say() {
             Ok(compiled) => compiled,
             Err(wrong) => panic!("{seed}: {wrong}\n{}", show(&program)),
         };
-        states += check(&compiled, &mut Dice::new(seed), 150)
+        states += check(&compiled, &mut Rng::new(seed), 150)
             .unwrap_or_else(|wrong| panic!("{seed}: {wrong}\n{}", show(&program)));
     }
     assert!(

@@ -1,7 +1,7 @@
 //! The compiler against the interpreter, on random programs.
 
-use fencepost_test_support::dice::seeds;
-use fencepost_test_support::random::each;
+use fencepost_test_support::random_program::each;
+use fencepost_test_support::rng::seeds;
 
 use crate::lockstep::{all, lockstep, whole};
 

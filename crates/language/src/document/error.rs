@@ -8,7 +8,7 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 
-use super::text::{Place, Text, harmless};
+use super::text::{Location, SourceText, harmless};
 
 /// A mistake in a model file, in an override, or in the name of a model.
 ///
@@ -20,9 +20,9 @@ pub struct SpecError(Box<Mistake>);
 struct Mistake {
     title: String,
     /// Where it is wrong, and what to say beneath the underlined words.
-    spot: Option<(Place, String)>,
+    spot: Option<(Location, String)>,
     /// Another place that takes part in it.
-    context: Option<(Place, String)>,
+    context: Option<(Location, String)>,
     /// The file that cannot be shown.
     path: Option<String>,
     notes: Vec<String>,
@@ -43,20 +43,20 @@ impl SpecError {
     }
 
     /// A mistake at this place; the label, unless it is empty, goes beneath the underlined words.
-    pub fn at(place: &Place, title: impl Into<String>, label: impl Into<String>) -> SpecError {
+    pub fn at(place: &Location, title: impl Into<String>, label: impl Into<String>) -> SpecError {
         let mut error = SpecError::new(title);
         error.0.spot = Some((place.clone(), label.into()));
         error
     }
 
     /// Shows another place that takes part in the mistake.
-    pub fn beside(mut self, place: &Place, label: impl Into<String>) -> SpecError {
+    pub fn beside(mut self, place: &Location, label: impl Into<String>) -> SpecError {
         self.0.context = Some((place.clone(), label.into()));
         self
     }
 
     /// Points first at what was set: the place in the file is wrong only since then.
-    pub fn because_of(mut self, set: &Place) -> SpecError {
+    pub fn because_of(mut self, set: &Location) -> SpecError {
         if let Some((place, label)) = &self.0.spot
             && !place.is_argument()
         {
@@ -181,16 +181,19 @@ fn arrows(rendered: &str) -> String {
 }
 
 fn annotation(
-    spot: &Option<(Place, String)>,
+    spot: &Option<(Location, String)>,
     kind: AnnotationKind,
-) -> Option<(&Arc<Text>, Annotation<'_>)> {
+) -> Option<(&Arc<SourceText>, Annotation<'_>)> {
     let (place, label) = spot.as_ref()?;
     let annotation = kind.span(place.span());
     let label = Some(shown(label)).filter(|label| !label.is_empty());
     Some((place.text(), annotation.label(label)))
 }
 
-fn snippet<'a>(text: &Text, annotations: impl IntoIterator<Item = Annotation<'a>>) -> Element<'a> {
+fn snippet<'a>(
+    text: &SourceText,
+    annotations: impl IntoIterator<Item = Annotation<'a>>,
+) -> Element<'a> {
     Snippet::source(harmless(&text.content))
         .path(shown(&text.origin))
         .annotations(annotations)

@@ -5,8 +5,8 @@ use std::ops::RangeInclusive;
 use super::SpecError;
 use super::keys::{Key, names};
 use super::node::{Entry, Node, Table, Value};
-use super::text::Place;
-use super::words::{did_you_mean, listed, nearest, quoted};
+use super::text::Location;
+use super::wording::{did_you_mean, listed, nearest, quoted};
 
 /// The most bytes of what is allowed that a title repeats.
 const LONGEST_TITLE: usize = 64;
@@ -18,7 +18,7 @@ pub struct Fields<'a> {
     /// What messages call the file as a whole.
     file: &'static str,
     /// What to underline if a key is missing.
-    place: Place,
+    place: Location,
     table: &'a Table,
     allowed: Vec<Key>,
     /// For each key that is not allowed the one that was probably meant, and the mistake.
@@ -110,7 +110,7 @@ impl<'a> Fields<'a> {
     }
 
     /// What to underline where something is missing.
-    pub fn place(&self) -> &Place {
+    pub fn place(&self) -> &Location {
         &self.place
     }
 

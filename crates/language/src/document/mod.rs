@@ -11,21 +11,21 @@ pub mod client;
 mod error;
 mod errors;
 pub mod fields;
+pub mod file_kind;
 pub mod keys;
-pub mod kind;
 pub mod node;
+pub mod overrides;
 pub mod quantity;
 pub mod read;
-pub mod setting;
 pub mod text;
 pub mod toml;
-pub mod words;
+pub mod wording;
 
 pub use error::SpecError;
 pub use errors::Errors;
+pub use overrides::Override;
 pub use quantity::{NUMERIC_KEYS, Quantity};
-pub use setting::Override;
-pub use text::{Place, Text, harmless};
+pub use text::{Location, SourceText, harmless};
 
 /// The model that is meant when none is named.
 pub const DEFAULT_MODEL: &str = "study-guide";

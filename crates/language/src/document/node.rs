@@ -1,8 +1,8 @@
 //! A model file as a tree in which everything knows its place, so that a mistake can be shown where
 //! it was made, even after an override has put a word from the command line into the tree.
 
-use super::text::Place;
-use super::words::quoted;
+use super::text::Location;
+use super::wording::quoted;
 
 /// A value and where it stands.
 #[derive(Clone, Debug)]
@@ -10,7 +10,7 @@ pub struct Node {
     /// The parsed value.
     pub value: Value,
     /// Its source location.
-    pub place: Place,
+    pub place: Location,
 }
 
 /// A value as TOML knows it.
@@ -45,7 +45,7 @@ pub struct Entry {
     /// The key, unquoted.
     pub key: String,
     /// The source location of the key.
-    pub key_place: Place,
+    pub key_place: Location,
     /// The value.
     pub node: Node,
 }
@@ -187,7 +187,7 @@ impl Node {
         }
     }
 
-    /// The same value, said so late (see [`Place::layer`]).
+    /// The same value, said so late (see [`Location::layer`]).
     pub fn in_layer(self, layer: usize) -> Node {
         let value = match self.value {
             Value::List(list) => {

@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use super::SpecError;
-use super::text::{Place, Text};
+use super::text::{Location, SourceText};
 
 /// The longest file, in bytes. Far more than a person writes; it keeps a wrong path, such as that of a
 /// disk image, from filling the memory.
@@ -56,10 +56,10 @@ fn bytes(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Vec<u8
 fn not_utf8(origin: &str, what: &str, error: &std::string::FromUtf8Error) -> SpecError {
     let good = error.utf8_error().valid_up_to();
     let bytes = error.as_bytes();
-    let text = Text::file(origin, String::from_utf8_lossy(bytes));
+    let text = SourceText::file(origin, String::from_utf8_lossy(bytes));
     let byte = bytes.get(good).copied().unwrap_or_default();
     let length = char::REPLACEMENT_CHARACTER.len_utf8();
-    let place = Place::new(&text, good..good + length);
+    let place = Location::new(&text, good..good + length);
     SpecError::at(
         &place,
         format!("{what} is not UTF-8"),

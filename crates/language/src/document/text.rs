@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 /// A text that a person wrote: a model file, or one argument of the command line.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Text {
+pub struct SourceText {
     /// The path of the file, or the option of the command line.
     pub origin: String,
     /// What stands there.
@@ -14,10 +14,10 @@ pub struct Text {
     pub is_argument: bool,
 }
 
-impl Text {
+impl SourceText {
     /// The text of a file.
-    pub fn file(origin: impl Into<String>, content: impl Into<String>) -> Arc<Text> {
-        Arc::new(Text {
+    pub fn file(origin: impl Into<String>, content: impl Into<String>) -> Arc<SourceText> {
+        Arc::new(SourceText {
             origin: origin.into(),
             content: content.into(),
             is_argument: false,
@@ -25,8 +25,8 @@ impl Text {
     }
 
     /// The argument of an option.
-    pub fn argument(option: &str, content: impl Into<String>) -> Arc<Text> {
-        Arc::new(Text {
+    pub fn argument(option: &str, content: impl Into<String>) -> Arc<SourceText> {
+        Arc::new(SourceText {
             origin: option.into(),
             content: content.into(),
             is_argument: true,
@@ -36,20 +36,20 @@ impl Text {
 
 /// A span of bytes in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
-    text: Arc<Text>,
+pub struct Location {
+    text: Arc<SourceText>,
     span: Range<usize>,
     /// How late it was said: 0 in the model itself, 1 in a variant, more on the command line. Where
     /// several things contradict one another, the latest is the one to point at.
     layer: usize,
 }
 
-impl Place {
+impl Location {
     /// The span, moved so that it lies in the text and splits no character.
-    pub fn new(text: &Arc<Text>, span: Range<usize>) -> Place {
+    pub fn new(text: &Arc<SourceText>, span: Range<usize>) -> Location {
         let start = floor(&text.content, span.start);
         let end = floor(&text.content, span.end).max(start);
-        Place {
+        Location {
             text: Arc::clone(text),
             span: start..end,
             layer: 0,
@@ -57,8 +57,8 @@ impl Place {
     }
 
     /// The same place, said so late.
-    pub fn in_layer(self, layer: usize) -> Place {
-        Place { layer, ..self }
+    pub fn in_layer(self, layer: usize) -> Location {
+        Location { layer, ..self }
     }
 
     /// The override layer; later layers take precedence.
@@ -67,7 +67,7 @@ impl Place {
     }
 
     /// The source text.
-    pub fn text(&self) -> &Arc<Text> {
+    pub fn text(&self) -> &Arc<SourceText> {
         &self.text
     }
 
@@ -134,8 +134,8 @@ pub fn is_harmful(character: char) -> bool {
 mod tests {
     use super::*;
 
-    fn place(content: &str, span: Range<usize>) -> Place {
-        Place::new(&Text::file("x.toml", content), span)
+    fn place(content: &str, span: Range<usize>) -> Location {
+        Location::new(&SourceText::file("x.toml", content), span)
     }
 
     #[test]

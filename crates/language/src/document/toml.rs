@@ -7,13 +7,13 @@ use toml::de::{DeTable, DeValue, Error};
 
 use super::SpecError;
 use super::node::{Entry, Node, Table, Value};
-use super::text::{Place, Text};
+use super::text::{Location, SourceText};
 
 /// The tree of a whole model file.
 ///
 /// # Errors
 /// If the text is not TOML.
-pub fn parse(text: &Arc<Text>) -> Result<Node, SpecError> {
+pub fn parse(text: &Arc<SourceText>) -> Result<Node, SpecError> {
     let spanned = DeTable::parse(&text.content).map_err(|error| syntax(text, 0, &error))?;
     let converter = Converter { text, offset: 0 };
     Ok(converter.node(spanned.span(), DeValue::Table(spanned.into_inner())))
@@ -23,16 +23,16 @@ pub fn parse(text: &Arc<Text>) -> Result<Node, SpecError> {
 ///
 /// # Errors
 /// If it is not TOML.
-pub fn parse_value(text: &Arc<Text>, offset: usize) -> Result<Node, SpecError> {
+pub fn parse_value(text: &Arc<SourceText>, offset: usize) -> Result<Node, SpecError> {
     let spanned =
         DeValue::parse(&text.content[offset..]).map_err(|error| syntax(text, offset, &error))?;
     let converter = Converter { text, offset };
     Ok(converter.node(spanned.span(), spanned.into_inner()))
 }
 
-fn syntax(text: &Arc<Text>, offset: usize, error: &Error) -> SpecError {
+fn syntax(text: &Arc<SourceText>, offset: usize, error: &Error) -> SpecError {
     let span = error.span().unwrap_or(0..0);
-    let place = Place::new(text, span.start + offset..span.end + offset);
+    let place = Location::new(text, span.start + offset..span.end + offset);
     let help = opens_text(&text.content[..place.span().start]);
     SpecError::at(&place, "this is not TOML", error.message())
         .help(help.then_some("text of several lines, such as code, stands between `'''` and `'''`"))
@@ -50,7 +50,7 @@ fn opens_text(before: &str) -> bool {
 }
 
 struct Converter<'a> {
-    text: &'a Arc<Text>,
+    text: &'a Arc<SourceText>,
     /// Where in the text the parsed part begins.
     offset: usize,
 }
@@ -63,8 +63,8 @@ impl Converter<'_> {
         }
     }
 
-    fn place(&self, span: std::ops::Range<usize>) -> Place {
-        Place::new(self.text, span.start + self.offset..span.end + self.offset)
+    fn place(&self, span: std::ops::Range<usize>) -> Location {
+        Location::new(self.text, span.start + self.offset..span.end + self.offset)
     }
 
     fn value(&self, value: DeValue<'_>) -> Value {
@@ -107,10 +107,10 @@ mod tests {
     use super::*;
 
     fn parsed(content: &str) -> Node {
-        parse(&Text::file("x.toml", content)).unwrap()
+        parse(&SourceText::file("x.toml", content)).unwrap()
     }
 
-    fn shown<'a>(content: &'a str, place: &Place) -> &'a str {
+    fn shown<'a>(content: &'a str, place: &Location) -> &'a str {
         &content[place.span()]
     }
 

@@ -1,22 +1,22 @@
 //! Chains of binary operators with the same precedence.
 
 use super::cursor::{Cursor, Read};
-use crate::ast::{At, BinaryOp, Expr, ExprAt};
+use crate::ast::{BinaryOp, Expr, Spanned, SpannedExpr};
 use crate::limits;
 
 /// Longer chains become balanced trees, because every later pass recurses over the tree.
 const MAX_UNBALANCED: usize = 64;
 
 /// An operator and its right operand.
-type Link = (At<BinaryOp>, ExprAt);
+type Link = (Spanned<BinaryOp>, SpannedExpr);
 
 impl Cursor<'_> {
     /// Parses operands separated by these left-associative operators.
     pub(super) fn chain(
         &mut self,
         operators: &[(&str, BinaryOp)],
-        operand: fn(&mut Self) -> Read<ExprAt>,
-    ) -> Read<ExprAt> {
+        operand: fn(&mut Self) -> Read<SpannedExpr>,
+    ) -> Read<SpannedExpr> {
         let siblings = std::mem::take(&mut self.height);
         let first = operand(self)?;
         let mut links: Vec<Link> = Vec::new();
@@ -27,7 +27,7 @@ impl Cursor<'_> {
             let span = self.here();
             limits::OPERANDS.check(links.len() + 2, &span)?;
             self.advance();
-            links.push((At { node, span }, operand(self)?));
+            links.push((Spanned { node, span }, operand(self)?));
         }
         // Integer division is not associative.
         let balances = links.len() >= MAX_UNBALANCED
@@ -48,15 +48,15 @@ impl Cursor<'_> {
     }
 }
 
-fn join(left: ExprAt, (operator, right): Link) -> ExprAt {
-    At {
+fn join(left: SpannedExpr, (operator, right): Link) -> SpannedExpr {
+    Spanned {
         span: left.span.start..right.span.end,
         node: Expr::Binary(Box::new(left), operator, Box::new(right)),
     }
 }
 
 /// Groups the chain by halves, keeping its value and evaluation order.
-fn balanced(first: ExprAt, mut links: Vec<Link>) -> ExprAt {
+fn balanced(first: SpannedExpr, mut links: Vec<Link>) -> SpannedExpr {
     let mut right = links.split_off(links.len().div_ceil(2));
     let Some((middle, first_right)) = links.pop() else {
         return first;

@@ -1,9 +1,9 @@
 //! A way through the tokens of one line, and what to say where it ends.
 
 use super::token::{Piece, Token};
-use crate::ast::{At, Name, Span};
+use crate::ast::{Name, Span, Spanned};
 use crate::diagnostic::Diagnostic;
-use crate::{foreign, limits};
+use crate::{limits, syntax_hints};
 
 /// How deep expressions and blocks can lie in one another.
 pub(super) const MOST_DEPTH: usize = 64;
@@ -147,7 +147,7 @@ impl<'a> Cursor<'a> {
                     .help([format!("choose another name, for example `the-{word}`")]));
                 }
                 self.at += 1;
-                Ok(At {
+                Ok(Spanned {
                     node: word.clone(),
                     span,
                 })
@@ -183,7 +183,7 @@ impl<'a> Cursor<'a> {
             Token::Sign(":") if self.ahead(1).is_none() => {
                 "leave out the colon: what belongs to a line stands below it, deeper"
             }
-            Token::Word(word) => foreign::instead_of(word)?,
+            Token::Word(word) => syntax_hints::instead_of(word)?,
             _ => return None,
         };
         Some(way.to_string())

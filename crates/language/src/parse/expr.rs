@@ -3,8 +3,8 @@
 use super::cursor::{Cursor, Read};
 use super::token::Token;
 use crate::ast::{
-    At, BinaryOp, Call, Domain, Enough, Expr, ExprAt, Gather, Name, Pick, Span, StateWord,
-    TypeExpr, Whom,
+    Aggregate, BinaryOp, Call, CallTarget, Domain, Expr, Name, Pick, Quorum, Span, Spanned,
+    SpannedExpr, StateWord, TypeExpr,
 };
 use crate::diagnostic::Diagnostic;
 
@@ -13,7 +13,7 @@ const BEGINNING: &str = "a value: a name, a number, a call, `yes`, `no`, `nobody
 
 impl Cursor<'_> {
     /// An expression; `a if C else b` binds least.
-    pub(super) fn expr(&mut self) -> Read<ExprAt> {
+    pub(super) fn expr(&mut self) -> Read<SpannedExpr> {
         self.deeper(|line| {
             let start = line.start();
             let value = line.or()?;
@@ -30,15 +30,15 @@ impl Cursor<'_> {
     }
 
     /// An expression that is no choice: in front of `if` and the like.
-    pub(super) fn or(&mut self) -> Read<ExprAt> {
+    pub(super) fn or(&mut self) -> Read<SpannedExpr> {
         self.chain(&[("or", BinaryOp::Or)], Cursor::and)
     }
 
-    fn and(&mut self) -> Read<ExprAt> {
+    fn and(&mut self) -> Read<SpannedExpr> {
         self.chain(&[("and", BinaryOp::And)], Cursor::not)
     }
 
-    fn not(&mut self) -> Read<ExprAt> {
+    fn not(&mut self) -> Read<SpannedExpr> {
         if !self.is_at(&["not"]) {
             return self.comparison();
         }
@@ -50,7 +50,7 @@ impl Cursor<'_> {
         })
     }
 
-    fn comparison(&mut self) -> Read<ExprAt> {
+    fn comparison(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         let one = self.sum()?;
         let op_span = self.here();
@@ -101,7 +101,7 @@ impl Cursor<'_> {
     }
 
     /// `running`, `over`, `empty`, …, where nothing follows that would make it a name.
-    fn state_word(&mut self) -> Option<At<StateWord>> {
+    fn state_word(&mut self) -> Option<Spanned<StateWord>> {
         let word = match self.peek_word()? {
             "running" => StateWord::Running,
             "over" => StateWord::Over,
@@ -120,21 +120,21 @@ impl Cursor<'_> {
     }
 
     /// A sum: what stands in bounds, times, and sides of comparisons.
-    pub(super) fn sum(&mut self) -> Read<ExprAt> {
+    pub(super) fn sum(&mut self) -> Read<SpannedExpr> {
         self.chain(
             &[("+", BinaryOp::Plus), ("-", BinaryOp::Minus)],
             Cursor::product,
         )
     }
 
-    fn product(&mut self) -> Read<ExprAt> {
+    fn product(&mut self) -> Read<SpannedExpr> {
         self.chain(
             &[("*", BinaryOp::Times), ("/", BinaryOp::Over)],
             Cursor::unary,
         )
     }
 
-    fn unary(&mut self) -> Read<ExprAt> {
+    fn unary(&mut self) -> Read<SpannedExpr> {
         if !self.is_at_sign("-") {
             return self.called();
         }
@@ -147,7 +147,7 @@ impl Cursor<'_> {
     }
 
     /// A value, and if it can be a call what belongs to that.
-    fn called(&mut self) -> Read<ExprAt> {
+    fn called(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         let value = self.place()?;
         let begins_suffix = ["at", "to", "from", "within"]
@@ -164,7 +164,7 @@ impl Cursor<'_> {
 
     /// A value with its fields, indices and arguments, and nothing behind them: what is assigned to,
     /// pushed, sent.
-    pub(super) fn place(&mut self) -> Read<ExprAt> {
+    pub(super) fn place(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         let siblings = std::mem::take(&mut self.height);
         let mut value = self.primary()?;
@@ -196,7 +196,7 @@ impl Cursor<'_> {
             Some(Token::Word(word)) => {
                 let span = self.here();
                 self.advance();
-                Ok(At {
+                Ok(Spanned {
                     node: word.clone(),
                     span,
                 })
@@ -206,7 +206,7 @@ impl Cursor<'_> {
     }
 
     /// `(a, b)` of a call, or `(name: v, done: no)` of a record.
-    fn arguments(&mut self, callee: ExprAt, start: usize) -> Read<ExprAt> {
+    fn arguments(&mut self, callee: SpannedExpr, start: usize) -> Read<SpannedExpr> {
         self.expect_sign("(")?;
         let is_record = matches!(self.ahead(0), Some(Token::Word(_)))
             && matches!(self.ahead(1), Some(Token::Sign(":")));
@@ -226,7 +226,7 @@ impl Cursor<'_> {
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
     }
 
-    fn record(&mut self, callee: ExprAt, start: usize) -> Read<ExprAt> {
+    fn record(&mut self, callee: SpannedExpr, start: usize) -> Read<SpannedExpr> {
         let Expr::Name(name) = callee.node else {
             return Err(Diagnostic::new(
                 callee.span,
@@ -244,14 +244,14 @@ impl Cursor<'_> {
             }
         }
         self.expect_sign(")")?;
-        let name = At {
+        let name = Spanned {
             node: name,
             span: callee.span,
         };
         Ok(at(Expr::Record(name, fields), self.since(start)))
     }
 
-    fn primary(&mut self) -> Read<ExprAt> {
+    fn primary(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         match self.ahead(0) {
             Some(Token::Number(number)) => {
@@ -269,7 +269,7 @@ impl Cursor<'_> {
         }
     }
 
-    fn word(&mut self, word: &str, start: usize) -> Read<ExprAt> {
+    fn word(&mut self, word: &str, start: usize) -> Read<SpannedExpr> {
         let simple = match word {
             "yes" => Some(Expr::Yes),
             "no" => Some(Expr::No),
@@ -306,17 +306,17 @@ impl Cursor<'_> {
     }
 
     /// `left of t`, `version of d`, `length of q`, `highest of CALL`, …
-    fn of_word(&mut self, start: usize) -> Read<Option<ExprAt>> {
+    fn of_word(&mut self, start: usize) -> Read<Option<SpannedExpr>> {
         if self.word_ahead(1) != Some("of") {
             return Ok(None);
         }
         let gather = match self.peek_word() {
             Some("left" | "version" | "length") => None,
-            Some("highest") => Some(Gather::Highest),
-            Some("lowest") => Some(Gather::Lowest),
-            Some("count") => Some(Gather::Count),
-            Some("same") => Some(Gather::Same),
-            Some("each") => Some(Gather::Each),
+            Some("highest") => Some(Aggregate::Highest),
+            Some("lowest") => Some(Aggregate::Lowest),
+            Some("count") => Some(Aggregate::Count),
+            Some("same") => Some(Aggregate::Same),
+            Some("each") => Some(Aggregate::Each),
             _ => return Ok(None),
         };
         let word = self.peek_word();
@@ -334,11 +334,11 @@ impl Cursor<'_> {
             return Ok(Some(at(found, self.since(start))));
         };
         let inner = self.deeper(Cursor::called)?;
-        if gather == Gather::Count && matches!(inner.node, Expr::Name(_) | Expr::Index(..)) {
+        if gather == Aggregate::Count && matches!(inner.node, Expr::Name(_) | Expr::Index(..)) {
             return Ok(Some(at(Expr::LengthOf(Box::new(inner)), self.since(start))));
         }
         let mut call = into_call(inner)?;
-        call.gather = Some(At {
+        call.gather = Some(Spanned {
             node: gather,
             span: gather_span,
         });
@@ -346,7 +346,7 @@ impl Cursor<'_> {
     }
 
     /// `first of line`, `first p in line where C`, `any p in s where C`, `any server [that is up]`.
-    fn pick(&mut self, start: usize) -> Read<ExprAt> {
+    fn pick(&mut self, start: usize) -> Read<SpannedExpr> {
         let first = self.take(&["first"]);
         if !first {
             self.advance();
@@ -369,7 +369,7 @@ impl Cursor<'_> {
         } else {
             pick.over = Domain::Type(self.simple_type()?);
             if self.take(&["that"]) {
-                pick.binder = Some(At {
+                pick.binder = Some(Spanned {
                     node: THAT.to_string(),
                     span: self.here(),
                 });
@@ -387,7 +387,7 @@ impl Cursor<'_> {
     }
 
     /// `that is up`.
-    fn that_is(&mut self) -> Read<ExprAt> {
+    fn that_is(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         self.expect(&["is"])?;
         let negated = self.take(&["not"]);
@@ -414,7 +414,7 @@ impl Cursor<'_> {
     }
 
     /// `record job with name = v, done = no`.
-    fn record_with(&mut self, start: usize) -> Read<ExprAt> {
+    fn record_with(&mut self, start: usize) -> Read<SpannedExpr> {
         let name = self.name("the name of a record")?;
         let mut fields = Vec::new();
         if self.take(&["with"]) {
@@ -447,36 +447,36 @@ impl Cursor<'_> {
         }
     }
 
-    fn server(&mut self) -> Read<Whom> {
+    fn server(&mut self) -> Read<CallTarget> {
         if self.take(&["any", "server"]) {
-            return Ok(Whom::AnyOne);
+            return Ok(CallTarget::AnyOne);
         }
-        Ok(Whom::At(Box::new(self.sum()?)))
+        Ok(CallTarget::At(Box::new(self.sum()?)))
     }
 
-    fn whom(&mut self) -> Read<Whom> {
+    fn whom(&mut self) -> Read<CallTarget> {
         if self.take(&["all"]) {
-            Ok(Whom::All)
+            Ok(CallTarget::All)
         } else if self.take(&["others"]) {
-            Ok(Whom::Others)
+            Ok(CallTarget::Others)
         } else if self.take(&["those", "where"]) {
-            Ok(Whom::Those(Box::new(self.or()?)))
+            Ok(CallTarget::Those(Box::new(self.or()?)))
         } else if self.take(&["any", "server"]) {
-            Ok(Whom::AnyOne)
+            Ok(CallTarget::AnyOne)
         } else {
-            Ok(Whom::To(Box::new(self.place()?)))
+            Ok(CallTarget::To(Box::new(self.place()?)))
         }
     }
 
-    fn enough(&mut self) -> Read<Enough> {
+    fn enough(&mut self) -> Read<Quorum> {
         if self.take(&["majority"]) {
-            Ok(Enough::Majority)
+            Ok(Quorum::Majority)
         } else if self.take(&["all"]) {
-            Ok(Enough::All)
+            Ok(Quorum::All)
         } else if self.take(&["any"]) {
-            Ok(Enough::Any)
+            Ok(Quorum::Any)
         } else {
-            Ok(Enough::Number(Box::new(self.sum()?)))
+            Ok(Quorum::Number(Box::new(self.sum()?)))
         }
     }
 
@@ -493,12 +493,12 @@ impl Cursor<'_> {
 const THAT: &str = "that";
 
 /// A value as the call that it can be: `lock.acquire`, `copy(v)`.
-pub(super) fn into_call(value: ExprAt) -> Read<Call> {
+pub(super) fn into_call(value: SpannedExpr) -> Read<Call> {
     let blank = |service: Option<Name>, operation: Name| Call {
         service,
         operation,
         args: Vec::new(),
-        to: Whom::Unsaid,
+        to: CallTarget::Unsaid,
         enough: None,
         gather: None,
         within: None,
@@ -507,14 +507,14 @@ pub(super) fn into_call(value: ExprAt) -> Read<Call> {
         Expr::Call(call) => Ok(*call),
         Expr::Name(name) => Ok(blank(
             None,
-            At {
+            Spanned {
                 node: name,
                 span: value.span,
             },
         )),
         Expr::Field(base, operation) => match base.node {
             Expr::Name(service) => Ok(blank(
-                Some(At {
+                Some(Spanned {
                     node: service,
                     span: base.span,
                 }),
@@ -534,6 +534,6 @@ fn no_call(span: Span) -> Diagnostic {
     )
 }
 
-pub(super) fn at<T>(node: T, span: Span) -> At<T> {
-    At { node, span }
+pub(super) fn at<T>(node: T, span: Span) -> Spanned<T> {
+    Spanned { node, span }
 }

@@ -19,7 +19,7 @@ use self::cursor::{Cursor, Read};
 use self::expr::at;
 use self::stmt::Reader;
 use self::token::{Line, Token};
-use super::ast::{At, Binder, Code, Declaration, Domain, Item, Name, StateKind};
+use super::ast::{Binder, Code, Declaration, Domain, Item, Name, Spanned, StateKind};
 use super::diagnostic::Diagnostic;
 
 /// The syntax tree of a code text, and all that is wrong with it, in the order of the text.
@@ -103,7 +103,7 @@ fn begins_item(tree: &Tree<'_>) -> bool {
     is_head && !matches!(line.ahead(1), Some(Token::Sign("=" | ":" | ".")))
 }
 
-fn item(tree: &Tree<'_>, reader: &mut Reader) -> Option<At<Item>> {
+fn item(tree: &Tree<'_>, reader: &mut Reader) -> Option<Spanned<Item>> {
     let mut line = Cursor::new(tree.pieces);
     let start = line.start();
     match head(&mut line) {

@@ -4,9 +4,9 @@ use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MOST_DEPTH, Read};
 use super::expr::{at, into_call};
 use super::token::{Line, Piece, Token};
-use crate::ast::{At, Basis, Binder, Block, Expr, ExprAt, Guard, Most, Stmt};
+use crate::ast::{Basis, Binder, Block, Expr, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
 use crate::diagnostic::Diagnostic;
-use crate::foreign;
+use crate::syntax_hints;
 
 /// Reads blocks of statements, and goes on after mistakes.
 pub(super) struct Reader {
@@ -42,7 +42,7 @@ impl Reader {
 
     /// The first statement of these lines, and how many of them it takes: `else`, `or` and `otherwise`
     /// stand beside what they belong to.
-    fn statement(&mut self, trees: &[Tree<'_>]) -> (Option<At<Stmt>>, usize) {
+    fn statement(&mut self, trees: &[Tree<'_>]) -> (Option<Spanned<Stmt>>, usize) {
         let tree = &trees[0];
         if self.depth >= MOST_DEPTH {
             let span = tree.pieces[0].span.clone();
@@ -59,7 +59,7 @@ impl Reader {
         found
     }
 
-    fn statement_here(&mut self, trees: &[Tree<'_>]) -> (Option<At<Stmt>>, usize) {
+    fn statement_here(&mut self, trees: &[Tree<'_>]) -> (Option<Spanned<Stmt>>, usize) {
         let tree = &trees[0];
         if let Some(label) = self.label(tree) {
             return (Some(label), 1);
@@ -116,7 +116,7 @@ impl Reader {
     }
 
     /// `name: …`, with the first statement behind it and the others below that.
-    fn label(&mut self, tree: &Tree<'_>) -> Option<At<Stmt>> {
+    fn label(&mut self, tree: &Tree<'_>) -> Option<Spanned<Stmt>> {
         let (Some(Token::Word(_)), Some(Token::Sign(":"))) =
             (token(tree.pieces, 0), token(tree.pieces, 1))
         else {
@@ -134,7 +134,7 @@ impl Reader {
                     mistake.help = vec!["leave out the colon".to_string()];
                 }
                 self.mistakes.push(mistake);
-                At {
+                Spanned {
                     node: String::new(),
                     span: line.here(),
                 }
@@ -452,7 +452,7 @@ impl Cursor<'_> {
         }
     }
 
-    fn list_to_end(&mut self) -> Read<Vec<ExprAt>> {
+    fn list_to_end(&mut self) -> Read<Vec<SpannedExpr>> {
         let mut values = Vec::new();
         while !self.is_at_end() {
             values.push(self.expr()?);
@@ -473,7 +473,7 @@ impl Cursor<'_> {
             });
         }
         match place.node {
-            Expr::Name(name) => Ok(Stmt::StartThread(At {
+            Expr::Name(name) => Ok(Stmt::StartThread(Spanned {
                 node: name,
                 span: place.span,
             })),
@@ -482,11 +482,11 @@ impl Cursor<'_> {
     }
 
     /// A value in front of `to` or `from`, which would make a call of it.
-    fn sum_without_call(&mut self) -> Read<ExprAt> {
+    fn sum_without_call(&mut self) -> Read<SpannedExpr> {
         self.place()
     }
 
-    fn optional_place(&mut self) -> Read<Option<ExprAt>> {
+    fn optional_place(&mut self) -> Read<Option<SpannedExpr>> {
         if self.is_at_end() {
             Ok(None)
         } else {
@@ -524,7 +524,7 @@ impl Cursor<'_> {
             .any(|piece| matches!(&piece.token, Token::Sign(it) if *it == sign))
     }
 
-    fn targets(&mut self) -> Read<Vec<ExprAt>> {
+    fn targets(&mut self) -> Read<Vec<SpannedExpr>> {
         let mut targets = vec![self.place()?];
         while self.take_sign(",") {
             targets.push(self.place()?);
@@ -554,7 +554,7 @@ impl Cursor<'_> {
         })
     }
 
-    fn await_(&mut self, targets: Vec<ExprAt>) -> Read<Stmt> {
+    fn await_(&mut self, targets: Vec<SpannedExpr>) -> Read<Stmt> {
         self.advance();
         let notice = self.name("the name of a notice")?;
         let within = if self.take(&["within"]) {
@@ -581,8 +581,8 @@ impl Cursor<'_> {
         let least = self.sum()?;
         let most = match self.take_sign("..") {
             false => None,
-            true if self.take(&["any"]) => Some(Most::Any),
-            true => Some(Most::Ticks(self.sum()?)),
+            true if self.take(&["any"]) => Some(MaxWait::Any),
+            true => Some(MaxWait::Ticks(self.sum()?)),
         };
         Ok(Stmt::Wait { least, most })
     }
@@ -640,8 +640,8 @@ impl Cursor<'_> {
     }
 
     /// `owner = caller for ttl promised p`, from behind the `=` or `copy of`.
-    fn grant(&mut self, targets: Vec<ExprAt>, joins: bool) -> Read<Stmt> {
-        let Ok([target]) = <[ExprAt; 1]>::try_from(targets) else {
+    fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> Read<Stmt> {
+        let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
             return Err(self.unexpected("one lock to promise"));
         };
         let to = self.or()?;
@@ -672,14 +672,14 @@ impl Cursor<'_> {
         };
         let near = word.and_then(|word| nearest(word, &STATEMENTS));
         let near = near.map(|near| format!("did you mean `{near}`?"));
-        let foreign = word.and_then(foreign::instead_of).map(str::to_string);
+        let foreign = word.and_then(syntax_hints::instead_of).map(str::to_string);
         Diagnostic::new(span, title, "not understood")
             .note("a line is a statement (refuse, return, write, wait, hold, …), an assignment, or a call")
             .help(foreign.or(near))
     }
 }
 
-fn is_call(value: &ExprAt) -> bool {
+fn is_call(value: &SpannedExpr) -> bool {
     matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
 }
 

@@ -8,7 +8,7 @@ use winnow::token::{one_of, take_while};
 use super::indent::{Levels, width};
 use crate::ast::Span;
 use crate::diagnostic::Diagnostic;
-use crate::foreign;
+use crate::syntax_hints;
 
 /// What a piece of a line is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,7 +92,7 @@ fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<L
             mistakes.push(comment.help(["a comment begins with `#`".to_string()]));
             break;
         }
-        if let Some((sign, words)) = foreign::operator(rest) {
+        if let Some((sign, words)) = syntax_hints::operator(rest) {
             let span = at..at + sign.len();
             if !matches!(sign, "==" | "!=") {
                 let title = format!("`{sign}` has no meaning");

@@ -3,7 +3,7 @@
 use super::cursor::{Cursor, Read};
 use super::expr::at;
 use super::token::Token;
-use crate::ast::{At, Declaration, Param, TypeExpr};
+use crate::ast::{Declaration, Param, Spanned, TypeExpr};
 use crate::limits;
 
 /// The words that types begin with.
@@ -20,7 +20,7 @@ impl Cursor<'_> {
     }
 
     /// A type, a choice of words included.
-    pub(super) fn type_(&mut self) -> Read<At<TypeExpr>> {
+    pub(super) fn type_(&mut self) -> Read<Spanned<TypeExpr>> {
         if self.is_type_word() {
             return self.simple_type();
         }
@@ -39,7 +39,7 @@ impl Cursor<'_> {
     }
 
     /// A type that is not a choice of words.
-    pub(super) fn simple_type(&mut self) -> Read<At<TypeExpr>> {
+    pub(super) fn simple_type(&mut self) -> Read<Spanned<TypeExpr>> {
         self.deeper(|line| {
             let start = line.start();
             let ty = line.type_by_word()?;

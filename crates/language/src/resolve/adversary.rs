@@ -1,19 +1,19 @@
 //! What the adversary may do: names become numbers.
 
+use super::diagnostics::Report;
 use super::env::Env;
 use super::number::number_of;
-use super::report::Report;
-use crate::document::words::{listed, quoted};
-use crate::page::Page;
+use crate::declaration::ModelDecl;
+use crate::document::wording::{listed, quoted};
 use crate::partition::MOST_APART;
 use crate::program::{
-    Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseOf, PauseRule, Service,
+    Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseRule, PauseTarget, Service,
     Thread,
 };
 
 /// The rules of pauses and losses.
 pub(super) fn adversary(
-    page: &Page,
+    page: &ModelDecl,
     env: &Env<'_>,
     services: &[Service],
     threads: &[Thread],
@@ -26,7 +26,7 @@ pub(super) fn adversary(
         ..Adversary::default()
     };
     let apart = page.adversary.apart.iter();
-    let apart: Vec<PauseOf> = apart
+    let apart: Vec<PauseTarget> = apart
         .filter_map(|name| paused(name, env, threads))
         .flatten()
         .collect();
@@ -41,10 +41,10 @@ pub(super) fn adversary(
         if rule.of.is_empty() {
             of = (0..env.nodes.len())
                 .filter(|node| env.clients.iter().any(|client| client.node == *node))
-                .map(|node| PauseOf::Node(number_of(node)))
+                .map(|node| PauseTarget::Node(number_of(node)))
                 .collect();
         }
-        let mut of: Vec<PauseOf> = of
+        let mut of: Vec<PauseTarget> = of
             .into_iter()
             .flat_map(|of| without(of, &apart, env, threads))
             .collect();
@@ -110,7 +110,7 @@ fn service_named(
 
 /// The rules of crashes and restarts. They are known before any code is looked at: code that asks whether a
 /// server is up depends on them.
-pub(super) fn crashes(page: &Page, env: &Env<'_>, report: &mut Report) -> Vec<CrashRule> {
+pub(super) fn crashes(page: &ModelDecl, env: &Env<'_>, report: &mut Report) -> Vec<CrashRule> {
     report.source = None;
     let mut rules = Vec::new();
     for rule in &page.adversary.crashes {
@@ -134,7 +134,11 @@ pub(super) fn crashes(page: &Page, env: &Env<'_>, report: &mut Report) -> Vec<Cr
 }
 
 /// The rule about partitions. It is known before any code is looked at, likewise.
-pub(super) fn partition(page: &Page, env: &Env<'_>, report: &mut Report) -> Option<PartitionRule> {
+pub(super) fn partition(
+    page: &ModelDecl,
+    env: &Env<'_>,
+    report: &mut Report,
+) -> Option<PartitionRule> {
     report.source = None;
     let rule = page.adversary.partition.as_ref()?;
     let services = env.services.iter().map(|service| service.name.to_string());
@@ -215,16 +219,16 @@ fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
 }
 
 /// What a rule of pauses means by a name.
-fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseOf>> {
+fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarget>> {
     let nodes = nodes_named(name, env);
     if !nodes.is_empty() {
-        return Some(nodes.into_iter().map(PauseOf::Node).collect());
+        return Some(nodes.into_iter().map(PauseTarget::Node).collect());
     }
     let (owner, thread) = match name.split_once('.') {
         Some((owner, thread)) => (Some(clients_named(owner, env)), thread),
         None => (None, name),
     };
-    let found: Vec<PauseOf> = threads
+    let found: Vec<PauseTarget> = threads
         .iter()
         .enumerate()
         .filter(|(_, one)| one.name == thread)
@@ -233,14 +237,19 @@ fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseOf>>
                 .as_ref()
                 .is_none_or(|clients| clients.contains(&usize::from(one.client)))
         })
-        .map(|(position, _)| PauseOf::Thread(number_of(position)))
+        .map(|(position, _)| PauseTarget::Thread(number_of(position)))
         .collect();
     (!found.is_empty()).then_some(found)
 }
 
 /// Where threads of a node are set apart, the others are paused one by one.
-fn without(of: PauseOf, apart: &[PauseOf], env: &Env<'_>, threads: &[Thread]) -> Vec<PauseOf> {
-    let PauseOf::Node(node) = of else {
+fn without(
+    of: PauseTarget,
+    apart: &[PauseTarget],
+    env: &Env<'_>,
+    threads: &[Thread],
+) -> Vec<PauseTarget> {
+    let PauseTarget::Node(node) = of else {
         return vec![of];
     };
     let lives_here = |thread: &Thread| {
@@ -248,7 +257,7 @@ fn without(of: PauseOf, apart: &[PauseOf], env: &Env<'_>, threads: &[Thread]) ->
         client.node == usize::from(node)
     };
     let here = (0..).zip(threads).filter(|(_, thread)| lives_here(thread));
-    let here: Vec<PauseOf> = here.map(|(at, _)| PauseOf::Thread(at)).collect();
+    let here: Vec<PauseTarget> = here.map(|(at, _)| PauseTarget::Thread(at)).collect();
     match here.iter().any(|thread| apart.contains(thread)) {
         true => here.into_iter().filter(|it| !apart.contains(it)).collect(),
         false => vec![of],
@@ -283,7 +292,7 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
 }
 
 /// How often a declared fault may happen.
-pub(super) fn budget(page: &Page, service: &str, fault: &str) -> Bound {
+pub(super) fn budget(page: &ModelDecl, service: &str, fault: &str) -> Bound {
     let rule = page
         .adversary
         .faults
@@ -296,7 +305,7 @@ pub(super) fn budget(page: &Page, service: &str, fault: &str) -> Bound {
 }
 
 /// Every allowed fault has to be declared.
-pub(super) fn check_faults(page: &Page, services: &[Service], report: &mut Report) {
+pub(super) fn check_faults(page: &ModelDecl, services: &[Service], report: &mut Report) {
     for rule in &page.adversary.faults {
         let Some(service) = service_named(&rule.service, rule.place, services, report) else {
             continue;

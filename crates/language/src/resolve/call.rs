@@ -3,18 +3,20 @@
 use super::emit::Mark;
 use super::lower::{Bound, Context, Found, Lower, Typed};
 use super::number::number_of;
-use super::spelled;
+use super::type_exprs;
 use super::types::{Ty, can_be_none, fits, in_words, number, optional};
-use crate::ast::{self, Enough, ExprAt, Gather, Span};
-use crate::document::words::{counted, listed, quoted};
-use crate::program::{self, Answer, DataId, Domain, Expr, Line, Place, ServiceId, Type, Whom};
+use crate::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
+use crate::document::wording::{counted, listed, quoted};
+use crate::program::{
+    self, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
+};
 
 /// A call whose service, arguments and servers are known.
 pub(super) struct Prepared {
     service: ServiceId,
     operation: usize,
     args: Vec<Expr>,
-    to: Whom,
+    to: CallTarget,
     /// How many servers are asked, if that is known.
     asked: Option<u8>,
     enough: Option<u8>,
@@ -23,10 +25,10 @@ pub(super) struct Prepared {
 
 impl Prepared {
     fn one_server(&self) -> bool {
-        matches!(self.to, Whom::One(_) | Whom::AnyOne)
+        matches!(self.to, CallTarget::One(_) | CallTarget::AnyOne)
     }
 
-    fn line(self, answer: Answer, into: Vec<Place>) -> program::Call {
+    fn line(self, answer: ReplyMode, into: Vec<Place>) -> program::Call {
         program::Call {
             service: self.service,
             operation: number_of(self.operation),
@@ -42,7 +44,7 @@ impl Prepared {
 
 impl Lower<'_, '_> {
     /// The call that an expression is, if it is one: `store.read` looks like a field.
-    pub(super) fn as_call(&mut self, expr: &ExprAt) -> Option<ast::Call> {
+    pub(super) fn as_call(&mut self, expr: &SpannedExpr) -> Option<ast::Call> {
         match &expr.node {
             ast::Expr::Call(call) => Some((**call).clone()),
             ast::Expr::Field(base, operation) => {
@@ -68,13 +70,13 @@ impl Lower<'_, '_> {
                     return None;
                 }
                 Some(ast::Call {
-                    service: Some(ast::At {
+                    service: Some(ast::Spanned {
                         node: service.clone(),
                         span: base.span.clone(),
                     }),
                     operation: operation.clone(),
                     args: Vec::new(),
-                    to: ast::Whom::Unsaid,
+                    to: ast::CallTarget::Unsaid,
                     enough: None,
                     gather: None,
                     within: None,
@@ -85,7 +87,7 @@ impl Lower<'_, '_> {
     }
 
     /// Whether an expression has a call in it.
-    pub(super) fn has_call(&mut self, expr: &ExprAt) -> bool {
+    pub(super) fn has_call(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
             ast::Expr::Call(_) => true,
             ast::Expr::Field(..) => self.as_call(expr).is_some(),
@@ -106,7 +108,7 @@ impl Lower<'_, '_> {
     pub(super) fn call_in_expression(
         &mut self,
         call: &ast::Call,
-        expr: &ExprAt,
+        expr: &SpannedExpr,
         expected: Option<&Type>,
     ) -> Typed {
         if let Some(why) = self.no_calls {
@@ -127,7 +129,7 @@ impl Lower<'_, '_> {
         let name = self.call_name(call);
         let local = self.hidden(&name, ty.clone());
         let place = self.local_place(local, ty.clone().unwrap_or(Type::YesNo));
-        let line = Line::Call(prepared.line(answer, vec![place.clone()]));
+        let line = Instruction::Call(prepared.line(answer, vec![place.clone()]));
         self.emit.line(line, &expr.span);
         match ty {
             Some(ty) => Typed::new(Expr::Load(place), ty),
@@ -162,7 +164,7 @@ impl Lower<'_, '_> {
             && call
                 .gather
                 .as_ref()
-                .is_none_or(|one| !matches!(one.node, Gather::Count | Gather::Each))
+                .is_none_or(|one| !matches!(one.node, Aggregate::Count | Aggregate::Each))
         {
             self.report
                 .error(span, "how many positive answers are enough?")
@@ -199,7 +201,9 @@ impl Lower<'_, '_> {
 
     fn called_service(&mut self, call: &ast::Call) -> Option<usize> {
         match (&call.service, self.context.service()) {
-            (Some(name), _) => spelled::known_service(self.env, name, self.report).map(usize::from),
+            (Some(name), _) => {
+                type_exprs::known_service(self.env, name, self.report).map(usize::from)
+            }
             (None, Some(service)) => Some(service),
             (None, None) => {
                 let procedures: Vec<&str> = self.text().procedures.keys().copied().collect();
@@ -311,7 +315,7 @@ impl Lower<'_, '_> {
             }
         }
         if let Some(args) = &mut args {
-            args.extend(left_out.iter().map(|_| Expr::Value(program::Value::None)));
+            args.extend(left_out.iter().map(|_| Expr::Value(program::Literal::None)));
         }
         args
     }
@@ -323,15 +327,17 @@ impl Lower<'_, '_> {
         call: &ast::Call,
         span: &Span,
         waiting: bool,
-    ) -> Option<(Whom, Option<u8>)> {
+    ) -> Option<(CallTarget, Option<u8>)> {
         let servers = self.env.services[service].servers;
         let server = Type::Server(number_of(service));
         match &call.to {
-            ast::Whom::Unsaid if servers == 1 => Some((Whom::One(Self::only_server()), Some(1))),
-            ast::Whom::Unsaid if call.enough.is_some() || call.gather.is_some() => {
-                Some((Whom::All, Some(servers)))
+            ast::CallTarget::Unsaid if servers == 1 => {
+                Some((CallTarget::One(Self::only_server()), Some(1)))
             }
-            ast::Whom::Unsaid => {
+            ast::CallTarget::Unsaid if call.enough.is_some() || call.gather.is_some() => {
+                Some((CallTarget::All, Some(servers)))
+            }
+            ast::CallTarget::Unsaid => {
                 let name = self.env.services[service].name;
                 let mistake = self.report.error(
                     span,
@@ -347,22 +353,22 @@ impl Lower<'_, '_> {
                 }
                 None
             }
-            ast::Whom::At(expr) | ast::Whom::To(expr) => {
+            ast::CallTarget::At(expr) | ast::CallTarget::To(expr) => {
                 let typed = self.expected(expr, &server)?;
-                Some((Whom::One(typed.expr), Some(1)))
+                Some((CallTarget::One(typed.expr), Some(1)))
             }
-            ast::Whom::AnyOne => Some((Whom::AnyOne, Some(1))),
-            ast::Whom::All => Some((Whom::All, Some(servers))),
-            ast::Whom::Others => {
+            ast::CallTarget::AnyOne => Some((CallTarget::AnyOne, Some(1))),
+            ast::CallTarget::All => Some((CallTarget::All, Some(servers))),
+            ast::CallTarget::Others => {
                 if self.context.service() != Some(service) {
                     self.report
                         .error(span, "`others` are the other servers of the own service")
                         .help("`to all` asks every server");
                     return None;
                 }
-                Some((Whom::Others, Some(servers - 1)))
+                Some((CallTarget::Others, Some(servers - 1)))
             }
-            ast::Whom::Those(condition) => {
+            ast::CallTarget::Those(condition) => {
                 let local = self.hidden("server", Some(server));
                 let saved = self.those.replace((service, local));
                 let no_calls = self.no_calls.replace("no call can stand in this condition");
@@ -371,7 +377,7 @@ impl Lower<'_, '_> {
                 self.scope.pop();
                 self.no_calls = no_calls;
                 self.those = saved;
-                Some((Whom::Those(local, typed.expr), None))
+                Some((CallTarget::Those(local, typed.expr), None))
             }
         }
     }
@@ -379,16 +385,16 @@ impl Lower<'_, '_> {
     /// How many positive answers are enough; `None` within if that depends on the state.
     fn enough(
         &mut self,
-        enough: &Enough,
+        enough: &Quorum,
         servers: u8,
         asked: Option<u8>,
         span: &Span,
     ) -> Option<Option<u8>> {
         match enough {
-            Enough::Majority => Some(Some(servers / 2 + 1)),
-            Enough::All => Some(asked),
-            Enough::Any => Some(Some(1)),
-            Enough::Number(expr) => {
+            Quorum::Majority => Some(Some(servers / 2 + 1)),
+            Quorum::All => Some(asked),
+            Quorum::Any => Some(Some(1)),
+            Quorum::Number(expr) => {
                 let number = self.constant(expr)?;
                 let most = asked.unwrap_or(servers);
                 match u8::try_from(number) {
@@ -422,7 +428,7 @@ impl Lower<'_, '_> {
         targets: usize,
         snapshot: Option<DataId>,
         span: &Span,
-    ) -> Option<(Answer, Vec<Option<Type>>)> {
+    ) -> Option<(ReplyMode, Vec<Option<Type>>)> {
         let service = usize::from(prepared.service);
         let operation = &self.env.services[service].operations[prepared.operation];
         let values = operation.answers.clone();
@@ -437,7 +443,7 @@ impl Lower<'_, '_> {
         }
         let Some(values) = values else {
             // Nothing is known yet of what it answers.
-            return Some((Answer::YesNo, vec![None; targets]));
+            return Some((ReplyMode::YesNo, vec![None; targets]));
         };
         if !prepared.one_server() {
             if targets > 1 {
@@ -446,13 +452,13 @@ impl Lower<'_, '_> {
                     .help("for a value, say `highest of`, `lowest of`, `same of` or `each of`");
                 return None;
             }
-            return Some((Answer::YesNo, vec![Some(Type::YesNo); targets]));
+            return Some((ReplyMode::YesNo, vec![Some(Type::YesNo); targets]));
         }
         if let (Some(data), [] | [Type::Copy(_)]) = (snapshot, values.as_slice()) {
             let reads = operation.reads.as_ref().map(|place| place.first);
             if reads == Some(data) {
                 self.keep_snapshot(service, prepared.operation);
-                return Some((Answer::Value, vec![Some(Type::Copy(data))]));
+                return Some((ReplyMode::Value, vec![Some(Type::Copy(data))]));
             }
         }
         // An operation that answers with a snapshot because another caller keeps it says yes to this one.
@@ -469,7 +475,7 @@ impl Lower<'_, '_> {
             return None;
         }
         if values.is_empty() || targets == 0 {
-            return Some((Answer::YesNo, vec![Some(Type::YesNo); targets]));
+            return Some((ReplyMode::YesNo, vec![Some(Type::YesNo); targets]));
         }
         if targets != values.len() {
             let values = counted(values.len(), "value");
@@ -480,7 +486,7 @@ impl Lower<'_, '_> {
             return None;
         }
         let types = values.iter().map(|ty| Some(optional(ty))).collect();
-        Some((Answer::Value, types))
+        Some((ReplyMode::Value, types))
     }
 
     fn keep_snapshot(&mut self, service: usize, operation: usize) {
@@ -494,21 +500,21 @@ impl Lower<'_, '_> {
     fn gathered(
         &mut self,
         prepared: &Prepared,
-        gather: &ast::At<Gather>,
+        gather: &ast::Spanned<Aggregate>,
         values: Option<Vec<Type>>,
         name: &str,
-    ) -> Option<(Answer, Vec<Option<Type>>)> {
+    ) -> Option<(ReplyMode, Vec<Option<Type>>)> {
         let servers = self.env.services[usize::from(prepared.service)].servers;
         let most = i32::from(prepared.asked.unwrap_or(servers));
-        if gather.node == Gather::Count {
-            return Some((Answer::Count, vec![Some(number(0, most))]));
+        if gather.node == Aggregate::Count {
+            return Some((ReplyMode::Count, vec![Some(number(0, most))]));
         }
         let Some(values) = values else {
-            return Some((Answer::Same, vec![None]));
+            return Some((ReplyMode::Same, vec![None]));
         };
         let value = match (values.as_slice(), gather.node) {
-            ([], Gather::Each) => Type::YesNo,
-            ([one], Gather::Each) => optional(one),
+            ([], Aggregate::Each) => Type::YesNo,
+            ([one], Aggregate::Each) => optional(one),
             ([one], _) => one.clone(),
             (others, _) => {
                 let has = if others.is_empty() {
@@ -527,7 +533,7 @@ impl Lower<'_, '_> {
             value,
             Type::Number { .. } | Type::Counter(_) | Type::Instant { .. }
         );
-        if let Gather::Highest | Gather::Lowest = gather.node
+        if let Aggregate::Highest | Aggregate::Lowest = gather.node
             && !ordered
         {
             let title = format!(
@@ -540,18 +546,18 @@ impl Lower<'_, '_> {
                 .help("`same of` is the value if all are the same");
             return None;
         }
-        if let (Gather::Highest | Gather::Lowest, Type::Counter(_)) = (gather.node, &value) {
+        if let (Aggregate::Highest | Aggregate::Lowest, Type::Counter(_)) = (gather.node, &value) {
             self.compared(&value.clone(), &value);
         }
         Some(match gather.node {
-            Gather::Highest => (Answer::Highest, vec![Some(optional(&value))]),
-            Gather::Lowest => (Answer::Lowest, vec![Some(optional(&value))]),
-            Gather::Same => (Answer::Same, vec![Some(optional(&value))]),
-            Gather::Count => (Answer::Count, vec![Some(number(0, most))]),
-            Gather::Each => {
+            Aggregate::Highest => (ReplyMode::Highest, vec![Some(optional(&value))]),
+            Aggregate::Lowest => (ReplyMode::Lowest, vec![Some(optional(&value))]),
+            Aggregate::Same => (ReplyMode::Same, vec![Some(optional(&value))]),
+            Aggregate::Count => (ReplyMode::Count, vec![Some(number(0, most))]),
+            Aggregate::Each => {
                 let domain = Domain::Server(prepared.service);
                 let table = Type::Table(domain, Box::new(value));
-                (Answer::Each, vec![Some(table)])
+                (ReplyMode::Each, vec![Some(table)])
             }
         })
     }
@@ -559,7 +565,7 @@ impl Lower<'_, '_> {
     /// A call whose answer goes to targets. Gives what says whether it was positive.
     pub(super) fn call_into(
         &mut self,
-        targets: &[ExprAt],
+        targets: &[SpannedExpr],
         call: &ast::Call,
         span: &Span,
         tested: bool,
@@ -584,8 +590,8 @@ impl Lower<'_, '_> {
             _ => None,
         };
         let (answer, types) = self.answer(&prepared, call, targets.len(), snapshot, span)?;
-        let yes_no = answer == Answer::YesNo;
-        if tested && let Answer::Count | Answer::Each = answer {
+        let yes_no = answer == ReplyMode::YesNo;
+        if tested && let ReplyMode::Count | ReplyMode::Each = answer {
             self.report
                 .error(span, "`retry` repeats a call until it is positive")
                 .note("counting answers, or taking each of them, is always done at once");
@@ -608,7 +614,7 @@ impl Lower<'_, '_> {
             {
                 let title = format!("the answer is {}, not {}", in_words(&ty), in_words(known));
                 let mistake = self.report.error(&target.span, title);
-                if ty == Type::YesNo && !call.to.eq(&ast::Whom::Unsaid) {
+                if ty == Type::YesNo && !call.to.eq(&ast::CallTarget::Unsaid) {
                     mistake.help(
                         "for a value of several servers, say `highest of`, `same of` or `each of`",
                     );
@@ -632,37 +638,37 @@ impl Lower<'_, '_> {
             into.push(place);
         }
         self.emit
-            .line(Line::Call(prepared.line(answer, into)), span);
+            .line(Instruction::Call(prepared.line(answer, into)), span);
         self.moved = moved
             .into_iter()
             .map(|(place, value, _)| (place, value))
             .collect();
-        Some(test.unwrap_or(Expr::Value(program::Value::YesNo(true))))
+        Some(test.unwrap_or(Expr::Value(program::Literal::YesNo(true))))
     }
 
     fn untargeted(
         &mut self,
         prepared: Prepared,
-        answer: Answer,
+        answer: ReplyMode,
         call: &ast::Call,
         span: &Span,
         tested: bool,
     ) -> Option<Expr> {
         if !tested {
-            let line = Line::Call(prepared.line(answer, Vec::new()));
+            let line = Instruction::Call(prepared.line(answer, Vec::new()));
             self.emit.line(line, span);
-            return Some(Expr::Value(program::Value::YesNo(true)));
+            return Some(Expr::Value(program::Literal::YesNo(true)));
         }
         let name = self.call_name(call);
         let local = self.hidden(&name, Some(Type::YesNo));
         let place = self.local_place(local, Type::YesNo);
-        let line = Line::Call(prepared.line(Answer::YesNo, vec![place.clone()]));
+        let line = Instruction::Call(prepared.line(ReplyMode::YesNo, vec![place.clone()]));
         self.emit.line(line, span);
         Some(Expr::Load(place))
     }
 
     /// `retry x = CALL`: one attempt a tick until it is positive.
-    pub(super) fn retry(&mut self, targets: &[ExprAt], call: &ast::Call, span: &Span) {
+    pub(super) fn retry(&mut self, targets: &[SpannedExpr], call: &ast::Call, span: &Span) {
         if !matches!(self.context, Context::Thread(..)) {
             self.report
                 .error(span, "only a thread can `retry`: it takes several steps");
@@ -676,12 +682,12 @@ impl Lower<'_, '_> {
             return;
         };
         let negative = Expr::Not(Box::new(positive));
-        self.emit.line(Line::Branch(negative, done), span);
-        self.emit.line(Line::NextTick, span);
-        self.emit.line(Line::Jump(again), span);
+        self.emit.line(Instruction::Branch(negative, done), span);
+        self.emit.line(Instruction::NextTick, span);
+        self.emit.line(Instruction::Jump(again), span);
         self.emit.place(done);
         for (place, value) in std::mem::take(&mut self.moved) {
-            self.emit.line(Line::Set(place, value), span);
+            self.emit.line(Instruction::Set(place, value), span);
         }
     }
 
@@ -711,7 +717,7 @@ impl Lower<'_, '_> {
                 enough: Some(0),
                 ..prepared
             };
-            let line = Line::Send(prepared.line(Answer::YesNo, Vec::new()));
+            let line = Instruction::Send(prepared.line(ReplyMode::YesNo, Vec::new()));
             self.emit.line(line, span);
         }
     }
@@ -723,6 +729,6 @@ fn positive(place: &Place, yes_no: bool) -> Expr {
     if yes_no {
         return value;
     }
-    let none = Expr::Value(program::Value::None);
+    let none = Expr::Value(program::Literal::None);
     Expr::Not(Box::new(Expr::Is(Box::new(value), Box::new(none))))
 }

@@ -3,16 +3,18 @@
 //! A clock on which nothing depends is none: where it stands makes no difference. Rates matter where
 //! something runs on a clock (a timer, a lease, a wait); how far it is off only where code reads it (`now`).
 
+use super::diagnostics::Report;
 use super::number::number_of;
-use super::report::Report;
-use super::walk;
-use crate::clocks::{Clock, ClockOf, Clocks, JumpRule, Rate, beats};
-use crate::document::words::{listed, quoted};
-use crate::page::{ClockPage, Offset, Page};
-use crate::program::{Base, Code, CodeId, Expr, Line, Program, Ticks, Type, Value, Variable};
+use super::visit;
+use crate::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats};
+use crate::declaration::{ClockDecl, ModelDecl, Offset};
+use crate::document::wording::{listed, quoted};
+use crate::program::{
+    Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Type, Variable,
+};
 
 /// How much longer than its text says a timer can run, because its clock is set back.
-pub(super) fn set_back(page: &Page) -> Ticks {
+pub(super) fn set_back(page: &ModelDecl) -> Ticks {
     let jumps = page.adversary.clocks.iter();
     let jumps = jumps.filter_map(|clock| clock.jump.as_ref());
     let back = jumps.map(|(jump, _)| jump.back.saturating_mul(jump.times.unwrap_or(1)));
@@ -20,8 +22,8 @@ pub(super) fn set_back(page: &Page) -> Ticks {
 }
 
 /// How far two readings of the same moment can be apart.
-pub(super) fn spread(page: &Page) -> Ticks {
-    let far = |clock: &ClockPage| {
+pub(super) fn spread(page: &ModelDecl) -> Ticks {
+    let far = |clock: &ClockDecl| {
         let offset = match clock.offset.as_ref().map(|(offset, _)| offset) {
             Some(Offset::Apart(ticks)) => *ticks,
             Some(Offset::OneOf(all)) => {
@@ -42,7 +44,7 @@ pub(super) fn spread(page: &Page) -> Ticks {
 
 /// Somebody who has a clock, and what depends on it.
 struct Owner {
-    of: ClockOf,
+    of: ClockOwner,
     name: String,
     /// By which names a table can mean it, the nearest first.
     names: Vec<String>,
@@ -53,7 +55,7 @@ struct Owner {
 }
 
 /// The clocks of a program.
-pub(super) fn clocks(page: &Page, program: &Program, report: &mut Report) -> Clocks {
+pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -> Clocks {
     report.source = None;
     let pages = &page.adversary.clocks;
     let owners: Vec<Owner> = owners(program)
@@ -129,9 +131,9 @@ pub(super) fn clocks(page: &Page, program: &Program, report: &mut Report) -> Clo
 
 /// What the nearest table that says anything of it says.
 fn narrowest<'p, T>(
-    pages: &'p [ClockPage],
+    pages: &'p [ClockDecl],
     owner: &Owner,
-    what: impl Fn(&'p ClockPage) -> Option<&'p T>,
+    what: impl Fn(&'p ClockDecl) -> Option<&'p T>,
 ) -> Option<&'p T> {
     let named = |name: &String| {
         let mut pages = pages.iter();
@@ -145,7 +147,7 @@ fn narrowest<'p, T>(
 }
 
 /// How far a clock is off, if it is.
-fn offset_of<'p>(pages: &'p [ClockPage], owner: &Owner) -> Option<&'p (Offset, u32)> {
+fn offset_of<'p>(pages: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u32)> {
     let offset = narrowest(pages, owner, |page| page.offset.as_ref());
     offset.filter(|(offset, _)| *offset != Offset::Apart(0) && *offset != Offset::OneOf(vec![0]))
 }
@@ -214,7 +216,7 @@ fn owners(program: &Program) -> Vec<Owner> {
                 _ => format!("{} {}", known.name, server + 1),
             };
             owners.push(Owner {
-                of: ClockOf::Server(service, server),
+                of: ClockOwner::Server(service, server),
                 name,
                 names: vec![known.name.clone()],
                 runs,
@@ -223,7 +225,7 @@ fn owners(program: &Program) -> Vec<Owner> {
         }
         if !is_single {
             owners.push(Owner {
-                of: ClockOf::Shared(service),
+                of: ClockOwner::Shared(service),
                 name: format!("all {}", known.name),
                 names: vec![known.name.clone()],
                 runs: of_shared,
@@ -251,7 +253,7 @@ fn owners(program: &Program) -> Vec<Owner> {
         let names = clients.iter().map(|client| client.name.clone());
         let of_kinds = kinds.iter().map(|kind| kind.name.clone());
         owners.push(Owner {
-            of: ClockOf::Node(node),
+            of: ClockOwner::Node(node),
             name: known.name.clone(),
             names: names.chain([known.name.clone()]).chain(of_kinds).collect(),
             runs: has_timers(&known.state)
@@ -285,7 +287,7 @@ fn code(program: &Program, code: CodeId) -> &Code {
 fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
     let mut lines = code(program, id).lines.iter();
     lines.any(|line| match line {
-        Line::Grant { place, length, .. } => {
+        Instruction::Grant { place, length, .. } => {
             length.is_some() && shared == matches!(place.base, Base::Shared(_))
         }
         _ => false,
@@ -295,14 +297,16 @@ fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
 /// Whether code has timers of its own, or waits for more ticks than this.
 fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
     let is_short =
-        |expr: &Expr| matches!(expr, Expr::Value(Value::Number(ticks)) if *ticks <= pace);
-    let waits = |line: &Line| match line {
-        Line::Wait { least, most } => {
+        |expr: &Expr| matches!(expr, Expr::Value(Literal::Number(ticks)) if *ticks <= pace);
+    let waits = |line: &Instruction| match line {
+        Instruction::Wait { least, most } => {
             !is_short(least) || most.as_ref().is_some_and(|most| !is_short(most))
         }
-        Line::Await { within, .. } => within.is_some(),
+        Instruction::Await { within, .. } => within.is_some(),
         // Only for an answer that travels does anybody wait.
-        Line::Call(call) => call.within.is_some() && program.network.delay(call.service).is_some(),
+        Instruction::Call(call) => {
+            call.within.is_some() && program.network.delay(call.service).is_some()
+        }
         _ => false,
     };
     let code = code(program, id);
@@ -313,19 +317,19 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
 fn reads_clock(program: &Program, id: CodeId) -> bool {
     let mut found = false;
     for line in &code(program, id).lines {
-        walk::each_expr(line, &mut |part| found |= *part == Expr::Now);
+        visit::each_expr(line, &mut |part| found |= *part == Expr::Now);
     }
     found
 }
 
 fn is_read(expr: &Expr) -> bool {
     let mut found = false;
-    walk::each_part(expr, &mut |part| found |= *part == Expr::Now);
+    visit::each_part(expr, &mut |part| found |= *part == Expr::Now);
     found
 }
 
 /// Tables have to mean somebody who has a clock.
-pub(super) fn check_names(page: &Page, program: &Program, report: &mut Report) {
+pub(super) fn check_names(page: &ModelDecl, program: &Program, report: &mut Report) {
     let owners = owners(program);
     let mut names: Vec<&str> = Vec::new();
     for name in owners.iter().flat_map(|owner| &owner.names) {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use super::report::Report;
-use crate::ast::{At, BinaryOp, Expr, ExprAt, Span};
-use crate::document::words::{did_you_mean, quoted};
-use crate::foreign;
-use crate::page::{Constant, Parameter};
+use super::diagnostics::Report;
+use crate::ast::{BinaryOp, Expr, Span, Spanned, SpannedExpr};
+use crate::declaration::{Constant, Parameter};
+use crate::document::wording::{did_you_mean, quoted};
+use crate::syntax_hints;
 
 /// Why something is not a constant.
 #[derive(Debug)]
@@ -53,7 +53,7 @@ pub(super) fn find<'p>(
 
 /// The value of a constant expression.
 pub(super) fn evaluate(
-    expr: &ExprAt,
+    expr: &SpannedExpr,
     parameters: &Parameters<'_>,
     used: &mut BTreeSet<u32>,
 ) -> Result<Constant, NotConstant> {
@@ -103,14 +103,14 @@ pub(super) fn evaluate(
 /// What a name was probably meant for that is no parameter.
 fn meant(name: &str, parameters: &Parameters<'_>) -> Option<String> {
     let names = || parameters.iter().map(|one| one.name.as_str());
-    foreign::minus(name, |part| names().any(|known| known == part))
-        .or_else(|| foreign::instead_of(name).map(str::to_string))
+    syntax_hints::minus(name, |part| names().any(|known| known == part))
+        .or_else(|| syntax_hints::instead_of(name).map(str::to_string))
         .or_else(|| did_you_mean(name, names()))
 }
 
 /// A constant number.
 pub(super) fn number(
-    expr: &ExprAt,
+    expr: &SpannedExpr,
     parameters: &Parameters<'_>,
     used: &mut BTreeSet<u32>,
 ) -> Result<i64, NotConstant> {
@@ -124,9 +124,9 @@ pub(super) fn number(
 
 fn binary(
     span: &Span,
-    left: &ExprAt,
-    operator: &At<BinaryOp>,
-    right: &ExprAt,
+    left: &SpannedExpr,
+    operator: &Spanned<BinaryOp>,
+    right: &SpannedExpr,
     parameters: &Parameters<'_>,
     used: &mut BTreeSet<u32>,
 ) -> Result<Constant, NotConstant> {

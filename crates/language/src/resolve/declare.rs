@@ -2,19 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::diagnostics::Report;
 use super::env::{
     ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape, Text,
     ThreadEnv, VariableEnv, innermost,
 };
 use super::number::number_of;
-use super::report::Report;
 use super::size;
-use super::spelled::{self, Owner};
+use super::type_exprs::{self, Owner};
 use super::types::initial;
 use crate::ast::{self, Item, Span, StateKind};
-use crate::document::words::{listed, quoted};
+use crate::declaration::{ModelDecl, Parameter};
+use crate::document::wording::{listed, quoted};
 use crate::limits;
-use crate::page::{Page, Parameter};
 use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Type};
 
 /// Words that no name can be.
@@ -24,7 +24,7 @@ const RESERVED: [&str; 16] = [
 ];
 
 /// Everything that the page and its code declare.
-pub(super) fn declare<'p>(page: &'p Page, report: &mut Report) -> Env<'p> {
+pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
     let mut env = Env {
         page,
         services: Vec::new(),
@@ -109,7 +109,7 @@ pub(super) fn declare<'p>(page: &'p Page, report: &mut Report) -> Env<'p> {
 }
 
 /// The parameters of the file, of library pieces and of copies.
-pub(super) fn all_parameters(page: &Page) -> impl Iterator<Item = &Parameter> {
+pub(super) fn all_parameters(page: &ModelDecl) -> impl Iterator<Item = &Parameter> {
     let copies = page.clients.iter().flat_map(|client| &client.copies);
     page.parameters
         .iter()
@@ -117,14 +117,19 @@ pub(super) fn all_parameters(page: &Page) -> impl Iterator<Item = &Parameter> {
         .chain(copies.flat_map(|copy| &copy.parameters))
 }
 
-fn items(page: &Page, source: u16) -> &[ast::At<Item>] {
+fn items(page: &ModelDecl, source: u16) -> &[ast::Spanned<Item>] {
     page.sources
         .get(usize::from(source))
         .map_or(&[], |source| source.code.items.as_slice())
 }
 
 /// What a text declares for itself: records and procedures.
-fn text_of<'p>(page: &'p Page, source: u16, own: &'p [Parameter], report: &mut Report) -> Text<'p> {
+fn text_of<'p>(
+    page: &'p ModelDecl,
+    source: u16,
+    own: &'p [Parameter],
+    report: &mut Report,
+) -> Text<'p> {
     report.source = Some(source);
     let mut text = Text {
         source,
@@ -176,7 +181,7 @@ pub(super) fn free(name: &ast::Name, parameters: &[&Parameter], report: &mut Rep
     true
 }
 
-fn clients<'p>(env: &mut Env<'p>, page: &'p Page, report: &mut Report) {
+fn clients<'p>(env: &mut Env<'p>, page: &'p ModelDecl, report: &mut Report) {
     let mut nodes: Vec<String> = Vec::new();
     let mut node = |name: &str| {
         let known = nodes.iter().position(|one| one == name);
@@ -225,8 +230,8 @@ fn clients<'p>(env: &mut Env<'p>, page: &'p Page, report: &mut Report) {
 }
 
 fn kind<'p>(
-    page: &'p Page,
-    client: &'p crate::page::ClientPage,
+    page: &'p ModelDecl,
+    client: &'p crate::declaration::ClientDecl,
     own: &'p [Parameter],
     report: &mut Report,
 ) -> KindEnv<'p> {
@@ -279,12 +284,12 @@ pub(super) fn head(span: &Span) -> Span {
     span.start..span.end.min(span.start + 4)
 }
 
-fn misplaced(item: &ast::At<Item>, why: &str, report: &mut Report) {
+fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Report) {
     report.error(&head(&item.span), format!("this {why}"));
 }
 
 /// The fields of a text's state blocks, and whether they are shared and survive a restart.
-fn state_fields(page: &Page, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
+fn state_fields(page: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
     let blocks = items(page, source)
         .iter()
         .filter_map(|item| match &item.node {
@@ -378,7 +383,7 @@ fn domains(
     field
         .per
         .iter()
-        .filter_map(|per| spelled::domain(env, owner, per, report))
+        .filter_map(|per| type_exprs::domain(env, owner, per, report))
         .collect()
 }
 
@@ -500,20 +505,20 @@ fn variable(
     field: &ast::Declaration,
     report: &mut Report,
 ) -> Option<VariableEnv> {
-    let text = spelled::text(env, owner);
+    let text = type_exprs::text(env, owner);
     let parameters = text
         .map(|text| text.parameters.clone())
         .unwrap_or_else(|| env.page.parameters.iter().collect());
     free(&field.name, &parameters, report);
     unlike_names(env, owner, &field.name, report);
-    let mut ty = spelled::type_of(env, owner, &field.ty, &field.name.node, report)?;
+    let mut ty = type_exprs::type_of(env, owner, &field.ty, &field.name.node, report)?;
     if field.guarded_by.is_some() && ty != Type::Data(0) {
         report
             .error(&field.name.span, "only `data` is guarded by a lock")
             .help("leave out `guarded by`");
     }
     for per in field.per.iter().rev() {
-        let domain = spelled::domain(env, owner, per, report)?;
+        let domain = type_exprs::domain(env, owner, per, report)?;
         ty = Type::Table(domain, Box::new(ty));
     }
     let values = size::values(env, &ty);
@@ -525,7 +530,7 @@ fn variable(
     }
     let value = match &field.initial {
         None => initial(&ty),
-        Some(expr) => spelled::initial_value(env, owner, &ty, expr, report)?,
+        Some(expr) => type_exprs::initial_value(env, owner, &ty, expr, report)?,
     };
     Some(VariableEnv {
         name: field.name.node.clone(),
@@ -539,7 +544,7 @@ fn variable(
 
 /// A variable must not hide what else a name can mean in its text.
 fn unlike_names(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut Report) {
-    let procedures = spelled::text(env, owner).map(|text| &text.procedures);
+    let procedures = type_exprs::text(env, owner).map(|text| &text.procedures);
     let what = if env.services.iter().any(|service| service.name == name.node) {
         "a service"
     } else if procedures.is_some_and(|known| known.contains_key(name.node.as_str())) {
@@ -553,7 +558,7 @@ fn unlike_names(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut Rep
         .help("a name means one thing only; choose another one");
 }
 
-fn words_of(ty: &ast::At<ast::TypeExpr>) -> Option<Vec<String>> {
+fn words_of(ty: &ast::Spanned<ast::TypeExpr>) -> Option<Vec<String>> {
     match &ty.node {
         ast::TypeExpr::Choice(words) => Some(words.iter().map(|word| word.node.clone()).collect()),
         _ => None,
@@ -633,7 +638,7 @@ fn guard(
             }
         };
     };
-    spelled::named_lock(env, Some(service), guarded_by, report)
+    type_exprs::named_lock(env, Some(service), guarded_by, report)
 }
 
 /// The operations of a service and their arguments.
@@ -682,7 +687,7 @@ pub(super) fn arguments(
 ) -> Vec<VariableEnv> {
     let mut arguments: Vec<VariableEnv> = Vec::new();
     for param in params {
-        let parameters = spelled::text(env, owner)
+        let parameters = type_exprs::text(env, owner)
             .map(|text| text.parameters.clone())
             .unwrap_or_default();
         free(&param.name, &parameters, report);
@@ -712,7 +717,7 @@ pub(super) fn arguments(
             twice(&param.name, "argument", report);
         }
         // An argument whose type is wrong still has its place among the others.
-        let ty = spelled::type_of(env, owner, &param.ty, &param.name.node, report)
+        let ty = type_exprs::type_of(env, owner, &param.ty, &param.name.node, report)
             .unwrap_or(Type::YesNo);
         arguments.push(VariableEnv {
             name: param.name.node.clone(),
@@ -769,7 +774,7 @@ fn refuse_protected(variable: &VariableEnv, report: &mut Report) {
     }
 }
 
-fn node_state(env: &mut Env<'_>, node: &crate::page::NodePage, report: &mut Report) {
+fn node_state(env: &mut Env<'_>, node: &crate::declaration::NodeDecl, report: &mut Report) {
     report.source = Some(node.source);
     let Some(position) = env.nodes.iter().position(|one| one.name == node.name) else {
         return;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::ast::Span;
 use crate::limits;
-use crate::program::{Line, Pc};
+use crate::program::{Instruction, Pc};
 
 /// A place in code that lines can go to, known or not.
 pub(super) type Mark = Pc;
@@ -23,7 +23,7 @@ pub(super) struct Emit {
 
 #[derive(Debug)]
 struct Emitted {
-    line: Line,
+    line: Instruction,
     span: Span,
     label: Option<Rc<str>>,
     bounded: bool,
@@ -32,7 +32,7 @@ struct Emitted {
 /// Finished lines.
 #[derive(Debug, Default)]
 pub(super) struct Finished {
-    pub lines: Vec<Line>,
+    pub lines: Vec<Instruction>,
     pub spans: Vec<Span>,
     /// The label that each line stands under.
     pub labels: Vec<Option<Rc<str>>>,
@@ -62,16 +62,16 @@ impl Emit {
     }
 
     /// Adds a line.
-    pub(super) fn line(&mut self, line: Line, span: &Span) {
+    pub(super) fn line(&mut self, line: Instruction, span: &Span) {
         self.add(line, span, false);
     }
 
     /// Adds a jump back that is taken only so many times.
     pub(super) fn bounded_jump(&mut self, mark: Mark, span: &Span) {
-        self.add(Line::Jump(mark), span, true);
+        self.add(Instruction::Jump(mark), span, true);
     }
 
-    fn add(&mut self, line: Line, span: &Span, bounded: bool) {
+    fn add(&mut self, line: Instruction, span: &Span, bounded: bool) {
         if self.lines.len() >= limits::INSTRUCTIONS.max {
             self.too_long = true;
             return;
@@ -91,8 +91,8 @@ impl Emit {
             return;
         };
         let has_to_ask = match &first.line {
-            Line::Call(_) => true,
-            Line::Await { within, .. } => within.is_some(),
+            Instruction::Call(_) => true,
+            Instruction::Await { within, .. } => within.is_some(),
             _ => false,
         };
         if !has_to_ask {
@@ -100,7 +100,7 @@ impl Emit {
         }
         let label = first.label.clone();
         let step = Emitted {
-            line: Line::Step,
+            line: Instruction::Step,
             span: 0..0,
             label,
             bounded: false,
@@ -115,7 +115,7 @@ impl Emit {
     }
 
     /// The lines in their final order: what nothing reaches is gone, jumps go where they end up.
-    pub(super) fn finish(mut self, ending: Line) -> Finished {
+    pub(super) fn finish(mut self, ending: Instruction) -> Finished {
         self.label = None;
         if self.too_long {
             // That was reported; what there is would lead nowhere.
@@ -139,7 +139,7 @@ impl Emit {
         let positions: Vec<usize> = (0..self.lines.len()).filter(|at| reached[*at]).collect();
         for (order, position) in positions.iter().enumerate() {
             let next = positions.get(order + 1).copied();
-            let needless = matches!(self.lines[*position].line, Line::Jump(_))
+            let needless = matches!(self.lines[*position].line, Instruction::Jump(_))
                 && next.is_some_and(|next| {
                     self.end_of_jumps(*position, &targets) == self.end_of_jumps(next, &targets)
                 });
@@ -205,7 +205,9 @@ impl Emit {
         for _ in 0..self.lines.len() {
             match self.lines[at].line {
                 // A jump that is counted stays, so that its loop is known to end.
-                Line::Jump(mark) if !self.lines[at].bounded => at = targets[usize::from(mark)],
+                Instruction::Jump(mark) if !self.lines[at].bounded => {
+                    at = targets[usize::from(mark)]
+                }
                 _ => return at,
             }
         }
@@ -215,24 +217,24 @@ impl Emit {
 }
 
 /// Shows every place that a line can go to, apart from the next one.
-pub(super) fn each_target(line: &mut Line, mut visit: impl FnMut(&mut Pc)) {
+pub(super) fn each_target(line: &mut Instruction, mut visit: impl FnMut(&mut Pc)) {
     match line {
-        Line::Jump(target) | Line::Branch(_, target) => visit(target),
-        Line::Either(targets) => targets.iter_mut().for_each(visit),
+        Instruction::Jump(target) | Instruction::Branch(_, target) => visit(target),
+        Instruction::Either(targets) => targets.iter_mut().for_each(visit),
         _ => {}
     }
 }
 
 /// Whether the next line can follow.
-pub(crate) fn goes_on(line: &Line) -> bool {
+pub(crate) fn goes_on(line: &Instruction) -> bool {
     !matches!(
         line,
-        Line::Jump(_)
-            | Line::Either(_)
-            | Line::Refuse
-            | Line::NoAnswer
-            | Line::Return(_)
-            | Line::Stop
-            | Line::End
+        Instruction::Jump(_)
+            | Instruction::Either(_)
+            | Instruction::Refuse
+            | Instruction::NoAnswer
+            | Instruction::Return(_)
+            | Instruction::Stop
+            | Instruction::End
     )
 }

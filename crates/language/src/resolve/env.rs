@@ -5,15 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::constant::Parameters;
 use super::types::optional;
 use crate::ast::{self, Span};
-use crate::page::Page;
+use crate::declaration::ModelDecl;
 use crate::program::{
-    ClassId, CrashRule, DataField, DataId, Domain, Lock, LockId, Machine, PartitionRule, ServiceId,
-    Ticks, Type, Value,
+    ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
+    ServiceId, Ticks, Type,
 };
 
 /// All that is declared in all texts.
 pub(super) struct Env<'p> {
-    pub page: &'p Page,
+    pub page: &'p ModelDecl,
     pub services: Vec<ServiceEnv<'p>>,
     pub kinds: Vec<KindEnv<'p>>,
     pub nodes: Vec<NodeEnv>,
@@ -138,7 +138,7 @@ pub(super) struct ClientEnv {
 pub(super) struct VariableEnv {
     pub name: String,
     pub ty: Type,
-    pub initial: Value,
+    pub initial: Literal,
     pub survives: bool,
     pub span: Span,
     /// The words that it is indexed by, if it is declared `per` a choice.

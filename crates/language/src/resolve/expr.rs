@@ -3,27 +3,27 @@
 use super::lower::{Bound, Context, Found, Lower, Meant, Typed, with_stack};
 use super::number::number_of;
 use super::types::{Ty, can_be_none, fits, in_words, number, optional};
-use super::{clocks, constant, spelled};
-use crate::ast::{self, At, BinaryOp, ExprAt, StateWord};
-use crate::document::words::{listed, quoted};
-use crate::page::{Constant, Parameter};
-use crate::program::{Base, Domain, Expr, Place, ServerId, Type, Value};
+use super::{clocks, constant, type_exprs};
+use crate::ast::{self, BinaryOp, Spanned, SpannedExpr, StateWord};
+use crate::declaration::{Constant, Parameter};
+use crate::document::wording::{listed, quoted};
+use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 
 impl Lower<'_, '_> {
     /// An expression; `expected` is the type that is expected where it stands, if there is one.
-    pub(super) fn expr(&mut self, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+    pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         self.env.code_size += 1;
         with_stack(|| self.expr_node(expr, expected))
     }
 
-    fn expr_node(&mut self, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+    fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         let span = &expr.span;
         match &expr.node {
             ast::Expr::Number(value) => self.constant_number(*value, span),
-            ast::Expr::Yes => Typed::yes_no(Expr::Value(Value::YesNo(true))),
-            ast::Expr::No => Typed::yes_no(Expr::Value(Value::YesNo(false))),
+            ast::Expr::Yes => Typed::yes_no(Expr::Value(Literal::YesNo(true))),
+            ast::Expr::No => Typed::yes_no(Expr::Value(Literal::YesNo(false))),
             ast::Expr::None => Typed {
-                expr: Expr::Value(Value::None),
+                expr: Expr::Value(Literal::None),
                 ty: Ty::None,
             },
             ast::Expr::Me => match self.context.service() {
@@ -67,7 +67,7 @@ impl Lower<'_, '_> {
     }
 
     /// A condition.
-    pub(super) fn yes_no(&mut self, expr: &ExprAt) -> Typed {
+    pub(super) fn yes_no(&mut self, expr: &SpannedExpr) -> Typed {
         let typed = self.expr(expr, Some(&Type::YesNo));
         match &typed.ty {
             Ty::Is(Type::YesNo) | Ty::Unknown => typed,
@@ -86,7 +86,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn wrong_type(&mut self, expr: &ExprAt, is: &str, expected: &str) -> Typed {
+    fn wrong_type(&mut self, expr: &SpannedExpr, is: &str, expected: &str) -> Typed {
         self.report
             .error(&expr.span, format!("this is {is}, not {expected}"))
             .label(format!("{expected} is expected here"));
@@ -94,13 +94,13 @@ impl Lower<'_, '_> {
     }
 
     /// An expression of a certain type. `None` if a mistake was reported, or its type is not known.
-    pub(super) fn expected(&mut self, expr: &ExprAt, expected: &Type) -> Option<Typed> {
+    pub(super) fn expected(&mut self, expr: &SpannedExpr, expected: &Type) -> Option<Typed> {
         let typed = self.expr(expr, Some(expected));
         self.check(expr, &typed, expected).then_some(typed)
     }
 
     /// Whether an expression can stand where a value of this type is expected.
-    pub(super) fn check(&mut self, expr: &ExprAt, typed: &Typed, expected: &Type) -> bool {
+    pub(super) fn check(&mut self, expr: &SpannedExpr, typed: &Typed, expected: &Type) -> bool {
         match &typed.ty {
             Ty::Unknown => false,
             Ty::None if can_be_none(expected) => true,
@@ -148,7 +148,7 @@ impl Lower<'_, '_> {
     }
 
     /// A number.
-    pub(super) fn number(&mut self, expr: &ExprAt) -> Option<(Expr, i32, i32)> {
+    pub(super) fn number(&mut self, expr: &SpannedExpr) -> Option<(Expr, i32, i32)> {
         let typed = self.expr(expr, None);
         match typed.ty {
             Ty::Is(Type::Number { low, high, .. }) => Some((typed.expr, low, high)),
@@ -165,7 +165,7 @@ impl Lower<'_, '_> {
     }
 
     /// A number of ticks: not negative.
-    pub(super) fn ticks(&mut self, expr: &ExprAt) -> Option<(Expr, u16)> {
+    pub(super) fn ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, u16)> {
         let (value, low, high) = self.number(expr)?;
         if high < 0 || (low < 0 && low == high) {
             self.report
@@ -175,7 +175,7 @@ impl Lower<'_, '_> {
         Some((value, u16::try_from(high).unwrap_or(u16::MAX)))
     }
 
-    fn caller(&mut self, expr: &ExprAt) -> Typed {
+    fn caller(&mut self, expr: &SpannedExpr) -> Typed {
         if let Context::Operation(..) = self.context {
             return Typed::new(Expr::Caller, Type::Client);
         }
@@ -190,7 +190,7 @@ impl Lower<'_, '_> {
         Typed::unknown()
     }
 
-    fn name(&mut self, name: &str, expr: &ExprAt, expected: Option<&Type>) -> Typed {
+    fn name(&mut self, name: &str, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         match self.meaning(name) {
             Some(Meant::Parameter(parameter)) => self.parameter(parameter, &expr.span),
             Some(Meant::Constant(value, ty)) => Typed::new(Expr::Value(value), ty),
@@ -203,7 +203,7 @@ impl Lower<'_, '_> {
                         words: words.clone(),
                         optional: false,
                     };
-                    return Typed::new(Expr::Value(Value::Choice(number_of(position))), ty);
+                    return Typed::new(Expr::Value(Literal::Choice(number_of(position))), ty);
                 }
                 self.unknown_name(name, expr, expected);
                 Typed::unknown()
@@ -211,21 +211,21 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn loaded(&mut self, expr: &ExprAt) -> Typed {
+    fn loaded(&mut self, expr: &SpannedExpr) -> Typed {
         match self.place(expr) {
             Some(found) => self.load(expr, found),
             None => Typed::unknown(),
         }
     }
 
-    fn minus(&mut self, inner: &ExprAt, span: &ast::Span) -> Typed {
+    fn minus(&mut self, inner: &SpannedExpr, span: &ast::Span) -> Typed {
         let Some((value, low, high)) = self.number(inner) else {
             return Typed::unknown();
         };
         if low == high {
             return self.constant_number(-i64::from(low), span);
         }
-        let zero = Expr::Value(Value::Number(0));
+        let zero = Expr::Value(Literal::Number(0));
         Typed::new(
             Expr::Minus(Box::new(zero), Box::new(value)),
             number(-high, -low),
@@ -234,10 +234,10 @@ impl Lower<'_, '_> {
 
     fn binary(
         &mut self,
-        expr: &ExprAt,
-        left: &ExprAt,
-        operator: &At<BinaryOp>,
-        right: &ExprAt,
+        expr: &SpannedExpr,
+        left: &SpannedExpr,
+        operator: &Spanned<BinaryOp>,
+        right: &SpannedExpr,
     ) -> Typed {
         match operator.node {
             BinaryOp::And => self.both(left, right, false),
@@ -264,7 +264,7 @@ impl Lower<'_, '_> {
     }
 
     /// `and`, `or`: the second is looked at only if the first does not decide.
-    fn both(&mut self, left: &ExprAt, right: &ExprAt, decided_by: bool) -> Typed {
+    fn both(&mut self, left: &SpannedExpr, right: &SpannedExpr, decided_by: bool) -> Typed {
         let one = self.yes_no(left);
         let decided = one.constant() == Some(decided_by);
         let dead = self.dead;
@@ -291,7 +291,7 @@ impl Lower<'_, '_> {
     }
 
     /// Both sides of a comparison: a word of a choice is understood by the other side.
-    fn sides(&mut self, left: &ExprAt, right: &ExprAt) -> (Typed, Typed) {
+    fn sides(&mut self, left: &SpannedExpr, right: &SpannedExpr) -> (Typed, Typed) {
         if self.lacks_words(left) || self.lacks_words(right) {
             return (Typed::unknown(), Typed::unknown());
         }
@@ -306,7 +306,7 @@ impl Lower<'_, '_> {
     }
 
     /// Whether it is a parameter whose words are a mistake of the page. Any word could be one of them.
-    fn lacks_words(&self, expr: &ExprAt) -> bool {
+    fn lacks_words(&self, expr: &SpannedExpr) -> bool {
         let lacks =
             |one: &&Parameter| matches!(one.value, Constant::Word(_)) && one.one_of.is_none();
         match &expr.node {
@@ -318,18 +318,18 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn is_bare_word(&mut self, expr: &ExprAt) -> bool {
+    fn is_bare_word(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
             ast::Expr::Name(name) => self.meaning(name).is_none(),
             _ => false,
         }
     }
 
-    fn is(&mut self, left: &ExprAt, right: &ExprAt) -> Typed {
+    fn is(&mut self, left: &SpannedExpr, right: &SpannedExpr) -> Typed {
         let (one, other) = self.sides(left, right);
         match (&one.ty, &other.ty) {
             (Ty::Unknown, _) | (_, Ty::Unknown) => return Typed::unknown(),
-            (Ty::None, Ty::None) => return Typed::yes_no(Expr::Value(Value::YesNo(true))),
+            (Ty::None, Ty::None) => return Typed::yes_no(Expr::Value(Literal::YesNo(true))),
             (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => {
                 if !can_be_none(ty) {
                     let span = left.span.start..right.span.end;
@@ -361,12 +361,12 @@ impl Lower<'_, '_> {
             }
         }
         if let (Expr::Value(one), Expr::Value(other)) = (&one.expr, &other.expr) {
-            return Typed::yes_no(Expr::Value(Value::YesNo(one == other)));
+            return Typed::yes_no(Expr::Value(Literal::YesNo(one == other)));
         }
         Typed::yes_no(Expr::Is(Box::new(one.expr), Box::new(other.expr)))
     }
 
-    fn less(&mut self, left: &ExprAt, right: &ExprAt, swapped: bool) -> Typed {
+    fn less(&mut self, left: &SpannedExpr, right: &SpannedExpr, swapped: bool) -> Typed {
         let one = self.expr(left, None);
         let other = self.expr(right, None);
         for (side, typed) in [(left, &one), (right, &other)] {
@@ -405,14 +405,15 @@ impl Lower<'_, '_> {
         } else {
             (one.expr, other.expr)
         };
-        if let (Expr::Value(Value::Number(one)), Expr::Value(Value::Number(other))) = (&one, &other)
+        if let (Expr::Value(Literal::Number(one)), Expr::Value(Literal::Number(other))) =
+            (&one, &other)
         {
-            return Typed::yes_no(Expr::Value(Value::YesNo(one < other)));
+            return Typed::yes_no(Expr::Value(Literal::YesNo(one < other)));
         }
         Typed::yes_no(Expr::Less(Box::new(one), Box::new(other)))
     }
 
-    fn sum(&mut self, left: &ExprAt, right: &ExprAt, plus: bool) -> Typed {
+    fn sum(&mut self, left: &SpannedExpr, right: &SpannedExpr, plus: bool) -> Typed {
         let one = self.expr(left, None);
         let (Ty::Is(ty), span) = (&one.ty, &left.span) else {
             self.expr(right, None);
@@ -468,7 +469,7 @@ impl Lower<'_, '_> {
     }
 
     /// `phase is running`, where that is a word of a choice.
-    fn is_word(&mut self, of: &ExprAt, word: &At<StateWord>) -> Option<Typed> {
+    fn is_word(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Option<Typed> {
         let is_variable = match &of.node {
             ast::Expr::Name(name) => self.meaning(name).is_some(),
             ast::Expr::Index(..) | ast::Expr::Field(..) => self.as_call(of).is_none(),
@@ -486,17 +487,17 @@ impl Lower<'_, '_> {
         let position = words
             .iter()
             .position(|one| one == spelled_word(word.node))?;
-        let value = Expr::Value(Value::Choice(number_of(position)));
+        let value = Expr::Value(Literal::Choice(number_of(position)));
         Some(match typed.expr {
             Expr::Value(known) => {
                 let is = Expr::Value(known) == value;
-                Typed::yes_no(Expr::Value(Value::YesNo(is)))
+                Typed::yes_no(Expr::Value(Literal::YesNo(is)))
             }
             expr => Typed::yes_no(Expr::Is(Box::new(expr), Box::new(value))),
         })
     }
 
-    fn is_state(&mut self, of: &ExprAt, word: &At<StateWord>) -> Typed {
+    fn is_state(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
         if let Some(typed) = self.is_word(of, word) {
             return typed;
         }
@@ -516,7 +517,7 @@ impl Lower<'_, '_> {
         match word.node {
             StateWord::Empty => match self.collection(of) {
                 Some((place, ..)) => {
-                    let none = Expr::Value(Value::Number(0));
+                    let none = Expr::Value(Literal::Number(0));
                     Typed::yes_no(Expr::Is(Box::new(Expr::LengthOf(place)), Box::new(none)))
                 }
                 None => Typed::unknown(),
@@ -549,7 +550,7 @@ impl Lower<'_, '_> {
     }
 
     /// `primary is up`: servers of one service know it of each other at once.
-    fn is_up(&mut self, of: &ExprAt, word: &At<StateWord>) -> Typed {
+    fn is_up(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
         let Some(service) = self.context.service() else {
             self.report
                 .error(&word.span, "a client does not see whether a server is up")
@@ -561,15 +562,16 @@ impl Lower<'_, '_> {
         };
         Typed::yes_no(match self.env.can_seem_down(service) {
             true => Expr::IsUp(Box::new(server.expr)),
-            false if server.expr == Expr::MeServer => Expr::Value(Value::YesNo(true)),
+            false if server.expr == Expr::MeServer => Expr::Value(Literal::YesNo(true)),
             false => {
-                let is_nobody = Expr::Is(Box::new(server.expr), Box::new(Expr::Value(Value::None)));
+                let is_nobody =
+                    Expr::Is(Box::new(server.expr), Box::new(Expr::Value(Literal::None)));
                 Expr::Not(Box::new(is_nobody))
             }
         })
     }
 
-    fn thread_is(&mut self, thread: usize, word: &At<StateWord>) -> Typed {
+    fn thread_is(&mut self, thread: usize, word: &Spanned<StateWord>) -> Typed {
         let stopped = Typed::yes_no(Expr::IsStopped(number_of(thread)));
         match word.node {
             StateWord::Stopped => stopped,
@@ -583,14 +585,14 @@ impl Lower<'_, '_> {
     }
 
     /// The timer that an expression names.
-    pub(super) fn timer(&mut self, of: &ExprAt) -> Option<Place> {
+    pub(super) fn timer(&mut self, of: &SpannedExpr) -> Option<Place> {
         let found = self.timer_to_set(of)?;
         self.reads(&found);
         Some(found.place)
     }
 
     /// The timer that an expression names, where nobody looks at it.
-    pub(super) fn timer_to_set(&mut self, of: &ExprAt) -> Option<Found> {
+    pub(super) fn timer_to_set(&mut self, of: &SpannedExpr) -> Option<Found> {
         let found = self.place(of)?;
         match found.ty {
             Ty::Is(Type::Timer(_)) => Some(found),
@@ -603,7 +605,7 @@ impl Lower<'_, '_> {
     }
 
     /// The queue or set that an expression names, the type of its members, and how many it holds.
-    pub(super) fn collection(&mut self, of: &ExprAt) -> Option<(Place, Type, u8)> {
+    pub(super) fn collection(&mut self, of: &SpannedExpr) -> Option<(Place, Type, u8)> {
         let found = self.place(of)?;
         self.reads(&found);
         match found.ty {
@@ -618,7 +620,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn is_in(&mut self, member: &ExprAt, of: &ExprAt) -> Typed {
+    fn is_in(&mut self, member: &SpannedExpr, of: &SpannedExpr) -> Typed {
         let Some((place, ty, _)) = self.collection(of) else {
             self.expr(member, None);
             return Typed::unknown();
@@ -634,7 +636,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn left_of(&mut self, of: &ExprAt) -> Typed {
+    fn left_of(&mut self, of: &SpannedExpr) -> Typed {
         let Some(found) = self.place(of) else {
             return Typed::unknown();
         };
@@ -664,7 +666,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn version_of(&mut self, of: &ExprAt) -> Typed {
+    fn version_of(&mut self, of: &SpannedExpr) -> Typed {
         if self.context.service().is_none() {
             self.report
                 .error(&of.span, "nobody sees what a service keeps")
@@ -680,7 +682,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn pick(&mut self, pick: &ast::Pick, expr: &ExprAt) -> Typed {
+    fn pick(&mut self, pick: &ast::Pick, expr: &SpannedExpr) -> Typed {
         match &pick.over {
             ast::Domain::Members(of) => {
                 let Some((place, member, _)) = self.collection(of) else {
@@ -705,10 +707,11 @@ impl Lower<'_, '_> {
             }
             ast::Domain::Type(ty) => {
                 let owner = self.context.owner();
-                let Some(domain) = spelled::domain(self.env, &owner, ty, self.report) else {
+                let Some(domain) = type_exprs::domain(self.env, &owner, ty, self.report) else {
                     return Typed::unknown();
                 };
-                let Some(member) = spelled::type_of(self.env, &owner, ty, "", self.report) else {
+                let Some(member) = type_exprs::type_of(self.env, &owner, ty, "", self.report)
+                else {
                     return Typed::unknown();
                 };
                 if pick.first {
@@ -743,7 +746,7 @@ impl Lower<'_, '_> {
     fn record(
         &mut self,
         name: &ast::Name,
-        given: &[(ast::Name, ExprAt)],
+        given: &[(ast::Name, SpannedExpr)],
         expected: Option<&Type>,
     ) -> Typed {
         let Some(fields) = self.text().records.get(name.node.as_str()).copied() else {
@@ -822,7 +825,7 @@ impl Lower<'_, '_> {
         let mut types = Vec::new();
         for field in fields {
             let nested = format!("{}.{}", name.node, field.name.node);
-            let ty = spelled::type_of(self.env, &owner, &field.ty, &nested, self.report)?;
+            let ty = type_exprs::type_of(self.env, &owner, &field.ty, &nested, self.report)?;
             types.push((field.name.node.clone(), ty));
         }
         self.env.records.insert(key, types.clone());
@@ -831,9 +834,9 @@ impl Lower<'_, '_> {
 
     fn choose(
         &mut self,
-        yes: &ExprAt,
-        condition: &ExprAt,
-        no: &ExprAt,
+        yes: &SpannedExpr,
+        condition: &SpannedExpr,
+        no: &SpannedExpr,
         expected: Option<&Type>,
     ) -> Typed {
         let condition = self.yes_no(condition);
@@ -889,7 +892,7 @@ impl Lower<'_, '_> {
 
     /// A server of a service that has only one.
     pub(super) fn only_server() -> Expr {
-        Expr::Value(Value::Server(ServerId::default()))
+        Expr::Value(Literal::Server(ServerId::default()))
     }
 
     /// How many members a domain has.
@@ -915,7 +918,7 @@ pub(super) fn negated(typed: Typed) -> Typed {
         return typed;
     }
     let expr = match typed.expr {
-        Expr::Value(Value::YesNo(value)) => Expr::Value(Value::YesNo(!value)),
+        Expr::Value(Literal::YesNo(value)) => Expr::Value(Literal::YesNo(!value)),
         Expr::Not(inner) => *inner,
         other => Expr::Not(Box::new(other)),
     };

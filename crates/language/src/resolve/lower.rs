@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 
 use super::constant;
 use super::declare::free;
+use super::diagnostics::Report;
 use super::emit::{Emit, Finished, Mark};
 use super::env::{Env, Part, Text, Variable, VariableEnv};
 use super::number::number_of;
-use super::report::Report;
-use super::spelled::{self, Owner};
+use super::type_exprs::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};
-use crate::ast::{self, ExprAt, Span};
-use crate::document::words::quoted;
+use crate::ast::{self, Span, SpannedExpr};
+use crate::declaration::{Constant, Parameter};
+use crate::document::wording::quoted;
 use crate::limits;
-use crate::page::{Constant, Parameter};
-use crate::program::{self, Base, Expr, Place, Type, Value};
+use crate::program::{self, Base, Expr, Literal, Place, Type};
 
 /// Runs one level of a recursion, on a new stack segment if little stack is left.
 pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {
@@ -95,7 +95,7 @@ pub(super) enum Meant<'p> {
     Variable(Base),
     Parameter(&'p Parameter),
     /// An argument of a procedure that is a constant.
-    Constant(Value, Type),
+    Constant(Literal, Type),
 }
 
 /// Code on its way to lines.
@@ -139,7 +139,7 @@ pub(super) struct Lower<'a, 'p> {
 #[derive(Clone, Debug)]
 pub(super) enum Bound {
     Local(u16),
-    Constant(Value, Type),
+    Constant(Literal, Type),
 }
 
 /// A place that was looked up.
@@ -160,7 +160,7 @@ pub(super) struct Typed {
 impl Typed {
     pub(super) fn unknown() -> Typed {
         Typed {
-            expr: Expr::Value(Value::None),
+            expr: Expr::Value(Literal::None),
             ty: Ty::Unknown,
         }
     }
@@ -179,7 +179,7 @@ impl Typed {
     /// Whether it is certainly so, or certainly not.
     pub(super) fn constant(&self) -> Option<bool> {
         match self.expr {
-            Expr::Value(Value::YesNo(value)) => Some(value),
+            Expr::Value(Literal::YesNo(value)) => Some(value),
             _ => None,
         }
     }
@@ -365,7 +365,7 @@ impl<'a, 'p> Lower<'a, 'p> {
     /// A constant as a value.
     pub(super) fn parameter(&mut self, parameter: &Parameter, span: &Span) -> Typed {
         match (&parameter.value, &parameter.one_of) {
-            (Constant::YesNo(value), _) => Typed::yes_no(Expr::Value(Value::YesNo(*value))),
+            (Constant::YesNo(value), _) => Typed::yes_no(Expr::Value(Literal::YesNo(*value))),
             (Constant::Number(value), _) => self.constant_number(*value, span),
             (Constant::Word(word), Some(words)) => {
                 let position = words.iter().position(|one| one == word).unwrap_or(0);
@@ -373,7 +373,7 @@ impl<'a, 'p> Lower<'a, 'p> {
                     words: words.clone(),
                     optional: false,
                 };
-                Typed::new(Expr::Value(Value::Choice(number_of(position))), ty)
+                Typed::new(Expr::Value(Literal::Choice(number_of(position))), ty)
             }
             (Constant::Word(_), None) => Typed::unknown(),
         }
@@ -383,7 +383,7 @@ impl<'a, 'p> Lower<'a, 'p> {
     pub(super) fn constant_number(&mut self, value: i64, span: &Span) -> Typed {
         match i32::try_from(value) {
             Ok(value) if (-30_000..=30_000).contains(&value) => Typed::new(
-                Expr::Value(Value::Number(value)),
+                Expr::Value(Literal::Number(value)),
                 super::types::number(value, value),
             ),
             _ => {
@@ -396,14 +396,14 @@ impl<'a, 'p> Lower<'a, 'p> {
     }
 
     /// The value of an expression that has to be constant.
-    pub(super) fn constant(&mut self, expr: &ExprAt) -> Option<i32> {
+    pub(super) fn constant(&mut self, expr: &SpannedExpr) -> Option<i32> {
         let owner = self.context.owner();
         if let ast::Expr::Name(name) = &expr.node
-            && let Some(Meant::Constant(Value::Number(number), _)) = self.meaning(name)
+            && let Some(Meant::Constant(Literal::Number(number), _)) = self.meaning(name)
         {
             return Some(number);
         }
-        spelled::constant_number(self.env, &owner, expr, self.report)
+        type_exprs::constant_number(self.env, &owner, expr, self.report)
     }
 
     /// Whether a name may be declared here.
@@ -457,7 +457,10 @@ impl<'a, 'p> Lower<'a, 'p> {
     }
 
     /// The finished lines, and the locals with their final types.
-    pub(super) fn finish(mut self, ending: program::Line) -> (Finished, Vec<program::Variable>) {
+    pub(super) fn finish(
+        mut self,
+        ending: program::Instruction,
+    ) -> (Finished, Vec<program::Variable>) {
         self.resolve_gotos();
         if self.emit.too_long {
             self.report.exceed(limits::INSTRUCTIONS, &(0..0));
@@ -472,7 +475,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             program::Variable {
                 name: local.name.clone(),
                 initial: match &ty {
-                    Type::Counter(_) => Value::None,
+                    Type::Counter(_) => Literal::None,
                     other => initial(other),
                 },
                 ty,
@@ -503,7 +506,7 @@ impl<'a, 'p> Lower<'a, 'p> {
                         .error(&goto.name.span, title)
                         .nearest(&goto.name.node, &names);
                     if !names.is_empty() {
-                        let listed = crate::document::words::listed(&names, "and");
+                        let listed = crate::document::wording::listed(&names, "and");
                         mistake.note(format!("labels that it can go to: {listed}"));
                     }
                 }

@@ -7,39 +7,39 @@
 //! what is wrong is said.
 
 mod adversary;
-mod beginning;
 mod call;
 mod clocks;
 mod constant;
 mod declare;
+mod diagnostics;
 mod emit;
 mod env;
 mod expr;
+mod initial_state;
 mod lower;
 mod number;
 pub(super) mod paths;
 mod place;
 mod program;
 mod reads;
-mod report;
 mod size;
-mod spelled;
 mod statement;
 pub(super) mod summary;
+mod type_exprs;
 mod types;
-mod unread;
-pub mod walk;
+mod unused;
+pub mod visit;
 
 #[cfg(test)]
 mod tests;
 
-use crate::document::words::quoted;
+use crate::document::wording::quoted;
 
-use super::liveness;
-use super::page::{Located, Page, Parameter};
-use super::program::{Class, ClassId, Lock, Program, Type};
+use super::declaration::{LocatedDiagnostic, ModelDecl, Parameter};
+use super::live_variables;
+use super::program::{ClassId, CounterClass, Lock, Program, Type};
+use diagnostics::Report;
 use env::Env;
-use report::Report;
 
 /// How often types are looked at before a number counts as growing for ever.
 const ROUNDS: usize = 40;
@@ -51,7 +51,7 @@ const COUNTER_BOUND: u16 = 15;
 ///
 /// # Errors
 /// All mistakes that do not follow from one another, in the order of the texts.
-pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
+pub fn resolve(page: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     let mut report = Report::default();
     let mut env = declare::declare(page, &mut report);
     // Without sound declarations, code would be full of mistakes that are none.
@@ -71,8 +71,8 @@ pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
     if report.is_empty() {
         // Where something else is wrong, that may be what uses it.
         unused(&env, &mut report);
-        unread::unread(&env, &mut report);
-        beginning::too_many(&env, &mut report);
+        unused::unread(&env, &mut report);
+        initial_state::too_many(&env, &mut report);
     }
     if !report.is_empty() {
         return Err(report.into_found());
@@ -83,7 +83,7 @@ pub fn resolve(page: &Page) -> Result<Program, Vec<Located>> {
         program.count_versions();
     }
     program.queue_notices();
-    liveness::fill(&mut program);
+    live_variables::fill(&mut program);
     program.delay_notices();
     if let Err(why) = program.make_links() {
         report.nowhere(why);
@@ -147,7 +147,7 @@ fn learn(env: &mut Env<'_>, report: &mut Report) {
 }
 
 /// Gives the classes of counters their final numbers.
-fn close(env: &mut Env<'_>) -> Vec<Class> {
+fn close(env: &mut Env<'_>) -> Vec<CounterClass> {
     let (map, members) = env.counters.close();
 
     env.for_each_type(|ty| {
@@ -157,7 +157,7 @@ fn close(env: &mut Env<'_>) -> Vec<Class> {
     });
     members
         .into_iter()
-        .map(|members| Class {
+        .map(|members| CounterClass {
             members,
             ranks: true,
             bound: COUNTER_BOUND,

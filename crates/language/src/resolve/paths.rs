@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use super::diagnostics::Report;
 use super::emit::{each_target, goes_on};
-use super::report::Report;
-use crate::program::{Code, Line, Pc, Service};
+use crate::program::{Code, Instruction, Pc, Service};
 
 /// The lines that can follow one.
-pub(crate) fn successors(lines: &[Line], at: usize) -> Vec<usize> {
+pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
     let mut line = lines[at].clone();
     let mut found = Vec::new();
     if goes_on(&line) && at + 1 < lines.len() {
@@ -20,10 +20,14 @@ pub(crate) fn successors(lines: &[Line], at: usize) -> Vec<usize> {
 }
 
 /// Whether a step ends at a line, whatever came before it.
-fn ends_step(line: &Line) -> bool {
+fn ends_step(line: &Instruction) -> bool {
     matches!(
         line,
-        Line::Step | Line::Wait { .. } | Line::WaitUntil(_) | Line::WaitAny | Line::NextTick
+        Instruction::Step
+            | Instruction::Wait { .. }
+            | Instruction::WaitUntil(_)
+            | Instruction::WaitAny
+            | Instruction::NextTick
     )
 }
 
@@ -102,7 +106,7 @@ fn has_endless_step(
 /// The lines that follow one in the same step, apart from jumps back that come to an end.
 fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> {
     let line = &code.lines[at];
-    if ends_step(line) || matches!(line, Line::Await { .. }) || bounded.contains(&at) {
+    if ends_step(line) || matches!(line, Instruction::Await { .. }) || bounded.contains(&at) {
         return Vec::new();
     }
     successors(&code.lines, at)
@@ -112,7 +116,7 @@ fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> 
 fn calls(code: &Code, services: &[Service], report: &mut Report) {
     let mut reported: BTreeSet<usize> = BTreeSet::new();
     for (first, line) in code.lines.iter().enumerate() {
-        let Line::Call(call) = line else {
+        let Instruction::Call(call) = line else {
             continue;
         };
         let mut seen = BTreeSet::new();
@@ -121,7 +125,7 @@ fn calls(code: &Code, services: &[Service], report: &mut Report) {
             if !seen.insert(at) || ends_step(&code.lines[at]) {
                 continue;
             }
-            let Line::Call(other) = &code.lines[at] else {
+            let Instruction::Call(other) = &code.lines[at] else {
                 open.extend(successors(&code.lines, at));
                 continue;
             };

@@ -3,14 +3,14 @@
 use super::env::Part;
 use super::lower::{Found, Lower, Meant, Typed};
 use super::types::{Ty, in_words, number};
-use crate::ast::{self, Expr, ExprAt};
-use crate::document::words::{listed, quoted};
-use crate::foreign;
-use crate::program::{self, Base, DataPlace, Domain, PathStep, Place, Type, Value};
+use crate::ast::{self, Expr, SpannedExpr};
+use crate::document::wording::{listed, quoted};
+use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
+use crate::syntax_hints;
 
 impl Lower<'_, '_> {
     /// The place that an expression names. `None` if a mistake was reported.
-    pub(super) fn place(&mut self, expr: &ExprAt) -> Option<Found> {
+    pub(super) fn place(&mut self, expr: &SpannedExpr) -> Option<Found> {
         match &expr.node {
             Expr::Name(name) => self.named_place(name, expr),
             Expr::Index(base, index) => self.indexed(base, index),
@@ -24,7 +24,7 @@ impl Lower<'_, '_> {
     }
 
     /// A place to which something is assigned: a name that nobody declares becomes a local.
-    pub(super) fn target(&mut self, expr: &ExprAt) -> Option<Found> {
+    pub(super) fn target(&mut self, expr: &SpannedExpr) -> Option<Found> {
         let Expr::Name(name) = &expr.node else {
             return self.place(expr);
         };
@@ -41,7 +41,7 @@ impl Lower<'_, '_> {
                 None
             }
             None => {
-                let name = ast::At {
+                let name = ast::Spanned {
                     node: name.clone(),
                     span: expr.span.clone(),
                 };
@@ -102,7 +102,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn named_place(&mut self, name: &str, expr: &ExprAt) -> Option<Found> {
+    fn named_place(&mut self, name: &str, expr: &SpannedExpr) -> Option<Found> {
         match self.meaning(name) {
             Some(Meant::Variable(base)) => Some(self.of_each(self.found(base))),
             Some(Meant::Parameter(_) | Meant::Constant(..)) => {
@@ -140,7 +140,7 @@ impl Lower<'_, '_> {
     }
 
     /// Reports a name that stands for nothing.
-    pub(super) fn unknown_name(&mut self, name: &str, expr: &ExprAt, expected: Option<&Type>) {
+    pub(super) fn unknown_name(&mut self, name: &str, expr: &SpannedExpr, expected: Option<&Type>) {
         let mut names = self.visible();
         let words = match expected {
             Some(Type::Choice { words, .. }) => words.clone(),
@@ -154,8 +154,8 @@ impl Lower<'_, '_> {
             format!("{} is not known here", quoted(name))
         };
         names.extend(words.iter().cloned());
-        let meant = foreign::minus(name, |part| names.iter().any(|known| known == part))
-            .or_else(|| foreign::instead_of(name).map(str::to_string));
+        let meant = syntax_hints::minus(name, |part| names.iter().any(|known| known == part))
+            .or_else(|| syntax_hints::instead_of(name).map(str::to_string));
         let mistake = self.report.error(&expr.span, title);
         let mistake = match meant {
             Some(meant) => mistake.help(meant),
@@ -166,7 +166,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn indexed(&mut self, base: &ExprAt, index: &ExprAt) -> Option<Found> {
+    fn indexed(&mut self, base: &SpannedExpr, index: &SpannedExpr) -> Option<Found> {
         let saved = self.those.take();
         let found = self.place(base);
         self.those = saved;
@@ -212,7 +212,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn field(&mut self, base: &ExprAt, field: &ast::Name) -> Option<Found> {
+    fn field(&mut self, base: &SpannedExpr, field: &ast::Name) -> Option<Found> {
         if let Expr::Name(service) = &base.node
             && self.meaning(service).is_none()
             && let Some(number) = self.env.service(service)
@@ -250,7 +250,7 @@ impl Lower<'_, '_> {
     }
 
     /// Nobody reads variables of a service but through calls.
-    fn remote(&mut self, base: &ExprAt, field: &ast::Name, service: usize) {
+    fn remote(&mut self, base: &SpannedExpr, field: &ast::Name, service: usize) {
         let operations: Vec<&str> = self.env.services[service]
             .operations
             .iter()
@@ -284,7 +284,7 @@ impl Lower<'_, '_> {
     }
 
     /// The protected value that an expression names.
-    pub(super) fn data_place(&mut self, expr: &ExprAt) -> Option<DataPlace> {
+    pub(super) fn data_place(&mut self, expr: &SpannedExpr) -> Option<DataPlace> {
         let found = self.place(expr)?;
         let Type::Data(first) = found.place.ty else {
             let title = match found.ty {
@@ -297,7 +297,7 @@ impl Lower<'_, '_> {
         let shape = self.env.shapes.get(&first).copied()?;
         let index = match found.place.path.into_iter().next() {
             Some(PathStep::Index(index, Domain::Number(low, _))) if low != 0 => {
-                let low = program::Expr::Value(Value::Number(low));
+                let low = program::Expr::Value(Literal::Number(low));
                 Some(Box::new(program::Expr::Minus(
                     Box::new(index),
                     Box::new(low),
@@ -315,7 +315,7 @@ impl Lower<'_, '_> {
     }
 
     /// Reads a place.
-    pub(super) fn load(&mut self, expr: &ExprAt, found: Found) -> Typed {
+    pub(super) fn load(&mut self, expr: &SpannedExpr, found: Found) -> Typed {
         self.reads(&found);
         if let Type::Data(first) = found.place.ty {
             return match self.data_place(expr) {

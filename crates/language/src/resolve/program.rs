@@ -2,21 +2,21 @@
 
 use std::collections::BTreeSet;
 
+use super::diagnostics::Report;
 use super::env::{self, Env, VariableEnv};
 use super::lower::{Bound, Context, Lower};
 use super::number::number_of;
-use super::report::Report;
-use super::spelled::{self, Owner};
+use super::type_exprs::{self, Owner};
 use super::types::in_words;
-use super::{adversary, paths, summary, walk};
-use crate::ast::{self, At, Item};
-use crate::document::words::quoted;
+use super::{adversary, paths, summary, visit};
+use crate::ast::{self, Item, Spanned};
+use crate::declaration::OWN_FAULTS;
+use crate::document::wording::quoted;
 use crate::limits;
-use crate::page::OWN_FAULTS;
 use crate::program::{
-    Act, Client, ClientKind, Code, CodeId, Delay, Domain, Expr, Fault, Forget, Handler, Line,
-    Machine, Network, Node, Notice, Operation, Pc, Program, Rest, Service, Thread, ThreadKind,
-    Type, Variable,
+    Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
+    Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
+    Service, Thread, ThreadKind, Type, Variable, YieldPoint,
 };
 
 /// Code that was made, and what is checked when all is known.
@@ -61,7 +61,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Report) -> Program {
         delays: page.services.iter().map(|service| service.delay).collect(),
         links: Vec::new(),
     };
-    let notices = env.notices.iter().map(|notice| Notice {
+    let notices = env.notices.iter().map(|notice| Notification {
         name: notice.name.clone(),
         value: notice.value.clone(),
     });
@@ -131,7 +131,7 @@ impl Made<'_, '_, '_> {
         &mut self,
         context: Context,
         name: String,
-        ending: Line,
+        ending: Instruction,
         make: impl FnOnce(&mut Lower<'_, '_>),
     ) -> CodeId {
         let number = self.codes.len();
@@ -217,7 +217,7 @@ impl Made<'_, '_, '_> {
         let (params, body, name) = (known.params.clone(), known.body, known.name);
         let full = format!("{}.{}", self.env.services[service].name, name.node);
         let context = Context::Operation(service, operation);
-        let code = self.code(context, full, Line::End, |lower| {
+        let code = self.code(context, full, Instruction::End, |lower| {
             for (index, param) in params.iter().enumerate() {
                 let variable = env::Variable::Argument(service, operation, index);
                 lower.declared(param, Some(variable));
@@ -256,7 +256,7 @@ impl Made<'_, '_, '_> {
     fn all_answer(&mut self, code: CodeId, name: &ast::Name) {
         let code = &self.codes[usize::from(code)];
         self.report.source = Some(code.source);
-        if code.lines.last() == Some(&Line::End) {
+        if code.lines.last() == Some(&Instruction::End) {
             let title = format!("{} does not always answer with a value", quoted(&name.node));
             self.report
                 .error(&name.span, title)
@@ -267,7 +267,7 @@ impl Made<'_, '_, '_> {
             .lines
             .iter()
             .zip(&code.spans)
-            .find(|(line, _)| matches!(line, Line::Return(given) if given.is_empty()));
+            .find(|(line, _)| matches!(line, Instruction::Return(given) if given.is_empty()));
         if let Some((_, span)) = plain {
             self.report.error(
                 span,
@@ -276,7 +276,7 @@ impl Made<'_, '_, '_> {
         }
     }
 
-    fn act(&mut self, service: usize, made: &mut Service, item: &At<Item>) {
+    fn act(&mut self, service: usize, made: &mut Service, item: &Spanned<Item>) {
         let Item::When {
             binders,
             condition,
@@ -293,9 +293,9 @@ impl Made<'_, '_, '_> {
         if name.is_empty() {
             name = "when".to_string();
         }
-        let mut head = (Vec::new(), Expr::Value(crate::program::Value::None), 0);
+        let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: {name}", made.name);
-        let code = self.code(Context::Act(service), full, Line::End, |lower| {
+        let code = self.code(Context::Act(service), full, Instruction::End, |lower| {
             head = lower.act_head(binders, Some(condition), within);
             lower.block(body);
         });
@@ -310,7 +310,7 @@ impl Made<'_, '_, '_> {
                 .collect(),
             ..empty_service(made.servers)
         };
-        made.acts.push(Act {
+        made.acts.push(InternalAction {
             name,
             binders: domains,
             of_each_server: summary::is_of_each_server(Some(&condition), code_made, &known),
@@ -333,7 +333,7 @@ impl Made<'_, '_, '_> {
         made: &mut Service,
         name: &ast::Name,
         binders: &[ast::Binder],
-        condition: Option<&ast::ExprAt>,
+        condition: Option<&ast::SpannedExpr>,
         body: &ast::Block,
     ) {
         self.report.source = Some(self.env.services[service].text.source);
@@ -348,14 +348,14 @@ impl Made<'_, '_, '_> {
                 .note("`crash` and `restart` belong to `[adversary]`, which knows them of every server")
                 .help("give this one another name, such as `fault forget`");
         }
-        let mut head = (Vec::new(), Expr::Value(crate::program::Value::None), 0);
+        let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: fault {}", made.name, name.node);
-        let code = self.code(Context::Act(service), full, Line::End, |lower| {
+        let code = self.code(Context::Act(service), full, Instruction::End, |lower| {
             head = lower.act_head(binders, condition, None);
             lower.block(body);
         });
         self.check_bindings(&head.0, &name.span);
-        let always = Expr::Value(crate::program::Value::YesNo(true));
+        let always = Expr::Value(crate::program::Literal::YesNo(true));
         let condition = Some(head.1).filter(|condition| *condition != always);
         let known = Service {
             state: self.env.services[service]
@@ -389,18 +389,18 @@ impl Made<'_, '_, '_> {
         };
         if self.env.can_restart(|machine| is_it(self.env, machine)) {
             let name = format!("{of}: on restart");
-            return Some(self.code(context, name, Line::End, |lower| lower.block(body)));
+            return Some(self.code(context, name, Instruction::End, |lower| lower.block(body)));
         }
         let number = self.codes.len() + 10_000;
         let mut lower = Lower::new(self.env, self.report, context, number);
         lower.dead = true;
         lower.block(body);
-        lower.finish(Line::End);
+        lower.finish(Instruction::End);
         None
     }
 
     /// There is one `on restart` in a text.
-    fn one_restart(&mut self, items: &[At<Item>], source: u16) {
+    fn one_restart(&mut self, items: &[Spanned<Item>], source: u16) {
         let mut all = items
             .iter()
             .filter(|item| matches!(item.node, Item::OnRestart(_)));
@@ -424,7 +424,7 @@ impl Made<'_, '_, '_> {
                 format!("{owner}.{name}")
             };
             let context = Context::Thread(kind, thread);
-            let code = self.code(context, full, Line::Stop, |lower| {
+            let code = self.code(context, full, Instruction::Stop, |lower| {
                 lower.block(body);
                 lower.emit.rest_before_asking();
             });
@@ -476,7 +476,7 @@ impl Made<'_, '_, '_> {
     ) {
         let mut notice = None;
         let full = format!("{}: on notice {}", self.env.kinds[kind].name, name.node);
-        let code = self.code(Context::Handler(kind), full, Line::End, |lower| {
+        let code = self.code(Context::Handler(kind), full, Instruction::End, |lower| {
             notice = lower.heard(name);
             if let Some(value) = value {
                 lower.notice_value(value, notice);
@@ -519,7 +519,7 @@ impl Made<'_, '_, '_> {
             let lines = &code.lines;
             code.rests
                 .retain(|rest| match &lines[usize::from(rest.pc)] {
-                    Line::Call(call) if rest.pc != first => {
+                    Instruction::Call(call) if rest.pc != first => {
                         let service = &services[usize::from(call.service)];
                         service.operations[usize::from(call.operation)].waits
                     }
@@ -552,7 +552,7 @@ fn messages(
 ) {
     report.source = Some(code.source);
     for (line, span) in code.lines.iter().zip(&code.spans) {
-        if let (Line::Notify { .. }, Owner::Service(service)) = (line, context.owner())
+        if let (Instruction::Notify { .. }, Owner::Service(service)) = (line, context.owner())
             && delays[service].is_some_and(|delay| delay.endless)
         {
             let name = &services[service].name;
@@ -567,8 +567,8 @@ fn messages(
                 ));
         }
         let (call, sent) = match line {
-            Line::Call(call) => (call, false),
-            Line::Send(call) => (call, true),
+            Instruction::Call(call) => (call, false),
+            Instruction::Send(call) => (call, true),
             _ => continue,
         };
         let service = &services[usize::from(call.service)];
@@ -612,7 +612,9 @@ fn sends_at_restart(
 ) {
     report.source = Some(code.source);
     for (line, span) in code.lines.iter().zip(&code.spans) {
-        let Line::Send(call) = line else { continue };
+        let Instruction::Send(call) = line else {
+            continue;
+        };
         if delays[usize::from(call.service)].is_some() {
             let name = &services[usize::from(call.service)].name;
             report
@@ -627,8 +629,8 @@ fn sends_at_restart(
 }
 
 /// Where a thread, or an operation that waits, comes to rest.
-fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> Vec<Rest> {
-    let mut rests: Vec<Rest> = Vec::new();
+fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> Vec<YieldPoint> {
+    let mut rests: Vec<YieldPoint> = Vec::new();
     let first = if is_thread {
         Some(code.rests_first())
     } else {
@@ -637,20 +639,20 @@ fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> V
     for (position, line) in code.lines.iter().enumerate() {
         let pc: Pc = number_of(position);
         let is_rest = match line {
-            Line::Step
-            | Line::Wait { .. }
-            | Line::WaitUntil(_)
-            | Line::WaitAny
-            | Line::NextTick
-            | Line::Await { .. }
-            | Line::Call(_) => true,
+            Instruction::Step
+            | Instruction::Wait { .. }
+            | Instruction::WaitUntil(_)
+            | Instruction::WaitAny
+            | Instruction::NextTick
+            | Instruction::Await { .. }
+            | Instruction::Call(_) => true,
             _ => first == Some(pc),
         };
         if is_rest {
-            rests.push(Rest {
+            rests.push(YieldPoint {
                 pc,
                 label: label(code, labels, position),
-                forget: Forget::default(),
+                forget: DeadVariables::default(),
             });
         }
     }
@@ -662,12 +664,15 @@ fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> V
 fn label(code: &Code, labels: &[Option<std::rc::Rc<str>>], position: usize) -> Option<String> {
     let own = || labels[position].as_deref().map(str::to_string);
     match &code.lines[position] {
-        Line::Wait { .. } | Line::WaitUntil(_) | Line::WaitAny | Line::NextTick => {
+        Instruction::Wait { .. }
+        | Instruction::WaitUntil(_)
+        | Instruction::WaitAny
+        | Instruction::NextTick => {
             let mut at = position + 1;
             for _ in 0..code.lines.len() {
                 match code.lines.get(at) {
-                    Some(Line::Jump(to)) => at = usize::from(*to),
-                    Some(Line::Step) => return labels[at].as_deref().map(str::to_string),
+                    Some(Instruction::Jump(to)) => at = usize::from(*to),
+                    Some(Instruction::Step) => return labels[at].as_deref().map(str::to_string),
                     _ => break,
                 }
             }
@@ -683,8 +688,8 @@ impl Code {
     #[must_use]
     pub fn waits_first(&self) -> u16 {
         match self.lines.get(usize::from(self.rests_first())) {
-            Some(Line::Wait {
-                least: Expr::Value(crate::program::Value::Number(ticks)),
+            Some(Instruction::Wait {
+                least: Expr::Value(crate::program::Literal::Number(ticks)),
                 ..
             }) => u16::try_from(*ticks).unwrap_or(0),
             _ => 0,
@@ -697,7 +702,7 @@ impl Code {
         let mut at = 0;
         for _ in 0..self.lines.len() {
             match self.lines.get(usize::from(at)) {
-                Some(Line::Jump(to)) => at = *to,
+                Some(Instruction::Jump(to)) => at = *to,
                 _ => break,
             }
         }
@@ -707,10 +712,10 @@ impl Code {
 
 impl Lower<'_, '_> {
     /// A condition that is looked at again and again. So it cannot make a choice, or an id.
-    pub(super) fn looked_at(&mut self, condition: &ast::ExprAt) -> Expr {
+    pub(super) fn looked_at(&mut self, condition: &ast::SpannedExpr) -> Expr {
         let typed = self.yes_no(condition);
         let mut chooses = false;
-        walk::each_part(&typed.expr, &mut |part| {
+        visit::each_part(&typed.expr, &mut |part| {
             chooses |= matches!(part, Expr::AnyOf(..) | Expr::Pick(..) | Expr::FreshId);
         });
         if chooses {
@@ -726,8 +731,8 @@ impl Lower<'_, '_> {
     fn act_head(
         &mut self,
         binders: &[ast::Binder],
-        condition: Option<&ast::ExprAt>,
-        within: Option<&ast::ExprAt>,
+        condition: Option<&ast::SpannedExpr>,
+        within: Option<&ast::SpannedExpr>,
     ) -> (Vec<Domain>, Expr, u16) {
         let mut domains = Vec::new();
         let mut members = Vec::new();
@@ -738,8 +743,8 @@ impl Lower<'_, '_> {
             let (domain, ty, of) = match &binder.over {
                 ast::Domain::Type(ty) => {
                     let owner = self.context.owner();
-                    let domain = spelled::domain(self.env, &owner, ty, self.report);
-                    let member = spelled::member_type(self.env, &owner, ty, self.report);
+                    let domain = type_exprs::domain(self.env, &owner, ty, self.report);
+                    let member = type_exprs::member_type(self.env, &owner, ty, self.report);
                     (domain, member, None)
                 }
                 ast::Domain::Members(of) => match self.collection(of) {
@@ -765,7 +770,7 @@ impl Lower<'_, '_> {
         let saved = self.no_calls.replace("no call can stand in this condition");
         let typed = condition.map(|condition| self.looked_at(condition));
         self.no_calls = saved;
-        let always = Expr::Value(crate::program::Value::YesNo(true));
+        let always = Expr::Value(crate::program::Literal::YesNo(true));
         let own = typed.filter(|condition| *condition != always);
         let all = members.into_iter().chain(own);
         let condition = all
@@ -782,7 +787,7 @@ impl Lower<'_, '_> {
     }
 
     /// The domain of all values of a type, where it is finite.
-    fn domain_of(&mut self, ty: &Type, of: &ast::ExprAt) -> Option<Domain> {
+    fn domain_of(&mut self, ty: &Type, of: &ast::SpannedExpr) -> Option<Domain> {
         match ty {
             Type::Client => Some(Domain::Client),
             Type::Server(service) => Some(Domain::Server(*service)),

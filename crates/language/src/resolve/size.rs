@@ -1,7 +1,7 @@
 //! The number of values in a type and in the whole state.
 
+use super::diagnostics::Report;
 use super::env::{Env, Variable, declared, members};
-use super::report::Report;
 use crate::limits;
 use crate::program::{CodeId, Program, Type};
 

@@ -1,21 +1,21 @@
 //! Statements become lines.
 
-mod answers;
+mod control_flow;
 mod grants;
 mod holders;
-mod notices;
+mod notifications;
 mod procedures;
+mod replies;
 mod waits;
-mod ways;
 
 use super::env::{Part, Variable};
 use super::lower::{Context, Found, GoTo, Lower, with_stack};
 use super::number::number_of;
 use super::types::{Ty, fits, in_words};
-use crate::ast::{self, At, Block, Expr as Ast, ExprAt, Span, Stmt};
-use crate::document::words::{listed, quoted};
+use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
+use crate::document::wording::{listed, quoted};
 use crate::limits;
-use crate::program::{Basis, Expr, Line, Type, Value};
+use crate::program::{Basis, Expr, Instruction, Literal, Type};
 
 impl Lower<'_, '_> {
     /// Statements, one after another.
@@ -46,7 +46,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn statement(&mut self, statement: &At<Stmt>) {
+    fn statement(&mut self, statement: &Spanned<Stmt>) {
         let span = &statement.span;
         match &statement.node {
             Stmt::Label { name, body } => self.label(name, body),
@@ -67,8 +67,8 @@ impl Lower<'_, '_> {
             Stmt::Remove { value, from } => self.remove(value, from, span),
             Stmt::Read(data) => self.read(data, span),
             Stmt::Write { data, basis } => self.write(data, basis, span),
-            Stmt::Refuse(guard) => self.guarded(guard, Line::Refuse, "refuse", span),
-            Stmt::NoAnswer(guard) => self.guarded(guard, Line::NoAnswer, "no answer", span),
+            Stmt::Refuse(guard) => self.guarded(guard, Instruction::Refuse, "refuse", span),
+            Stmt::NoAnswer(guard) => self.guarded(guard, Instruction::NoAnswer, "no answer", span),
             Stmt::Return(values) => self.returned(values, span),
             Stmt::Do(expr) => self.done(expr, span),
             Stmt::Send(call) => self.send(call, span),
@@ -101,7 +101,7 @@ impl Lower<'_, '_> {
             Stmt::WaitAny => self.wait_any(span),
             Stmt::Want(lock) => {
                 if let Some(lock) = self.own_lock(lock.as_ref(), "want", span) {
-                    self.emit.line(Line::Want(lock), span);
+                    self.emit.line(Instruction::Want(lock), span);
                 }
             }
             Stmt::Hold { lock, while_, with } => {
@@ -109,7 +109,7 @@ impl Lower<'_, '_> {
             }
             Stmt::Drop(lock) => {
                 if let Some(lock) = self.own_lock(lock.as_ref(), "drop", span) {
-                    self.emit.line(Line::Drop(lock), span);
+                    self.emit.line(Instruction::Drop(lock), span);
                 }
             }
             Stmt::Serve(what) => self.serve(what, span),
@@ -172,7 +172,7 @@ impl Lower<'_, '_> {
             .insert(name.node.clone(), (mark, name.span.clone()));
         self.label_count += 1;
         self.emit.label = Some(name.node.as_str().into());
-        self.emit.line(Line::Step, &name.span);
+        self.emit.line(Instruction::Step, &name.span);
         self.block(body);
     }
 
@@ -181,7 +181,7 @@ impl Lower<'_, '_> {
             return;
         }
         let mark = self.emit.mark();
-        self.emit.line(Line::Jump(mark), span);
+        self.emit.line(Instruction::Jump(mark), span);
         self.gotos.push(GoTo {
             name: name.clone(),
             from: self.label_scope,
@@ -189,7 +189,7 @@ impl Lower<'_, '_> {
         });
     }
 
-    fn assign(&mut self, targets: &[ExprAt], value: &ExprAt, span: &Span) {
+    fn assign(&mut self, targets: &[SpannedExpr], value: &SpannedExpr, span: &Span) {
         if let Some(call) = self.as_call(value) {
             self.call_into(targets, &call, span, false);
             return;
@@ -251,15 +251,16 @@ impl Lower<'_, '_> {
         {
             self.env.growing = Some((name.clone(), self.report.source, target.span.clone()));
         }
-        self.emit.line(Line::Set(found.place, typed.expr), span);
+        self.emit
+            .line(Instruction::Set(found.place, typed.expr), span);
     }
 
-    fn raise(&mut self, target: &ExprAt, span: &Span) {
+    fn raise(&mut self, target: &SpannedExpr, span: &Span) {
         let Some(found) = self.place(target) else {
             return;
         };
         match &found.ty {
-            Ty::Is(Type::Counter(_)) => self.emit.line(Line::Raise(found.place), span),
+            Ty::Is(Type::Counter(_)) => self.emit.line(Instruction::Raise(found.place), span),
             Ty::Is(ty) => {
                 let words = in_words(ty);
                 self.report.error(
@@ -271,7 +272,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn start_timer(&mut self, timer: &ExprAt, length: &ExprAt, span: &Span) {
+    fn start_timer(&mut self, timer: &SpannedExpr, length: &SpannedExpr, span: &Span) {
         let ticks = self.ticks(length);
         let Some(found) = self.place(timer) else {
             return;
@@ -279,7 +280,8 @@ impl Lower<'_, '_> {
         match (&found.ty, ticks) {
             (Ty::Is(Type::Timer(_)), Some((value, most))) => {
                 self.learn(&found, &Ty::Is(Type::Timer(most)));
-                self.emit.line(Line::StartTimer(found.place, value), span);
+                self.emit
+                    .line(Instruction::StartTimer(found.place, value), span);
             }
             (Ty::Is(Type::Timer(_)) | Ty::Unknown | Ty::None, _) => {}
             (Ty::Is(ty), _) => {
@@ -324,19 +326,20 @@ impl Lower<'_, '_> {
                 .error(span, "a thread cannot start itself: it runs already");
             return;
         }
-        self.emit.line(Line::StartThread(number_of(thread)), span);
+        self.emit
+            .line(Instruction::StartThread(number_of(thread)), span);
     }
 
-    fn stop(&mut self, what: Option<&ExprAt>, span: &Span) {
+    fn stop(&mut self, what: Option<&SpannedExpr>, span: &Span) {
         let Some(what) = what else {
             if self.in_thread("stop", span) {
-                self.emit.line(Line::Stop, span);
+                self.emit.line(Instruction::Stop, span);
             }
             return;
         };
         match &what.node {
             Ast::Name(name) if self.thread(name).is_some() || self.meaning(name).is_none() => {
-                let name = At {
+                let name = Spanned {
                     node: name.clone(),
                     span: what.span.clone(),
                 };
@@ -344,8 +347,8 @@ impl Lower<'_, '_> {
             }
             _ => {
                 if let Some(timer) = self.timer_to_set(what) {
-                    let over = Expr::Value(Value::Empty);
-                    self.emit.line(Line::Set(timer.place, over), span);
+                    let over = Expr::Value(Literal::Empty);
+                    self.emit.line(Instruction::Set(timer.place, over), span);
                 }
             }
         }
@@ -359,12 +362,14 @@ impl Lower<'_, '_> {
             return;
         };
         match self.context {
-            Context::Thread(_, own) if own == thread => self.emit.line(Line::Stop, span),
-            _ => self.emit.line(Line::StopThread(number_of(thread)), span),
+            Context::Thread(_, own) if own == thread => self.emit.line(Instruction::Stop, span),
+            _ => self
+                .emit
+                .line(Instruction::StopThread(number_of(thread)), span),
         }
     }
 
-    fn push(&mut self, value: &ExprAt, to: &ExprAt, span: &Span) {
+    fn push(&mut self, value: &SpannedExpr, to: &SpannedExpr, span: &Span) {
         let found = self.place(to);
         let collection = self.collection_of(found, to);
         let Some((found, member)) = collection else {
@@ -377,11 +382,12 @@ impl Lower<'_, '_> {
                 ..found
             };
             self.learn(&inside, &typed.ty);
-            self.emit.line(Line::Push(inside.place, typed.expr), span);
+            self.emit
+                .line(Instruction::Push(inside.place, typed.expr), span);
         }
     }
 
-    fn remove(&mut self, value: &ExprAt, from: &ExprAt, span: &Span) {
+    fn remove(&mut self, value: &SpannedExpr, from: &SpannedExpr, span: &Span) {
         let found = self.place(from);
         let collection = self.collection_of(found, from);
         let Some((found, member)) = collection else {
@@ -392,11 +398,12 @@ impl Lower<'_, '_> {
             if let Ty::Is(given) = &typed.ty {
                 self.compared(&member, &given.clone());
             }
-            self.emit.line(Line::Remove(found.place, typed.expr), span);
+            self.emit
+                .line(Instruction::Remove(found.place, typed.expr), span);
         }
     }
 
-    fn collection_of(&mut self, found: Option<Found>, expr: &ExprAt) -> Option<(Found, Type)> {
+    fn collection_of(&mut self, found: Option<Found>, expr: &SpannedExpr) -> Option<(Found, Type)> {
         let found = found?;
         match &found.ty {
             Ty::Is(Type::Queue(member, _) | Type::Set(member, _)) => {
@@ -413,15 +420,15 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn read(&mut self, data: &ExprAt, span: &Span) {
+    fn read(&mut self, data: &SpannedExpr, span: &Span) {
         if self.in_operation("read", span)
             && let Some(data) = self.data_place(data)
         {
-            self.emit.line(Line::Read(data), span);
+            self.emit.line(Instruction::Read(data), span);
         }
     }
 
-    fn write(&mut self, data: &ExprAt, basis: &ast::Basis, span: &Span) {
+    fn write(&mut self, data: &SpannedExpr, basis: &ast::Basis, span: &Span) {
         if !self.in_operation("write", span) {
             return;
         }
@@ -436,7 +443,7 @@ impl Lower<'_, '_> {
             }
         };
         if let (Some(place), Some(basis)) = (place, basis) {
-            self.emit.line(Line::Write(place, basis), span);
+            self.emit.line(Instruction::Write(place, basis), span);
         }
     }
 }

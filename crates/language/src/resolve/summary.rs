@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use super::env::{Env, members};
 use crate::program::{
-    Base, Code, DataField, DataId, DataPlace, Expr, Line, LockId, Place, Program, Service, Type,
+    Base, Code, DataField, DataId, DataPlace, Expr, Instruction, LockId, Place, Program, Service,
+    Type,
 };
 
 /// The protected values that a place can mean.
@@ -41,7 +42,7 @@ pub(super) struct Summary {
 }
 
 /// What an operation's lines do.
-pub(super) fn summary(lines: &[Line], env: &Env<'_>) -> Summary {
+pub(super) fn summary(lines: &[Instruction], env: &Env<'_>) -> Summary {
     let mut writes = BTreeSet::new();
     let mut reads = BTreeSet::new();
     let mut clears = BTreeSet::new();
@@ -49,15 +50,15 @@ pub(super) fn summary(lines: &[Line], env: &Env<'_>) -> Summary {
     let mut places: Vec<&DataPlace> = Vec::new();
     for line in lines {
         match line {
-            Line::Write(place, _) => writes.extend(values_of(place, &env.data)),
-            Line::Read(place) => {
+            Instruction::Write(place, _) => writes.extend(values_of(place, &env.data)),
+            Instruction::Read(place) => {
                 reads.extend(values_of(place, &env.data));
                 if !places.contains(&place) {
                     places.push(place);
                 }
             }
-            Line::Clear(place) => clears.extend(locks_of(place, env)),
-            Line::Wait { .. } | Line::WaitUntil(_) => waits = true,
+            Instruction::Clear(place) => clears.extend(locks_of(place, env)),
+            Instruction::Wait { .. } | Instruction::WaitUntil(_) => waits = true,
             _ => {}
         }
     }
@@ -99,14 +100,14 @@ pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: 
     }
     let mut found = false;
     if let Some(condition) = condition {
-        super::walk::each_part(condition, &mut |expr| found |= is_of_server(expr));
+        super::visit::each_part(condition, &mut |expr| found |= is_of_server(expr));
     }
     for line in &code.lines {
-        super::walk::each_expr(line, &mut |expr| found |= is_of_server(expr));
-        super::walk::each_place(line, &mut |place| {
+        super::visit::each_expr(line, &mut |expr| found |= is_of_server(expr));
+        super::visit::each_place(line, &mut |place| {
             found |= matches!(place.base, Base::Server(_));
         });
-        if let Line::Read(place) | Line::Write(place, _) = line {
+        if let Instruction::Read(place) | Instruction::Write(place, _) = line {
             found |= place.of_each_server;
         }
     }
@@ -124,7 +125,7 @@ impl Program {
         let mut found = false;
         for code in acts {
             for line in &self.codes[usize::from(code)].lines {
-                super::walk::each_expr(line, &mut |expr| found |= *expr == Expr::FreshId);
+                super::visit::each_expr(line, &mut |expr| found |= *expr == Expr::FreshId);
             }
         }
         found

@@ -1,7 +1,7 @@
 //! Whole pages, resolved.
 
 use super::resolve;
-use crate::page::*;
+use crate::declaration::*;
 use crate::program::*;
 
 fn read(text: &str) -> SourceCode {
@@ -45,13 +45,13 @@ fn page(
     parameters: Vec<Parameter>,
     services: &[(&str, u8, &str)],
     clients: &[(&str, &[&str], &str)],
-) -> Page {
-    let mut page = Page {
+) -> ModelDecl {
+    let mut page = ModelDecl {
         parameters,
-        ..Page::default()
+        ..ModelDecl::default()
     };
     for (name, servers, code) in services {
-        page.services.push(ServicePage {
+        page.services.push(ServiceDecl {
             name: (*name).to_string(),
             servers: *servers,
             quorum: None,
@@ -63,11 +63,11 @@ fn page(
         page.sources.push(read(code));
     }
     for (name, copies, code) in clients {
-        page.clients.push(ClientPage {
+        page.clients.push(ClientDecl {
             name: (*name).to_string(),
             copies: copies
                 .iter()
-                .map(|name| CopyPage {
+                .map(|name| CopyDecl {
                     name: (*name).to_string(),
                     on: None,
                     parameters: Vec::new(),
@@ -83,7 +83,7 @@ fn page(
 }
 
 /// The program of a page without mistakes.
-fn program(page: &Page) -> Program {
+fn program(page: &ModelDecl) -> Program {
     match resolve(page) {
         Ok(program) => program,
         Err(found) => panic!("{}", shown(page, &found)),
@@ -91,7 +91,7 @@ fn program(page: &Page) -> Program {
 }
 
 /// The mistakes of a page, one after another, with the words that they underline.
-fn shown(page: &Page, found: &[Located]) -> String {
+fn shown(page: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
     let mut text = String::new();
     for one in found {
         let said = &one.diagnostic;
@@ -135,7 +135,7 @@ const TAXI_RANK: &str = include_str!("tests/taxi-rank.toml");
 const NIGHT_WATCH: &str = include_str!("tests/night-watch.toml");
 
 /// Five servers that count their grants, and a store that may look at the counts.
-fn reading_room(looks_at: &str) -> Page {
+fn reading_room(looks_at: &str) -> ModelDecl {
     page(
         vec![
             number("evening", 10),
@@ -154,10 +154,11 @@ fn reading_room(looks_at: &str) -> Page {
 }
 
 /// The rest of the first client's thread at this label.
-fn rest<'p>(program: &'p Program, thread: usize, label: &str) -> &'p Rest {
+fn rest<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint {
     let code = &program.codes[usize::from(program.threads[thread].code)];
     let found = code.rests.iter().find(|rest| {
-        rest.label.as_deref() == Some(label) && code.lines[usize::from(rest.pc)] == Line::Step
+        rest.label.as_deref() == Some(label)
+            && code.lines[usize::from(rest.pc)] == Instruction::Step
     });
     found.unwrap_or_else(|| panic!("no rest {label}: {:?}", code.rests))
 }
@@ -241,7 +242,7 @@ fn a_write_under_way_resolves() {
         let waiting = &code.rests[0];
         assert!(matches!(
             code.lines[usize::from(waiting.pc)],
-            Line::Wait { most: None, .. }
+            Instruction::Wait { most: None, .. }
         ));
         // The serial is looked at once more only where the effect is checked.
         assert_eq!(waiting.forget.locals.is_empty(), checked);
@@ -249,7 +250,7 @@ fn a_write_under_way_resolves() {
         let pending = thread
             .rests
             .iter()
-            .find(|rest| matches!(thread.lines[usize::from(rest.pc)], Line::Call(_)));
+            .find(|rest| matches!(thread.lines[usize::from(rest.pc)], Instruction::Call(_)));
         assert_eq!(
             pending.and_then(|rest| rest.label.as_deref()),
             Some("order")
@@ -314,7 +315,7 @@ fn threads_that_renew_and_work_resolve() {
 }
 
 /// The lines of the first client's first thread.
-fn lines(client: &str) -> Vec<Line> {
+fn lines(client: &str) -> Vec<Instruction> {
     let code = unindented(client);
     let page = page(
         vec![],
@@ -355,7 +356,7 @@ fn a_procedure_stands_for_its_text_labels_included() {
     let labels: Vec<&str> = code
         .rests
         .iter()
-        .filter(|rest| code.lines[usize::from(rest.pc)] == Line::Step)
+        .filter(|rest| code.lines[usize::from(rest.pc)] == Instruction::Step)
         .filter_map(|rest| rest.label.as_deref())
         .collect();
     assert_eq!(labels, ["one", "two", "one", "two"]);
@@ -377,13 +378,15 @@ fn repeat_needs_no_counter() {
           work: lock.release at any server
         ",
     );
-    let calls = lines.iter().filter(|line| matches!(line, Line::Call(_)));
+    let calls = lines
+        .iter()
+        .filter(|line| matches!(line, Instruction::Call(_)));
     assert_eq!(calls.count(), 3);
     assert!(
-        matches!(lines[1], Line::Step),
+        matches!(lines[1], Instruction::Step),
         "the first label follows at once: {lines:?}"
     );
-    assert!(lines.contains(&Line::Stop));
+    assert!(lines.contains(&Instruction::Stop));
 }
 
 #[test]
@@ -400,11 +403,11 @@ fn a_call_in_a_condition_is_made_before_it() {
     );
     // It is asked for only if what stands before it does not decide.
     assert!(
-        matches!(lines[1], Line::Branch(Expr::Is(..), 0)),
+        matches!(lines[1], Instruction::Branch(Expr::Is(..), 0)),
         "{lines:?}"
     );
-    assert!(matches!(lines[2], Line::Call(_)));
-    assert!(matches!(lines[3], Line::Branch(Expr::Not(_), 0)));
+    assert!(matches!(lines[2], Instruction::Call(_)));
+    assert!(matches!(lines[3], Instruction::Branch(Expr::Not(_), 0)));
 }
 
 #[test]
@@ -427,7 +430,7 @@ fn a_snapshot_is_kept_where_a_copy_is_declared() {
     assert_eq!(read.answers, [Type::Copy(0)]);
     let code = &program.codes[usize::from(read.code)];
     assert!(
-        matches!(&code.lines[1], Line::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)]))
+        matches!(&code.lines[1], Instruction::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)]))
     );
     assert!(program.locks.is_empty());
     assert_eq!(program.data[0].guard, None);
@@ -489,13 +492,13 @@ fn collections_choices_and_several_locks_resolve() {
         &[("s", 1, &service)],
         &[("w", &["A", "B"], &client)],
     );
-    page.adversary.faults.push(FaultPage {
+    page.adversary.faults.push(FaultDecl {
         service: "s".to_string(),
         fault: "lose".to_string(),
         budget: Some(1),
         place: 0,
     });
-    page.adversary.pauses.push(PausePage {
+    page.adversary.pauses.push(PauseDecl {
         of: vec!["w".to_string()],
         count: Some(1),
         length: Some(3),
@@ -509,7 +512,7 @@ fn collections_choices_and_several_locks_resolve() {
         .collect();
     assert_eq!(names, ["s.slot[0]", "s.slot[1]"]);
     assert_eq!(program.data[1].guard, Some(1));
-    assert_eq!(program.services[0].state[0].initial, Value::Choice(1));
+    assert_eq!(program.services[0].state[0].initial, Literal::Choice(1));
     assert_eq!(
         program.services[0].state[3].ty,
         Type::Instant {
@@ -520,7 +523,7 @@ fn collections_choices_and_several_locks_resolve() {
     assert_eq!(program.services[0].faults[0].budget, Some(1));
     assert_eq!(
         program.adversary.pauses[0].of,
-        [PauseOf::Node(0), PauseOf::Node(1)]
+        [PauseTarget::Node(0), PauseTarget::Node(1)]
     );
     assert_eq!(program.services[0].operations[1].can_write, [0, 1]);
 }
@@ -642,7 +645,7 @@ fn only_what_is_bounded_begins_with_any_value() {
     );
 }
 
-fn mistakes(page: &Page) -> String {
+fn mistakes(page: &ModelDecl) -> String {
     match resolve(page) {
         Ok(_) => "no mistake\n".to_string(),
         Err(found) => shown(page, &found),
@@ -1269,29 +1272,29 @@ fn what_is_wrong_around_code_is_said_where_it_is() {
     unused.parameters.push(number("unused", 3));
     text += &format!("== a parameter that nothing uses\n{}\n", mistakes(&unused));
     let mut pauses = reading_room("nothing");
-    pauses.adversary.pauses.push(PausePage {
+    pauses.adversary.pauses.push(PauseDecl {
         of: vec!["raeder".to_string(), "A".to_string()],
         count: None,
         length: None,
         place: 1,
     });
-    pauses.adversary.faults.push(FaultPage {
+    pauses.adversary.faults.push(FaultDecl {
         service: "archive".to_string(),
         fault: "evict".to_string(),
         budget: Some(1),
         place: 2,
     });
-    pauses.adversary.losses.push(LossPage {
+    pauses.adversary.losses.push(LossDecl {
         service: "porte".to_string(),
         operation: None,
-        what: Lost::Request,
+        what: LossKind::Request,
         budget: Some(1),
         place: 3,
     });
-    pauses.adversary.losses.push(LossPage {
+    pauses.adversary.losses.push(LossDecl {
         service: "porter".to_string(),
         operation: Some("lned".to_string()),
-        what: Lost::Request,
+        what: LossKind::Request,
         budget: Some(1),
         place: 4,
     });
@@ -1363,8 +1366,8 @@ fn mutated(text: &str, seed: &mut u64) -> String {
 }
 
 /// A page of the mutated code of a file.
-fn mutated_page(file: &str, seed: &mut u64) -> Page {
-    let mut made = Page {
+fn mutated_page(file: &str, seed: &mut u64) -> ModelDecl {
+    let mut made = ModelDecl {
         parameters: vec![
             number("evening", 10),
             word(
@@ -1383,7 +1386,7 @@ fn mutated_page(file: &str, seed: &mut u64) -> Page {
             number("faith", 4),
             number("turn", 1),
         ],
-        ..Page::default()
+        ..ModelDecl::default()
     };
     made.parameters.iter_mut().for_each(|one| one.used = true);
     for section in file.split("\n[").skip(1) {

@@ -1,7 +1,7 @@
 //! What types have to do with one another.
 
-use crate::document::words::listed;
-use crate::program::{Type, Value};
+use crate::document::wording::listed;
+use crate::program::{Literal, Type};
 
 /// The type of an expression, as far as it is known.
 #[derive(Clone, Debug, PartialEq)]
@@ -104,31 +104,31 @@ pub(super) fn optional(ty: &Type) -> Type {
 }
 
 /// What a variable of the type holds before anything is assigned to it.
-pub(super) fn initial(ty: &Type) -> Value {
+pub(super) fn initial(ty: &Type) -> Literal {
     match ty {
         Type::Number { low, optional, .. } => match optional {
-            true => Value::None,
-            false => Value::Number(*low),
+            true => Literal::None,
+            false => Literal::Number(*low),
         },
         Type::Choice { optional, .. } => match optional {
-            true => Value::None,
-            false => Value::Choice(0),
+            true => Literal::None,
+            false => Literal::Choice(0),
         },
-        Type::YesNo => Value::YesNo(false),
+        Type::YesNo => Literal::YesNo(false),
         Type::Client
         | Type::Server(_)
         | Type::Id
         | Type::Instant { .. }
         | Type::Copy(_)
-        | Type::Version(_) => Value::None,
-        Type::Counter(_) => Value::Lowest,
+        | Type::Version(_) => Literal::None,
+        Type::Counter(_) => Literal::Lowest,
         Type::Timer(_) | Type::Queue(..) | Type::Set(..) | Type::Grant(_) | Type::Data(_) => {
-            Value::Empty
+            Literal::Empty
         }
         Type::Record(fields) => {
-            Value::Record(fields.iter().map(|(_, field)| initial(field)).collect())
+            Literal::Record(fields.iter().map(|(_, field)| initial(field)).collect())
         }
-        Type::Table(_, member) => Value::Each(Box::new(initial(member))),
+        Type::Table(_, member) => Literal::Each(Box::new(initial(member))),
     }
 }
 

@@ -6,12 +6,12 @@
 //! fault that the service's code declares. `crash = 1` and `restart = 1` are of any server and any client;
 //! `NAME.crash` and `NAME.restart` of a service, a kind of client, a client or a node.
 
+use fencepost_language::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
 use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::page::{CrashPage, FaultPage, OWN_FAULTS, PausePage};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
 use super::program_text;
 use super::reader::Reader;
@@ -72,7 +72,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
 /// Whether a rule allows anything at all.
 type Allowed = bool;
 
-fn push(reader: &mut Reader<'_>, rule: PausePage, allowed: Allowed) {
+fn push(reader: &mut Reader<'_>, rule: PauseDecl, allowed: Allowed) {
     if allowed {
         reader.page.adversary.pauses.push(rule);
     }
@@ -121,7 +121,7 @@ fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Ent
     };
     if count != Some(0) && !of.is_empty() {
         let place = reader.place(&entry.key_place);
-        reader.page.adversary.crashes.push(CrashPage {
+        reader.page.adversary.crashes.push(CrashDecl {
             of,
             stays_down,
             count,
@@ -202,7 +202,7 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     let node = &entry.node;
     if let Some(budget) = reader.budget(&Field { path, node }) {
         let place = reader.place(&entry.key_place);
-        reader.page.adversary.faults.push(FaultPage {
+        reader.page.adversary.faults.push(FaultDecl {
             service: name,
             fault: entry.key.clone(),
             budget,
@@ -212,7 +212,7 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
 }
 
 /// The rules of a `pauses`, and whether each allows anything.
-fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PausePage, Allowed)> {
+fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Allowed)> {
     match &field.node.value {
         Value::Text(word) if word == "any" => vec![(free(reader, field.node), true)],
         Value::Text(word) if word == "none" => vec![(free(reader, field.node), false)],
@@ -233,8 +233,8 @@ fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PausePage, Allowed)
     }
 }
 
-fn free(reader: &mut Reader<'_>, node: &Node) -> PausePage {
-    PausePage {
+fn free(reader: &mut Reader<'_>, node: &Node) -> PauseDecl {
+    PauseDecl {
         of: Vec::new(),
         count: None,
         length: None,
@@ -242,7 +242,7 @@ fn free(reader: &mut Reader<'_>, node: &Node) -> PausePage {
     }
 }
 
-fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PausePage, Allowed)> {
+fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Allowed)> {
     let fields = reader.fields(&field.path, field.node, keys::PAUSES)?;
     let bound = |key, range| {
         let field = fields.required(key)?;
@@ -255,7 +255,7 @@ fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PausePage, Allow
     let of = fields
         .optional("of")
         .map_or_else(Vec::new, |field| targets(reader, &field));
-    let rule = PausePage {
+    let rule = PauseDecl {
         of,
         count: count?,
         length: length?,
@@ -308,7 +308,7 @@ fn whole(reader: &Reader<'_>, word: &str) -> Vec<String> {
 
 /// The names of the threads of a kind of client or of one client.
 fn threads_of(reader: &Reader<'_>, client: &str) -> Vec<String> {
-    let is_it = |page: &&fencepost_language::page::ClientPage| {
+    let is_it = |page: &&fencepost_language::declaration::ClientDecl| {
         page.name == client || page.copies.iter().any(|copy| copy.name == client)
     };
     let Some(page) = reader.page.clients.iter().find(is_it) else {

@@ -1,15 +1,15 @@
 //! What the adversary's budgets limit, one phrase each.
 
 use fencepost_language::clocks::Rate;
-use fencepost_language::document::words::counted;
-use fencepost_language::page::{
-    AdversaryPage, ClockPage, CrashPage, FaultPage, LossPage, Offset, PartitionPage, PausePage,
-    ServicePage,
+use fencepost_language::declaration::{
+    AdversaryDecl, ClockDecl, CrashDecl, FaultDecl, LossDecl, Offset, PartitionDecl, PauseDecl,
+    ServiceDecl,
 };
-use fencepost_language::program::Lost;
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::LossKind;
 
 /// The bounds that a complete search of this model proves its claims within.
-pub(super) fn of(adversary: &AdversaryPage) -> Vec<String> {
+pub(super) fn of(adversary: &AdversaryDecl) -> Vec<String> {
     let counts = adversary.pauses.iter().filter_map(count);
     let lengths = adversary.pauses.iter().filter_map(length);
     let faults = adversary.faults.iter().filter_map(fault);
@@ -22,7 +22,7 @@ pub(super) fn of(adversary: &AdversaryPage) -> Vec<String> {
 }
 
 /// How many messages can be under way, where the model says so.
-pub(super) fn under_way(service: &ServicePage) -> Option<String> {
+pub(super) fn under_way(service: &ServiceDecl) -> Option<String> {
     let most = service.delay?.under_way?;
     let messages = counted(most, "message");
     Some(format!(
@@ -31,7 +31,7 @@ pub(super) fn under_way(service: &ServicePage) -> Option<String> {
     ))
 }
 
-pub(super) fn crash(rule: &CrashPage) -> Option<String> {
+pub(super) fn crash(rule: &CrashDecl) -> Option<String> {
     let count = rule.count?;
     let what = match (rule.stays_down, count) {
         (true, 1) => "1 crash".to_string(),
@@ -42,7 +42,7 @@ pub(super) fn crash(rule: &CrashPage) -> Option<String> {
 }
 
 /// How often the network may part, and for how long.
-pub(super) fn partition(rule: &PartitionPage) -> Vec<String> {
+pub(super) fn partition(rule: &PartitionDecl) -> Vec<String> {
     let between = match &rule.between[..] {
         [] => String::new(),
         between => format!(" between {}", between.join(" and ")),
@@ -58,7 +58,7 @@ pub(super) fn partition(rule: &PartitionPage) -> Vec<String> {
 }
 
 /// How far clocks differ from one another and from true time.
-pub(super) fn clocks(page: &ClockPage) -> Vec<String> {
+pub(super) fn clocks(page: &ClockDecl) -> Vec<String> {
     let of = page.of.as_ref().map(|of| format!(" of {of}"));
     let of = of.unwrap_or_default();
     let offset = page.offset.as_ref().and_then(|(offset, _)| match offset {
@@ -94,7 +94,7 @@ pub(super) fn clocks(page: &ClockPage) -> Vec<String> {
     offset.into_iter().chain(rate).chain(jump).collect()
 }
 
-fn count(rule: &PausePage) -> Option<String> {
+fn count(rule: &PauseDecl) -> Option<String> {
     let count = rule.count?;
     Some(format!(
         "at most {}{}",
@@ -103,7 +103,7 @@ fn count(rule: &PausePage) -> Option<String> {
     ))
 }
 
-fn length(rule: &PausePage) -> Option<String> {
+fn length(rule: &PauseDecl) -> Option<String> {
     let length = rule.length?;
     Some(format!(
         "no pause{} longer than {}",
@@ -112,7 +112,7 @@ fn length(rule: &PausePage) -> Option<String> {
     ))
 }
 
-fn whose(rule: &PausePage) -> String {
+fn whose(rule: &PauseDecl) -> String {
     if rule.of.is_empty() {
         String::new()
     } else {
@@ -121,24 +121,24 @@ fn whose(rule: &PausePage) -> String {
 }
 
 /// A fault that may not happen at all is no bound: the model is without it.
-fn fault(rule: &FaultPage) -> Option<String> {
+fn fault(rule: &FaultDecl) -> Option<String> {
     let budget = rule.budget.filter(|budget| *budget > 0)?;
     let name = format!("{}.{}", rule.service, rule.fault);
     Some(format!("at most {}", counted(budget, &name)))
 }
 
-pub(super) fn loss(rule: &LossPage) -> Option<String> {
+pub(super) fn loss(rule: &LossDecl) -> Option<String> {
     let budget = rule.budget?;
     let (what, of) = lost(rule);
     Some(format!("at most {} of {of}", counted(budget, what)))
 }
 
 /// What is lost, and of which calls.
-pub(super) fn lost(rule: &LossPage) -> (&'static str, String) {
+pub(super) fn lost(rule: &LossDecl) -> (&'static str, String) {
     let what = match rule.what {
-        Lost::Request => "lost request",
-        Lost::Answer => "lost answer",
-        Lost::Nothing => "doubled request",
+        LossKind::Request => "lost request",
+        LossKind::Answer => "lost answer",
+        LossKind::Nothing => "doubled request",
     };
     let of = match &rule.operation {
         Some(operation) => format!("{}.{operation}", rule.service),

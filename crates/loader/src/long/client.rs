@@ -1,11 +1,11 @@
 //! `[client.NAME]`: a kind of client, and its copies.
 
+use fencepost_language::declaration::{ClientDecl, CopyDecl, Parameter};
 use fencepost_language::document::client::{MOST_CLIENTS, client_name};
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::words::quoted;
-use fencepost_language::document::{Place, SpecError};
-use fencepost_language::page::{ClientPage, CopyPage, Parameter};
+use fencepost_language::document::wording::quoted;
+use fencepost_language::document::{Location, SpecError};
 
 use super::reader::Reader;
 use super::{parameter, program_text};
@@ -65,7 +65,7 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
         .map(|field| field.choice(&[("any", true)]));
     let any_pace = reader.errors.take(pace.transpose()).flatten();
     if let (Some(name), Some(source)) = (name, source) {
-        reader.page.clients.push(ClientPage {
+        reader.page.clients.push(ClientDecl {
             name,
             copies,
             on,
@@ -89,7 +89,7 @@ fn copies(
     fields: &Fields<'_>,
     entry: &Entry,
     names: &mut Names,
-) -> Vec<CopyPage> {
+) -> Vec<CopyDecl> {
     let Some(field) = fields.optional("copies") else {
         let name = names.own(reader, &entry.key, &entry.key_place);
         return vec![plain(name)];
@@ -118,8 +118,8 @@ fn most_clients() -> u16 {
     u16::try_from(MOST_CLIENTS).unwrap_or(u16::MAX)
 }
 
-fn plain(name: String) -> CopyPage {
-    CopyPage {
+fn plain(name: String) -> CopyDecl {
+    CopyDecl {
         name,
         on: None,
         parameters: Vec::new(),
@@ -131,7 +131,7 @@ fn copy(
     field: &Field<'_>,
     node: &Node,
     names: &mut Names,
-) -> Option<CopyPage> {
+) -> Option<CopyDecl> {
     let of_copy = |node| Field {
         path: field.path.clone(),
         node,
@@ -165,7 +165,7 @@ fn copy(
             parameter::own(reader, &Field { path, node }, &name)
         })
         .collect();
-    Some(CopyPage {
+    Some(CopyDecl {
         name,
         on,
         parameters,
@@ -197,7 +197,7 @@ impl Names {
     }
 
     /// A name that the file gives; to give it twice is a mistake.
-    fn own(&mut self, reader: &mut Reader<'_>, name: &str, place: &Place) -> String {
+    fn own(&mut self, reader: &mut Reader<'_>, name: &str, place: &Location) -> String {
         if self.used.iter().any(|used| used == name) {
             let title = format!("two clients have the name {}", quoted(name));
             let error = SpecError::at(place, title, "taken by a client before");

@@ -7,11 +7,11 @@
 //! one client or of one node.
 
 use fencepost_language::clocks::Rate;
+use fencepost_language::declaration::{ClockDecl, JumpDecl, Offset};
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::page::{ClockPage, JumpPage, Offset};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
 use super::Reader;
 use super::adversary::pausable;
@@ -58,7 +58,7 @@ fn unknown(entry: &Entry, names: &[&str]) -> SpecError {
 
 /// What one table says.
 fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entries: &[&Entry]) {
-    let mut page = ClockPage {
+    let mut page = ClockDecl {
         of,
         offset: None,
         rate: None,
@@ -186,7 +186,7 @@ fn common_divisor(one: u16, other: u16) -> u16 {
     }
 }
 
-fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpPage> {
+fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {
     let fields = reader.fields(&field.path, field.node, keys::JUMP)?;
     let mut ticks = |key| match fields.optional(key) {
         None => Some(0),
@@ -209,5 +209,5 @@ fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpPage> {
     let times = fields.required("times");
     let times = times.and_then(|field| field.bound(keys::JUMPS));
     let times = reader.errors.take(times)?;
-    Some(JumpPage { ahead, back, times })
+    Some(JumpDecl { ahead, back, times })
 }

@@ -8,20 +8,20 @@ mod adversary;
 mod bounds;
 mod client;
 mod clock;
-mod line;
+mod delivery;
 mod network;
 mod parameter;
 mod partition;
 mod program_text;
 mod reader;
 mod service;
-mod travel;
+mod summary;
 
 use std::path::Path;
 
+use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl};
 use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, Place};
-use fencepost_language::page::{Located, Page};
+use fencepost_language::document::{Errors, Location};
 
 use super::code::{Parses, Source};
 use super::keys;
@@ -31,11 +31,11 @@ use reader::{Broken, Reader};
 /// What a model file says, for the resolver, and what it does not need to know.
 #[derive(Debug)]
 pub(super) struct Read {
-    pub page: Page,
+    pub page: ModelDecl,
     /// Where the code texts of the page stand, in their order.
     pub sources: Vec<Source>,
     /// The places that the page refers to by number.
-    pub places: Vec<Place>,
+    pub places: Vec<Location>,
     /// What limits a claim about this model, one phrase each.
     pub bounds: Vec<String>,
     /// Everything that changes verdicts and is no code, in one line.
@@ -49,7 +49,7 @@ pub(super) struct Read {
 impl Read {
     /// Whether what the resolver found is a mistake by itself, and does not follow from code that could not be
     /// read. Services call nobody; clients call services.
-    pub(super) fn stands_alone(&self, found: &Located) -> bool {
+    pub(super) fn stands_alone(&self, found: &LocatedDiagnostic) -> bool {
         let Broken {
             any,
             services,
@@ -74,7 +74,7 @@ pub(super) fn read(
         errors,
         parses,
         directory: directory.map(Path::to_path_buf),
-        page: Page::default(),
+        page: ModelDecl::default(),
         sources: Vec::new(),
         places: Vec::new(),
         rules: Vec::new(),
@@ -97,7 +97,7 @@ pub(super) fn read(
     bounds.extend(reader.page.services.iter().filter_map(bounds::under_way));
     Read {
         fencing: reader.fencing(),
-        line: line::line(&reader.page),
+        line: summary::line(&reader.page),
         page: reader.page,
         sources: reader.sources,
         places: reader.places,

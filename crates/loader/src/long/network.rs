@@ -4,22 +4,22 @@
 //! that travels arrives twice (`duplicates`). Each is a budget, a number or `"any"`. They can be said of the
 //! whole network, of one service (`[network.lock]`) and of one operation (`[network.lock.acquire]`).
 
+use fencepost_language::declaration::LossDecl;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Entry;
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::page::LossPage;
-use fencepost_language::program::Lost;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::program::LossKind;
 
 use super::reader::Reader;
-use super::{partition, program_text, travel};
+use super::{delivery, partition, program_text};
 use crate::keys;
 
 /// What can go wrong.
-const LOSSES: [(&str, Lost); 3] = [
-    ("loss", Lost::Request),
-    ("lost-answers", Lost::Answer),
-    ("duplicates", Lost::Nothing),
+const LOSSES: [(&str, LossKind); 3] = [
+    ("loss", LossKind::Request),
+    ("lost-answers", LossKind::Answer),
+    ("duplicates", LossKind::Nothing),
 ];
 
 /// Reads how messages travel, and what the network may do to them.
@@ -28,7 +28,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         return;
     };
     let entries = reader.entries(&field);
-    travel::read(reader, entries);
+    delivery::read(reader, entries);
     let others = entries.iter();
     for entry in others.filter(|entry| !keys::TRAVEL.contains(&entry.key.as_str())) {
         let path = format!("network.{}", entry.key);
@@ -42,7 +42,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     }
 }
 
-fn loss(key: &str) -> Option<Lost> {
+fn loss(key: &str) -> Option<LossKind> {
     let known = LOSSES.iter().find(|(known, _)| *known == key);
     known.map(|(_, what)| *what)
 }
@@ -56,9 +56,10 @@ fn allowed<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
 
 /// `[network] loss = "any"`, of every service. One budget of several services would be a rule about all
 /// of them together.
-fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: Lost) {
+fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) {
     let concerned = reader.page.services.iter();
-    let concerned = concerned.filter(|service| what != Lost::Nothing || service.delay.is_some());
+    let concerned =
+        concerned.filter(|service| what != LossKind::Nothing || service.delay.is_some());
     let services: Vec<String> = concerned.map(|service| service.name.clone()).collect();
     let Some(budget) = reader.budget(&Field {
         path,
@@ -66,8 +67,8 @@ fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: Lost) {
     }) else {
         return;
     };
-    if what == Lost::Nothing && services.is_empty() && budget != Some(0) {
-        reader.errors.push(travel::needs_delay(entry, "network"));
+    if what == LossKind::Nothing && services.is_empty() && budget != Some(0) {
+        reader.errors.push(delivery::needs_delay(entry, "network"));
         return;
     }
     if budget.is_some_and(|budget| budget > 0) && services.len() > 1 {
@@ -161,7 +162,7 @@ fn push(
     entry: &Entry,
     service: String,
     operation: Option<String>,
-    what: Lost,
+    what: LossKind,
     budget: Option<u16>,
 ) {
     if budget == Some(0) {
@@ -169,13 +170,13 @@ fn push(
     }
     let mut services = reader.page.services.iter();
     let travels = services.any(|one| one.name == service && one.delay.is_some());
-    if what == Lost::Nothing && !travels {
+    if what == LossKind::Nothing && !travels {
         let table = format!("network.{service}");
-        reader.errors.push(travel::needs_delay(entry, &table));
+        reader.errors.push(delivery::needs_delay(entry, &table));
         return;
     }
     let place = reader.place(&entry.key_place);
-    reader.page.adversary.losses.push(LossPage {
+    reader.page.adversary.losses.push(LossDecl {
         service,
         operation,
         what,

@@ -1,11 +1,11 @@
 //! `[parameter]`: numbers, yes or no, and choices that code and other keys use.
 
+use fencepost_language::declaration::{Constant, Parameter};
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Node, Value};
-use fencepost_language::document::words::{did_you_mean, listed};
-use fencepost_language::page::{Constant, Parameter};
+use fencepost_language::document::wording::{did_you_mean, listed};
 
 use super::reader::{Reader, name};
 use crate::keys;

@@ -4,11 +4,11 @@
 //! length = 5 }` says as well who can be on different sides, and for how many ticks at most: without, it is
 //! everybody, and for ever.
 
+use fencepost_language::declaration::PartitionDecl;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::{Entry, Value};
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::page::PartitionPage;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::Bound;
 
 use super::adversary::pausable;
@@ -28,7 +28,7 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
         _ => reader.budget(&field).map(|count| (Vec::new(), count, None)),
     };
     if let Some((between, count, length)) = rule.filter(|(_, count, _)| *count != Some(0)) {
-        reader.page.adversary.partition = Some(PartitionPage {
+        reader.page.adversary.partition = Some(PartitionDecl {
             between,
             count,
             length,

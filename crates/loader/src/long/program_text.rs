@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use fencepost_language::ast::{Code, Item, TypeExpr};
+use fencepost_language::declaration::{NodeDecl, SourceCode};
 use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
-use fencepost_language::document::{SpecError, Text, read};
-use fencepost_language::page::{NodePage, SourceCode};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::{SourceText, SpecError, read};
 
 use super::reader::Reader;
 use crate::code::Source;
@@ -27,7 +27,7 @@ pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         };
         let source = code(reader, &fields);
         if let (Some(name), Some(source)) = (name, source) {
-            reader.page.nodes.push(NodePage { name, source });
+            reader.page.nodes.push(NodeDecl { name, source });
         }
     }
 }
@@ -123,7 +123,7 @@ fn beside(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecErr
         let title = format!("{} cannot be used: {}", quoted(name), error.title());
         SpecError::at(&field.node.place, title, path.display().to_string())
     })?;
-    Ok(Source::whole(&Text::file(
+    Ok(Source::whole(&SourceText::file(
         path.display().to_string(),
         content,
     )))

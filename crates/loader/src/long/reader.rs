@@ -3,12 +3,12 @@
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
+use fencepost_language::declaration::{ModelDecl, Parameter};
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::words::quoted;
-use fencepost_language::document::{Errors, Place, SpecError};
-use fencepost_language::page::{Page, Parameter};
+use fencepost_language::document::wording::quoted;
+use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
 
 use crate::code::{Parses, Source};
@@ -21,9 +21,9 @@ pub(super) struct Reader<'a> {
     pub(super) parses: &'a Parses,
     /// Where files beside the model are.
     pub(super) directory: Option<PathBuf>,
-    pub(super) page: Page,
+    pub(super) page: ModelDecl,
     pub(super) sources: Vec<Source>,
-    pub(super) places: Vec<Place>,
+    pub(super) places: Vec<Location>,
     /// The fencing rules of the pieces of the library that protect a value.
     pub(super) rules: Vec<Fencing>,
     pub(super) broken: Broken,
@@ -126,7 +126,7 @@ impl Reader<'_> {
     }
 
     /// Remembers a place, and gives the number by which the page refers to it.
-    pub(super) fn place(&mut self, place: &Place) -> u32 {
+    pub(super) fn place(&mut self, place: &Location) -> u32 {
         self.places.push(place.clone());
         u32::try_from(self.places.len() - 1).unwrap_or(u32::MAX)
     }
@@ -147,7 +147,7 @@ impl Reader<'_> {
 /// The fencing rule that a parameter names.
 pub(super) fn rule(parameter: &Parameter) -> Option<Fencing> {
     match &parameter.value {
-        fencepost_language::page::Constant::Word(word) => Fencing::named(word),
+        fencepost_language::declaration::Constant::Word(word) => Fencing::named(word),
         _ => None,
     }
 }
@@ -167,7 +167,7 @@ pub(super) fn name(what: &str, entry: &Entry) -> Result<String, SpecError> {
     name_at(what, &entry.key, &entry.key_place)
 }
 
-pub(super) fn name_at(what: &str, name: &str, place: &Place) -> Result<String, SpecError> {
+pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String, SpecError> {
     let starts_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
     let goes_on_well = name
         .chars()

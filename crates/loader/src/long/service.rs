@@ -1,11 +1,11 @@
 //! `[service.NAME]`: servers with the same state and operations.
 
+use fencepost_language::declaration::ServiceDecl;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
 use fencepost_language::document::node::Entry;
-use fencepost_language::document::words::quoted;
-use fencepost_language::page::ServicePage;
+use fencepost_language::document::wording::quoted;
 
 use super::reader::Reader;
 use super::{parameter, program_text};
@@ -54,7 +54,7 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
         .and_then(|field| quorum(reader, &field, servers));
     if let (Some(name), Some(source)) = (name, source) {
         quorum_is_said(reader, &fields, source, servers);
-        reader.page.services.push(ServicePage {
+        reader.page.services.push(ServiceDecl {
             name,
             servers,
             quorum,
@@ -68,7 +68,7 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
 
 fn rule(
     piece: &Piece,
-    parameters: &[fencepost_language::page::Parameter],
+    parameters: &[fencepost_language::declaration::Parameter],
 ) -> Option<crate::fencing::Fencing> {
     let said = parameters.iter().find(|known| known.name == "fencing");
     said.and_then(super::reader::rule).or(piece.fencing)

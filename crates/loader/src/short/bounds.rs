@@ -1,6 +1,6 @@
 //! How often clients work and ask: what limits a claim about a short form, beside the adversary's budgets.
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::Bound;
 
 use super::shape::{ClientSetup, Short};

@@ -219,7 +219,7 @@ mod tests {
     #[test]
     fn every_rule_has_a_piece_whose_words_name_it() {
         let text = fencepost_test_support::catalogue::text("study-guide");
-        let text = fencepost_language::document::Text::file("study-guide", text);
+        let text = fencepost_language::document::SourceText::file("study-guide", text);
         let root = fencepost_language::document::toml::parse(&text).unwrap();
         let guide = super::super::read::read(&root).unwrap();
         for fencing in Fencing::ALL {

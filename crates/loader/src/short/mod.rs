@@ -7,20 +7,20 @@
 mod bounds;
 mod client;
 mod file;
-mod line;
 pub(super) mod read;
 mod seeded_fault;
 mod service;
 mod shape;
 mod steps;
+mod summary;
 
 pub(super) use file::expanded;
-pub(super) use line::line;
 pub(super) use read::read;
 pub(super) use seeded_fault::SeededFault;
 pub use shape::Arrival;
 pub(super) use shape::Step;
 pub(super) use shape::{Expiry, Short};
+pub(super) use summary::line;
 
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::program::Bound;
@@ -42,5 +42,5 @@ pub(super) fn is_long(root: &Node) -> bool {
 
 /// A rule about pauses, in words.
 pub(super) fn pauses(count: Bound, length: Bound) -> String {
-    line::pauses(shape::Pauses { count, length })
+    summary::pauses(shape::Pauses { count, length })
 }

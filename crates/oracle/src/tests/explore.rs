@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_search::{Fast, Limits, Outcome, Verdict, explore_widened};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::Event;
-use fencepost_semantics::world::concrete::Execution;
-use fencepost_test_support::dice::Dice;
+use fencepost_test_support::rng::Rng;
 
 use crate::{confirm, violations};
 
@@ -93,7 +93,7 @@ pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {
         walk(
             &mut execution,
             &ranked,
-            &mut Dice::new(seed),
+            &mut Rng::new(seed),
             effort.length,
             &mut found,
         );
@@ -139,7 +139,7 @@ fn all_executions(
 fn walk(
     execution: &mut Execution,
     ranked: &Program,
-    dice: &mut Dice,
+    dice: &mut Rng,
     length: usize,
     found: &mut Found,
 ) {
@@ -198,7 +198,7 @@ fn judge_loop(execution: &mut Execution, from: usize, found: &mut Found) {
         .iter()
         .flat_map(|step| &step.seen)
         .filter_map(|seen| match seen {
-            fencepost_semantics::world::Observation::Granted { lease, .. } => *lease,
+            fencepost_semantics::interpreter::Observation::Granted { lease, .. } => *lease,
             _ => None,
         });
     let ticks = events.iter().filter(|it| **it == Event::Tick).count();

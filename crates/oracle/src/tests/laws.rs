@@ -2,7 +2,7 @@
 
 use fencepost_search::{Fast, Limits, Outcome, Verdict};
 use fencepost_semantics::property::{Level, Property};
-use fencepost_test_support::dice::{Dice, each_seed, seeds};
+use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::explore::asked;
 use super::protocols::Protocol;
@@ -23,12 +23,12 @@ fn outcome(text: &str) -> Result<Option<Outcome>, String> {
 
 /// Checks a relation between the verdicts of random protocols and those of their changed texts.
 fn law(
-    change: impl Fn(Protocol, &mut Dice) -> String,
+    change: impl Fn(Protocol, &mut Rng) -> String,
     holds: impl Fn(Property, &Verdict, &Verdict) -> bool,
 ) {
     assert_most_were_compared(&each_seed(seeds(5, 80), |seed| {
         let protocol = Protocol::new(seed);
-        let (old, new) = (protocol.text(), change(protocol, &mut Dice::new(!seed)));
+        let (old, new) = (protocol.text(), change(protocol, &mut Rng::new(!seed)));
         assert_ne!(old, new);
         let Some(before) = outcome(&old)? else {
             return Ok(false);
@@ -49,7 +49,7 @@ fn law(
 
 #[test]
 fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
-    let widen = |mut protocol: Protocol, dice: &mut Dice| {
+    let widen = |mut protocol: Protocol, dice: &mut Rng| {
         if let Some(delay) = protocol.settings.iter_mut().find(|it| it.1 == "delay = 1") {
             delay.1 = "delay = [1, 2]";
         } else if !protocol.any_pace && dice.once_in(2) {
@@ -66,7 +66,7 @@ fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
 
 #[test]
 fn dead_code_renaming_and_split_constants_change_no_verdict() {
-    let rewrite = |protocol: Protocol, _: &mut Dice| {
+    let rewrite = |protocol: Protocol, _: &mut Rng| {
         let dead = "operation unused\n  refuse if stamp is not none and stamp + 1 < now\n  door = nobody\noperation leave";
         let text = protocol.text().replace("operation leave", dead).replace(
             "if token is none\n      stop",
@@ -82,7 +82,7 @@ fn dead_code_renaming_and_split_constants_change_no_verdict() {
 
 #[test]
 fn moving_drop_changes_no_verdict_about_data() {
-    let early = |protocol: Protocol, _: &mut Dice| {
+    let early = |protocol: Protocol, _: &mut Rng| {
         protocol.text().replace(
             "    if token is none\n",
             "    drop lock.owner\n    if token is none\n",

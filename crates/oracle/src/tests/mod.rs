@@ -8,9 +8,9 @@ use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Fast, Limits, Reference};
 use fencepost_semantics::property::Property;
 use fencepost_test_support::catalogue;
-use fencepost_test_support::dice::{each_seed, seeds};
 use fencepost_test_support::effort::{sample, scale};
-use fencepost_test_support::text::text;
+use fencepost_test_support::random_model::text;
+use fencepost_test_support::rng::{each_seed, seeds};
 
 use explore::{Effort, compare};
 use protocols::Protocol;

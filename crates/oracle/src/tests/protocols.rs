@@ -1,6 +1,6 @@
 //! Random lock protocols that are nearly correct, so that most properties are close to their boundary.
 
-use fencepost_test_support::dice::Dice;
+use fencepost_test_support::rng::Rng;
 
 /// Each is a table and one of its lines.
 const FAULTS: [(&str, &str); 16] = [
@@ -44,7 +44,7 @@ fn indented(text: &str, by: usize) -> String {
 
 impl Protocol {
     pub(crate) fn new(seed: u64) -> Protocol {
-        let dice = &mut Dice::new(seed);
+        let dice = &mut Rng::new(seed);
         let servers = dice.one(&[1, 1, 1, 1, 2]);
         let far = dice.one(&["", "", "", "network.lock", "network.store"]);
         let code = format!(
@@ -76,7 +76,7 @@ impl Protocol {
     }
 
     /// Allows a fault that is not yet allowed.
-    pub(super) fn add_fault(&mut self, dice: &mut Dice) {
+    pub(super) fn add_fault(&mut self, dice: &mut Rng) {
         let key = |(table, line): &(&'static str, &'static str)| (*table, line.split(' ').next());
         let unused: Vec<_> = FAULTS
             .into_iter()
@@ -102,7 +102,7 @@ impl Protocol {
     }
 }
 
-fn lock(dice: &mut Dice) -> String {
+fn lock(dice: &mut Rng) -> String {
     let lease = dice.one(&["", "", " for 3", " for 5", " for 4 promised 3"]);
     let kept = dice.one(&[
         "state\n  owner: grant\n  last: counter",
@@ -125,7 +125,7 @@ fn lock(dice: &mut Dice) -> String {
     )
 }
 
-fn store(dice: &mut Dice) -> String {
+fn store(dice: &mut Rng) -> String {
     let fence = dice.one(&[
         "t is none and bar is none",
         "t < bar\n  bar = t",
@@ -148,7 +148,7 @@ fn store(dice: &mut Dice) -> String {
     )
 }
 
-fn client(dice: &mut Dice, servers: usize, far: &str) -> String {
+fn client(dice: &mut Rng, servers: usize, far: &str) -> String {
     let acquire = dice.one(&[
         "retry got = TOKEN.acquire ALL\ntoken = got",
         "retry lock.acquire ALL\ndraw: retry got = TOKEN.draw ALL\ntoken = got",

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::ModelFile;
-use fencepost_test_support::dice::{each_seed, seeds};
-use fencepost_test_support::random::each;
-use fencepost_test_support::text::text;
+use fencepost_test_support::random_model::text;
+use fencepost_test_support::random_program::each;
+use fencepost_test_support::rng::{each_seed, seeds};
 
 use crate::fast::{Fast, Reductions};
-use crate::{Cause, Engine, Failure, Limits, Outcome, Reference, Stock, explore_program};
+use crate::{Cause, Engine, Failure, Limits, Outcome, Reference, StaterightBfs, explore_program};
 
 /// Programs with more states are left out.
 const MOST: usize = 2_500;
@@ -38,7 +38,7 @@ pub(super) fn agree(program: &Arc<Program>) -> Result<usize, String> {
         same(&plain, &fast, reductions == Reductions::NONE)
             .map_err(|what| format!("{reductions:?}: {what}"))?;
     }
-    let stock = explored(&Stock { threads: 1 }, &Limits::default());
+    let stock = explored(&StaterightBfs { threads: 1 }, &Limits::default());
     same_in_short(&plain, &stock).map_err(|what| format!("stateright: {what}"))?;
     Ok(plain.map_or(1, |plain| plain.states))
 }

@@ -1,9 +1,9 @@
 //! Differential tests: the engines must agree on small, random and mutated models.
 
-mod beginning;
 mod engines;
-mod found;
+mod initial_state;
 mod mutated;
-mod searched;
-mod sets;
-mod stopped;
+mod parallel;
+mod regressions;
+mod symbolic;
+mod zeno;

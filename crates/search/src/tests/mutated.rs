@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_test_support::catalogue;
-use fencepost_test_support::dice::{Dice, each_seed, seeds};
 use fencepost_test_support::effort::{sample, scale};
+use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use crate::{Cause, Fast, Limits, explore};
 
@@ -65,7 +65,7 @@ const SIGNS: [&str; 12] = [
 ];
 
 /// The text with one thing changed: a line, a word, a number, or a sign.
-fn slip(text: &str, other: &str, dice: &mut Dice) -> String {
+fn slip(text: &str, other: &str, dice: &mut Rng) -> String {
     let mut lines: Vec<&str> = text.lines().collect();
     let at = dice.below(lines.len().max(1));
     let words = words(text);
@@ -130,7 +130,7 @@ fn read_and_searched(text: &str) -> Result<bool, String> {
 fn every_mutated_model_is_read_or_refused_and_soon() {
     let texts = texts();
     let read = each_seed(seeds(100, 1_500), |seed| {
-        let mut dice = Dice::new(seed);
+        let mut dice = Rng::new(seed);
         let mut text = dice.one(&texts);
         for _ in 0..=dice.below(3) {
             text = slip(&text, &texts[dice.below(texts.len())], &mut dice);

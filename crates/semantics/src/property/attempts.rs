@@ -2,12 +2,12 @@
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
-use super::layout::{Layout, Touched};
-use super::marked::Marked;
-use super::moment::Moment;
+use super::client_flags::Marked;
+use super::context::Moment;
+use super::layout::{Footprint, Layout};
 use super::uses::Uses;
 use super::{Property, PropertySet};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Who wants a lock: from its `want` until it is granted, holds, drops or rests.
 #[derive(Clone, Debug)]
@@ -36,7 +36,7 @@ impl Attempts {
     }
 
     /// Says that it is looked at whether a client's attempt is open.
-    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Touched) {
+    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
         self.0.looks_at(client, lock, touched);
     }
 
@@ -54,7 +54,7 @@ impl Attempts {
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
         match *moment.seen {
             Observation::Wanted(client, lock)
             | Observation::Held { client, lock, .. }

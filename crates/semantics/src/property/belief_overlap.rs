@@ -3,9 +3,9 @@
 use fencepost_language::program::{ClientId, LockId};
 
 use super::beliefs::turns;
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
 
 /// Stateless: it is known who believes when another client begins to.
@@ -20,7 +20,10 @@ fn begins(moment: &Moment<'_>) -> Option<(ClientId, LockId)> {
 }
 
 /// Other clients that can believe they hold this lock.
-fn others(books: &Books, (client, lock): (ClientId, LockId)) -> impl Iterator<Item = ClientId> {
+fn others(
+    books: &GhostState,
+    (client, lock): (ClientId, LockId),
+) -> impl Iterator<Item = ClientId> {
     let others = books
         .beliefs
         .all()
@@ -29,14 +32,14 @@ fn others(books: &Books, (client, lock): (ClientId, LockId)) -> impl Iterator<It
 }
 
 impl Monitor for BeliefOverlap {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         let overlaps = begins(moment).is_some_and(|(client, lock)| {
             others(books, (client, lock)).any(|other| books.beliefs.believes(memory, other, lock))
         });
         overlaps.into()
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Some((client, lock)) = begins(moment) {
             for other in others(books, (client, lock)) {
                 books.beliefs.looks_at(other, lock, touched);

@@ -2,12 +2,12 @@
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
-use super::layout::{Layout, Touched};
-use super::marked::Marked;
-use super::moment::Moment;
+use super::client_flags::Marked;
+use super::context::Moment;
+use super::layout::{Footprint, Layout};
 use super::uses::Uses;
 use super::{Property, PropertySet};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Who believes that it holds a lock: from its `hold` until it drops, or the timer of its belief is
 /// over.
@@ -48,7 +48,7 @@ impl Beliefs {
     }
 
     /// Says that it is looked at whether a client believes.
-    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Touched) {
+    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
         self.0.looks_at(client, lock, touched);
     }
 
@@ -58,7 +58,7 @@ impl Beliefs {
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Some((client, lock, _)) = turns(moment.seen) {
             self.0.puts(client, lock, touched);
         }

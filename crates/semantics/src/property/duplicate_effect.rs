@@ -4,15 +4,15 @@ use std::ops::Range;
 
 use fencepost_language::program::{ClientId, Program, ServerId};
 
-use super::books::Books;
+use super::context::Moment;
 use super::count::count;
+use super::ghost_state::GhostState;
 use super::jobs::Jobs;
-use super::layout::{At, Layout, Touched, get, set};
-use super::moment::Moment;
+use super::layout::{At, Footprint, Layout, get, set};
 use super::uses::Uses;
 use super::{Monitor, Ruling};
-use crate::rules::{IDS_PER_POOL, Meaning, Owner};
-use crate::world::observation::{Observation, Shown};
+use crate::interpreter::observation::{Observation, ObservedValue};
+use crate::next_state::{IDS_PER_POOL, Owner, SlotType};
 
 /// How many ids, or counters, are remembered of one effect at once.
 const MOST_NAMES: u16 = 8;
@@ -22,7 +22,7 @@ const MOST_NAMES: u16 = 8;
 /// Jobs that are numbers, words, clients or servers have one bit each, for ever. Jobs that are ids stand
 /// in a short list, and are forgotten once they stand nowhere else: then nobody can do the same job
 /// again. An id is kept as the world shows it, [`IDS_PER_POOL`] times its pool and its number there, so
-/// that it can be renamed with all others ([`Meaning::WeakId`]); counters likewise. Renaming leaves zeros
+/// that it can be renamed with all others ([`SlotType::WeakId`]); counters likewise. Renaming leaves zeros
 /// behind, and another order: the lists have to be sorted anew ([`super::Monitors::sort`]).
 #[derive(Debug)]
 pub(super) struct DuplicateEffect {
@@ -126,7 +126,7 @@ impl Done {
                 "id",
                 MOST_NAMES,
                 pools * IDS_PER_POOL - 1,
-                Meaning::WeakId(0),
+                SlotType::WeakId(0),
             )
         } else {
             0..0
@@ -134,8 +134,13 @@ impl Done {
         let counters = jobs.counters.map_or(0..0, |class| {
             let known = &program.classes[usize::from(class)];
             match known.ranks {
-                true => list("counter", MOST_NAMES, u16::MAX, Meaning::WeakRank(class, 1)),
-                false => list("counter", known.bound, known.bound, Meaning::Plain),
+                true => list(
+                    "counter",
+                    MOST_NAMES,
+                    u16::MAX,
+                    SlotType::WeakRank(class, 1),
+                ),
+                false => list("counter", known.bound, known.bound, SlotType::Plain),
             }
         });
         let ranked = jobs
@@ -146,7 +151,7 @@ impl Done {
                 format!("{effect}: highest job"),
                 u16::MAX,
                 Owner::World,
-                Meaning::Rank(class, 1),
+                SlotType::Rank(class, 1),
             )
         });
         Done {
@@ -163,29 +168,29 @@ impl Done {
     }
 
     /// The bit of a job, if it has one.
-    fn bit(&self, job: Shown) -> Option<At> {
+    fn bit(&self, job: ObservedValue) -> Option<At> {
         let nth = |bits: &Range<At>, at: u8| bits.clone().nth(usize::from(at));
         match job {
-            Shown::None | Shown::Counter(0) => self.none,
-            Shown::YesNo(is_so) => self.yes_no.map(|no| no + u16::from(is_so)),
-            Shown::Number(number) => {
+            ObservedValue::None | ObservedValue::Counter(0) => self.none,
+            ObservedValue::YesNo(is_so) => self.yes_no.map(|no| no + u16::from(is_so)),
+            ObservedValue::Number(number) => {
                 let (low, bits) = self.numbers.as_ref()?;
                 bits.clone()
                     .nth(usize::try_from(number.checked_sub(*low)?).ok()?)
             }
-            Shown::Choice(word) => nth(&self.words, word),
-            Shown::Client(client) => nth(&self.clients, client),
-            Shown::Server(server) => nth(&self.servers, server),
+            ObservedValue::Choice(word) => nth(&self.words, word),
+            ObservedValue::Client(client) => nth(&self.clients, client),
+            ObservedValue::Server(server) => nth(&self.servers, server),
             _ => None,
         }
     }
 
     /// The list in which a job stands, if it is of that kind, and how it stands there. The counter
     /// below all others is as good as none.
-    fn name(&self, job: Shown) -> Option<(&Range<At>, u16)> {
+    fn name(&self, job: ObservedValue) -> Option<(&Range<At>, u16)> {
         match job {
-            Shown::Id(id) => Some((&self.ids, id)),
-            Shown::Counter(counter) => Some((&self.counters, counter)),
+            ObservedValue::Id(id) => Some((&self.ids, id)),
+            ObservedValue::Counter(counter) => Some((&self.counters, counter)),
             _ => None,
         }
         .filter(|(list, name)| !list.is_empty() && *name > 0)
@@ -236,14 +241,14 @@ fn add(memory: &mut [u16], list: &Range<At>, name: u16) -> Ruling {
 }
 
 impl Monitor for DuplicateEffect {
-    fn judge(&self, _: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, _: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         let Observation::Effect { effect, job, .. } = *moment.seen else {
             return Ruling::Holds;
         };
         let Some(done) = self.of(effect) else {
             return Ruling::Holds;
         };
-        if let (Some(highest), Shown::Counter(job)) = (done.highest, job) {
+        if let (Some(highest), ObservedValue::Counter(job)) = (done.highest, job) {
             set(memory, highest, get(memory, highest).max(job));
         }
         if let Some((list, name)) = done.name(job) {
@@ -257,7 +262,7 @@ impl Monitor for DuplicateEffect {
         is_done.into()
     }
 
-    fn touches(&self, _: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, _: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Observation::Effect { effect, .. } = *moment.seen
             && let Some(done) = self.of(effect)
         {

@@ -2,9 +2,9 @@
 
 use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 
-use super::books::Books;
-use super::layout::Touched;
-use crate::world::signal::Activity;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
+use crate::interpreter::signal::Activity;
 
 /// The most facts that monitors have: as many bits are left to others.
 pub const MOST_FACTS: usize = 44;
@@ -26,7 +26,7 @@ pub(crate) enum Fact {
 
 /// One state, as facts see it.
 pub(super) struct View<'a> {
-    pub(super) books: &'a Books,
+    pub(super) books: &'a GhostState,
     pub(super) memory: &'a [u16],
     pub(super) is_running: &'a dyn Fn(ClientId) -> bool,
     pub(super) activity: &'a dyn Fn(ThreadId) -> Activity,
@@ -91,7 +91,7 @@ impl View<'_> {
 
 impl Fact {
     /// Says which slots of the monitors are read.
-    pub(crate) fn touches(&self, books: &Books, touched: &mut Touched) {
+    pub(crate) fn touches(&self, books: &GhostState, touched: &mut Footprint) {
         if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted) = self {
             books
                 .attempts
@@ -112,7 +112,7 @@ impl Fact {
 }
 
 /// The clients that can act as holders of a lock.
-pub(super) fn candidates(books: &Books, lock: LockId) -> impl Iterator<Item = ClientId> {
+pub(super) fn candidates(books: &GhostState, lock: LockId) -> impl Iterator<Item = ClientId> {
     books
         .beliefs
         .all()

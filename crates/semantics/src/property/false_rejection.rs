@@ -2,18 +2,18 @@
 
 use fencepost_language::program::{LockId, ThreadId};
 
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Stateless: the ledger knows the newest grant and whose promises are live.
 #[derive(Debug)]
 pub(super) struct FalseRejection;
 
 /// The lock that guards the value whose write was refused, and by which thread or message.
-fn refused(books: &Books, moment: &Moment<'_>) -> Option<(LockId, ThreadId)> {
+fn refused(books: &GhostState, moment: &Moment<'_>) -> Option<(LockId, ThreadId)> {
     match *moment.seen {
         Observation::WriteRefused(thread, data) => Some((books.guard(data)?, thread)),
         _ => None,
@@ -21,7 +21,7 @@ fn refused(books: &Books, moment: &Moment<'_>) -> Option<(LockId, ThreadId)> {
 }
 
 impl Monitor for FalseRejection {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         let ledger = &books.ledger;
         let is_false = refused(books, moment).is_some_and(|(lock, thread)| {
             ledger.is_newest(memory, lock, books.bearer(thread))
@@ -30,7 +30,7 @@ impl Monitor for FalseRejection {
         is_false.into()
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Some((lock, thread)) = refused(books, moment) {
             books.ledger.looks_at_order(lock, touched);
             books

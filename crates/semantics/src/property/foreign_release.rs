@@ -1,10 +1,10 @@
 //! `foreign-release`: a call that does not mean a grant that is live ends it.
 
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
-use crate::world::observation::{By, Observation};
+use crate::interpreter::observation::{ClearedBy, Observation};
 
 /// Stateless: the ledger knows whose promises run, and which calls are late. A call of another client does
 /// not mean the grant, and neither does one that its client had sent before it asked for this grant: an
@@ -14,12 +14,12 @@ use crate::world::observation::{By, Observation};
 pub(super) struct ForeignRelease;
 
 impl Monitor for ForeignRelease {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         let Observation::Cleared {
             lock,
             server,
             client,
-            by: By::Client(by),
+            by: ClearedBy::Client(by),
             thread,
         } = *moment.seen
         else {
@@ -29,12 +29,12 @@ impl Monitor for ForeignRelease {
         (is_foreign && books.ledger.runs(memory, lock, server, client)).into()
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         let Observation::Cleared {
             lock,
             server,
             client,
-            by: By::Client(by),
+            by: ClearedBy::Client(by),
             thread,
         } = *moment.seen
         else {

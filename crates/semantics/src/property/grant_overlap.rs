@@ -1,10 +1,10 @@
 //! `grant-overlap`: two leases of one server overlap as half-open intervals.
 
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Stateless: a grant overlaps if the ledger has a promise of that server to another client which
 /// still counts.
@@ -15,7 +15,7 @@ use crate::world::observation::Observation;
 pub(super) struct GrantOverlap;
 
 impl Monitor for GrantOverlap {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         match *moment.seen {
             Observation::Granted {
                 lock,
@@ -35,7 +35,7 @@ impl Monitor for GrantOverlap {
         }
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Observation::Granted {
             lock,
             server,

@@ -1,6 +1,6 @@
 //! For which jobs an effect can happen: the types of what stands behind its `for`.
 
-use fencepost_language::program::{ClassId, Expr, Line, Place, ServiceId, Type, Value};
+use fencepost_language::program::{ClassId, Expr, Instruction, Literal, Place, ServiceId, Type};
 
 use super::uses::Uses;
 
@@ -35,7 +35,7 @@ impl Jobs {
     pub(crate) fn of(uses: &Uses<'_>, effect: u8) -> Option<Jobs> {
         let mut jobs = None;
         for line in uses.lines() {
-            if let Line::Effect(number, job) = line
+            if let Instruction::Effect(number, job) = line
                 && *number == effect
             {
                 let jobs: &mut Jobs = jobs.get_or_insert_default();
@@ -77,13 +77,13 @@ impl Jobs {
         }
     }
 
-    fn add_value(&mut self, value: &Value) {
+    fn add_value(&mut self, value: &Literal) {
         match value {
-            Value::None => self.none = true,
-            Value::YesNo(_) => self.yes_no = true,
-            Value::Number(number) => self.add_numbers(*number, *number),
-            Value::Choice(word) => self.words = self.words.max(word.saturating_add(1)),
-            Value::Client(_) => self.clients = true,
+            Literal::None => self.none = true,
+            Literal::YesNo(_) => self.yes_no = true,
+            Literal::Number(number) => self.add_numbers(*number, *number),
+            Literal::Choice(word) => self.words = self.words.max(word.saturating_add(1)),
+            Literal::Client(_) => self.clients = true,
             _ => self.others = true,
         }
     }
@@ -150,7 +150,7 @@ impl Jobs {
 /// The lowest and the highest number that an expression can be, if its types tell.
 fn range(expr: &Expr) -> Option<(i32, i32)> {
     match expr {
-        Expr::Value(Value::Number(number)) => Some((*number, *number)),
+        Expr::Value(Literal::Number(number)) => Some((*number, *number)),
         Expr::Load(Place {
             ty: Type::Number { low, high, .. },
             ..

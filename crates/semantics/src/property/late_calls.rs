@@ -5,9 +5,11 @@
 
 use std::ops::Range;
 
-use fencepost_language::program::{ClientId, Line, Link, LockId, Program, ServerId, ThreadId};
+use fencepost_language::program::{
+    ClientId, Instruction, Link, LockId, Program, ServerId, ThreadId,
+};
 
-use super::layout::{At, Layout, Touched, get, letter_name, of_lock, owner_of_letter, set};
+use super::layout::{At, Footprint, Layout, get, letter_name, of_lock, owner_of_letter, set};
 use super::uses::Uses;
 
 /// There is no such message, or it can give nothing back.
@@ -144,7 +146,7 @@ impl LateCalls {
         &self,
         server: ServerId,
         client: ClientId,
-        touched: &mut Touched,
+        touched: &mut Footprint,
     ) -> bool {
         let calls = self.of(server, client);
         calls.map(|call| touched.change(call.at)).count() > 0
@@ -190,7 +192,7 @@ fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&
     let waits = clearing.iter().any(|operation| {
         let code = known.operations[usize::from(*operation)].code;
         let mut lines = program.codes[usize::from(code)].lines.iter();
-        lines.any(|line| matches!(line, Line::Wait { .. } | Line::WaitUntil(_)))
+        lines.any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
     });
     let comes_late =
         program.network.reorders(service) || program.adversary.doubles(service) != Some(0);

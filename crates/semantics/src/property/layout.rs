@@ -2,7 +2,7 @@
 
 use fencepost_language::program::{Link, LockId, Machine, Program, ServerId, ThreadId};
 
-use crate::rules::{Meaning, Owner, Slot, SlotSet};
+use crate::next_state::{Owner, Slot, SlotSet, SlotType};
 
 /// The position of a number in the memory of the monitors.
 pub(crate) type At = u16;
@@ -15,7 +15,7 @@ pub(crate) struct Layout {
 
 impl Layout {
     /// A new slot, and where it is.
-    pub(crate) fn add(&mut self, name: String, most: u16, owner: Owner, meaning: Meaning) -> At {
+    pub(crate) fn add(&mut self, name: String, most: u16, owner: Owner, meaning: SlotType) -> At {
         let at = u16::try_from(self.slots.len()).expect("a state has fewer slots than 65,536");
         self.slots.push(Slot {
             name,
@@ -28,7 +28,7 @@ impl Layout {
 
     /// A new slot for a plain number.
     pub(crate) fn plain(&mut self, name: String, most: u16, owner: Owner) -> At {
-        self.add(name, most, owner, Meaning::Plain)
+        self.add(name, most, owner, SlotType::Plain)
     }
 
     /// All slots.
@@ -49,7 +49,7 @@ pub(crate) fn set(memory: &mut [u16], at: At, value: u16) {
 
 /// Which slots an observation can touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Touched {
+pub struct Footprint {
     /// Those on which it depends what is judged and what is remembered.
     pub reads: SlotSet,
     /// Those that may change. One that is not among those read changes in any case, and to a number
@@ -57,7 +57,7 @@ pub struct Touched {
     pub writes: SlotSet,
 }
 
-impl Touched {
+impl Footprint {
     /// A slot is looked at.
     pub(crate) fn read(&mut self, at: At) {
         self.reads.push(at);
@@ -75,7 +75,7 @@ impl Touched {
     }
 
     /// In order, and each slot once.
-    pub(crate) fn finish(mut self) -> Touched {
+    pub(crate) fn finish(mut self) -> Footprint {
         for set in [&mut self.reads, &mut self.writes] {
             set.sort_unstable();
             set.dedup();

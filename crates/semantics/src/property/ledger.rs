@@ -2,16 +2,16 @@
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
 
+use super::context::Moment;
 use super::count::count;
 use super::late_calls::LateCalls;
 use super::layout::{
-    At, Layout, Touched, get, letter_name, of_lock, owner_of_letter, server_name, set,
+    At, Footprint, Layout, get, letter_name, of_lock, owner_of_letter, server_name, set,
 };
-use super::moment::Moment;
 use super::uses::Uses;
 use super::{Property, PropertySet};
-use crate::rules::{Owner, Part};
-use crate::world::observation::{By, Observation};
+use crate::interpreter::observation::{ClearedBy, Observation};
+use crate::next_state::{Owner, TickPart};
 
 /// Who was promised what, and in which order; lock by lock.
 ///
@@ -226,7 +226,7 @@ impl Ledger {
         &self,
         lock: LockId,
         thread: Option<ThreadId>,
-        touched: &mut Touched,
+        touched: &mut Footprint,
     ) {
         let at = self.book(lock).and_then(|book| book.late.at(thread));
         at.into_iter().for_each(|at| touched.read(at));
@@ -238,7 +238,7 @@ impl Ledger {
         lock: LockId,
         server: ServerId,
         client: ClientId,
-        touched: &mut Touched,
+        touched: &mut Footprint,
     ) {
         self.promise(lock, server, client)
             .into_iter()
@@ -246,13 +246,13 @@ impl Ledger {
     }
 
     /// Says that it is looked at whether the client holds a quorum, or is promised the lock at all.
-    pub(crate) fn looks_at_all_of(&self, lock: LockId, client: ClientId, touched: &mut Touched) {
+    pub(crate) fn looks_at_all_of(&self, lock: LockId, client: ClientId, touched: &mut Footprint) {
         self.promises_to(lock, client)
             .for_each(|promise| touched.read(promise.runs));
     }
 
     /// Says that the order of grants is looked at.
-    pub(crate) fn looks_at_order(&self, lock: LockId, touched: &mut Touched) {
+    pub(crate) fn looks_at_order(&self, lock: LockId, touched: &mut Footprint) {
         if let Some(order) = self.order(lock) {
             order.all().for_each(|rank| touched.read(rank));
             touched.read(order.newest);
@@ -354,7 +354,7 @@ impl Ledger {
     }
 
     /// Says what writing an observation down can touch.
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
         match *moment.seen {
             Observation::Granted {
                 lock,
@@ -501,7 +501,7 @@ impl Ledger {
         lock: LockId,
         server: ServerId,
         client: ClientId,
-        touched: &mut Touched,
+        touched: &mut Footprint,
     ) {
         let late = &self.locks[usize::from(lock)].late;
         if late.touches(server, client, touched) {
@@ -525,10 +525,10 @@ impl Ledger {
     }
 
     /// What time changes by itself: the promises that have an end.
-    pub(crate) fn parts(&self) -> Vec<Part> {
+    pub(crate) fn parts(&self) -> Vec<TickPart> {
         let part = |promise: &Promise| {
             let slots = vec![promise.runs, promise.left?];
-            Some(Part {
+            Some(TickPart {
                 label: promise.name.clone(),
                 slots,
             })
@@ -599,14 +599,14 @@ fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<Threa
             lock,
             server,
             client,
-            by: By::Contract,
+            by: ClearedBy::Contract,
             ..
         } => Some((lock, server, client, None)),
         Observation::Cleared {
             lock,
             server,
             client,
-            by: By::Client(by),
+            by: ClearedBy::Client(by),
             thread,
         } if by == client => Some((lock, server, client, thread)),
         _ => None,
@@ -709,23 +709,23 @@ impl Promise {
         (get(memory, self.runs) == 1).then_some((left > 0).then_some(left))
     }
 
-    fn changes(&self, touched: &mut Touched) {
+    fn changes(&self, touched: &mut Footprint) {
         touched.change(self.runs);
         self.left.into_iter().for_each(|left| touched.change(left));
     }
 
     /// Says that it is set whatever it was.
-    fn is_set(&self, touched: &mut Touched) {
+    fn is_set(&self, touched: &mut Footprint) {
         touched.write(self.runs);
         self.left.into_iter().for_each(|left| touched.write(left));
     }
 
-    fn is_copied(&self, touched: &mut Touched) {
+    fn is_copied(&self, touched: &mut Footprint) {
         touched.read(self.runs);
         self.left.into_iter().for_each(|left| touched.read(left));
     }
 
-    fn ticks(&self, touched: &mut Touched) {
+    fn ticks(&self, touched: &mut Footprint) {
         if self.left.is_some() {
             self.changes(touched);
         }
@@ -840,7 +840,7 @@ impl Order {
         }
     }
 
-    fn changes(&self, touched: &mut Touched) {
+    fn changes(&self, touched: &mut Footprint) {
         self.all().for_each(|rank| touched.change(rank));
         touched.change(self.newest);
     }

@@ -1,4 +1,4 @@
-//! The liveness properties as acceptance conditions ([`Loop`]s) over state facts and transition marks.
+//! The liveness properties as acceptance conditions ([`AcceptanceCondition`]s) over state facts and transition marks.
 //!
 //! A client *asks for ever* if an attempt stays open or it executes `want` again and again. A holder is *live* unless
 //! it has ended, a working thread of it is paused or waits for an answer for ever, or it asks for ever in vain.
@@ -7,19 +7,19 @@
 //! - `work-done`: a client asks for ever and no write is accepted, unless it only waits for a live holder.
 //! - `belief-without-end`: a running client acts as holder for ever, and no promise to it runs.
 //!
-//! Marks, and the facts in [`Loop::fair`], do not depend on the names of clients, as symmetry reduction requires.
+//! Marks, and the facts in [`AcceptanceCondition::fair`], do not depend on the names of clients, as symmetry reduction requires.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 
-use super::books::Books;
+use super::context::Moment;
 use super::facts::{Fact, MOST_FACTS, candidates};
-use super::layout::Touched;
-use super::moment::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Property, PropertySet, marks};
-use crate::rules::Loop;
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
+use crate::next_state::AcceptanceCondition;
 
 /// A predicate over one transition, about one lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,7 +37,7 @@ enum Mark {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Liveness {
     pub(super) facts: Vec<Fact>,
-    pub(super) loops: Vec<Loop>,
+    pub(super) loops: Vec<AcceptanceCondition>,
     /// Whether loops are missing because there were too few bits for their facts or marks.
     pub(super) is_incomplete: bool,
     marks: BTreeMap<(LockId, Mark), u32>,
@@ -45,7 +45,7 @@ pub(super) struct Liveness {
 }
 
 impl Liveness {
-    pub(super) fn new(program: &Program, books: &Books, asked: PropertySet) -> Liveness {
+    pub(super) fn new(program: &Program, books: &GhostState, asked: PropertySet) -> Liveness {
         let is_slow = |thread: &ThreadId| {
             program.kinds
                 [usize::from(program.clients[usize::from(program.client_of(*thread))].kind)]
@@ -69,8 +69,8 @@ impl Liveness {
         liveness
     }
 
-    fn add_all(&mut self, program: &Program, books: &Books, asked: PropertySet) -> Option<()> {
-        let base = |property| Loop {
+    fn add_all(&mut self, program: &Program, books: &GhostState, asked: PropertySet) -> Option<()> {
+        let base = |property| AcceptanceCondition {
             property,
             with: 0,
             without: 0,
@@ -84,7 +84,7 @@ impl Liveness {
             .filter(|_| asked.contains(Property::BeliefWithoutEnd))
         {
             let with = self.fact(Fact::BelievesInVain(client, lock))?;
-            self.loops.push(Loop {
+            self.loops.push(AcceptanceCondition {
                 with,
                 ..base(Property::BeliefWithoutEnd)
             });
@@ -107,7 +107,7 @@ impl Liveness {
                     books,
                     lock,
                     &nested,
-                    &Loop {
+                    &AcceptanceCondition {
                         never: granted,
                         fair: fair.clone(),
                         ..base(Property::StuckLock)
@@ -115,13 +115,13 @@ impl Liveness {
                 )?;
             }
             if asked.contains(Property::WorkDone) {
-                let idle = Loop {
+                let idle = AcceptanceCondition {
                     never: marks::WROTE,
                     fair,
                     ..base(Property::WorkDone)
                 };
                 let each = vec![granted | self.mark(lock, Mark::WantedByOwner)?, marks::TICK];
-                self.loops.push(Loop {
+                self.loops.push(AcceptanceCondition {
                     each,
                     ..idle.clone()
                 });
@@ -130,7 +130,7 @@ impl Liveness {
                     books,
                     lock,
                     &nested,
-                    &Loop {
+                    &AcceptanceCondition {
                         never: granted | marks::WROTE,
                         ..idle
                     },
@@ -145,10 +145,10 @@ impl Liveness {
     fn add_stuck(
         &mut self,
         program: &Program,
-        books: &Books,
+        books: &GhostState,
         lock: LockId,
         nested: &[LockId],
-        base: &Loop,
+        base: &AcceptanceCondition,
     ) -> Option<()> {
         let mut by_code: BTreeMap<_, Vec<ThreadId>> = BTreeMap::new();
         for thread in candidates(books, lock)
@@ -166,7 +166,7 @@ impl Liveness {
         let asking = nested.iter().map(|other| Fact::HolderAsks(lock, *other));
         for fact in [Fact::Unheld(lock)].into_iter().chain(hung).chain(asking) {
             let with = self.fact(fact)?;
-            self.loops.push(Loop {
+            self.loops.push(AcceptanceCondition {
                 with,
                 ..base.clone()
             });
@@ -174,7 +174,7 @@ impl Liveness {
         for &other in nested {
             let each = vec![marks::TICK, self.mark(other, Mark::WantedByHolder(lock))?];
             let never = base.never | self.mark(other, Mark::TakenByOwner(lock))?;
-            self.loops.push(Loop {
+            self.loops.push(AcceptanceCondition {
                 each,
                 never,
                 ..base.clone()
@@ -222,7 +222,7 @@ impl Liveness {
     }
 
     /// The marks of a moment. The books are as they were before it.
-    pub(super) fn marks(&self, books: &Books, memory: &[u16], moment: &Moment<'_>) -> u32 {
+    pub(super) fn marks(&self, books: &GhostState, memory: &[u16], moment: &Moment<'_>) -> u32 {
         let fixed = match moment.seen {
             Observation::Ticked => marks::TICK,
             Observation::Wrote { .. } => marks::WROTE,
@@ -247,7 +247,7 @@ impl Liveness {
     }
 
     /// Says what [`Liveness::marks`] reads.
-    pub(super) fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    pub(super) fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         for (client, lock, mark, _) in self.possible(moment) {
             match mark {
                 Mark::Granted | Mark::Wanted => {}

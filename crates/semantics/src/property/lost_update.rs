@@ -1,18 +1,18 @@
 //! `lost-update`: an accepted write was computed from a snapshot that another accepted write had
 //! replaced.
 
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Stateless: it is known whose last read was replaced.
 #[derive(Debug)]
 pub(super) struct LostUpdate;
 
 impl Monitor for LostUpdate {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         match *moment.seen {
             Observation::Wrote { thread, data, from } => books
                 .snapshots
@@ -22,7 +22,7 @@ impl Monitor for LostUpdate {
         }
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Observation::Wrote { thread, data, .. } = *moment.seen {
             books.snapshots.looks_at(thread, data, touched);
         }

@@ -1,6 +1,6 @@
 //! Properties: small state machines that judge observations.
 //!
-//! A monitor sees [`Observation`](crate::world::observation::Observation)s and the books that are kept
+//! A monitor sees [`Observation`](crate::interpreter::observation::Observation)s and the books that are kept
 //! from them, never a variable of a program. So the audit is independent of the decisions it audits,
 //! and shares no code with them. What monitors remember is a region of small numbers, so that whoever
 //! carries it, an interpreter beside its states or a compiled world in its slots, uses the same ones.
@@ -11,15 +11,20 @@
 mod attempts;
 mod belief_overlap;
 
+mod applicability;
 mod beliefs;
-mod books;
+mod client_flags;
+mod context;
+mod control_flow;
 mod count;
 mod double_grant;
 mod duplicate_effect;
 mod facts;
 mod false_rejection;
-mod flow;
+#[cfg(test)]
+pub(crate) mod fixtures;
 mod foreign_release;
+mod ghost_state;
 mod grant_overlap;
 mod jobs;
 mod late_calls;
@@ -27,14 +32,9 @@ mod layout;
 mod ledger;
 mod liveness;
 mod lost_update;
-mod marked;
 pub mod marks;
-mod moment;
 mod monitors;
 mod name;
-mod not_asked;
-#[cfg(test)]
-pub(crate) mod small;
 mod snapshots;
 mod stale_overwrite;
 mod stale_read;
@@ -45,28 +45,28 @@ mod token_order;
 mod unlocked_write;
 mod uses;
 
+pub use control_flow::can_come_twice;
 pub use facts::MOST_FACTS;
-pub use flow::can_come_twice;
-pub use layout::Touched;
-pub use monitors::{Judged, Monitors};
+pub use layout::Footprint;
+pub use monitors::{MonitorOutput, Monitors};
 pub use name::{Level, Property, PropertySet};
 
 use std::fmt::Debug;
 use std::ops::Range;
 
-use books::Books;
+use ghost_state::GhostState;
 
+use context::Moment;
 use layout::At;
-use moment::Moment;
 
 /// Judges one observation after another.
 trait Monitor: Debug + Send + Sync {
     /// What the property says of this moment. The books are as they were before it. What the monitor
     /// itself remembers is brought up to date.
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling;
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling;
 
     /// Says what [`Monitor::judge`] can touch at such a moment.
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched);
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint);
 
     /// Lists in its memory that have to be sorted anew once what stands in them was renamed.
     fn lists(&self) -> Vec<Range<At>> {

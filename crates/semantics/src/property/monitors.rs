@@ -6,26 +6,26 @@ use std::sync::Arc;
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ServerId, ThreadId};
 
 use super::belief_overlap::BeliefOverlap;
-use super::books::Books;
+use super::context::Moment;
 use super::double_grant::DoubleGrant;
 use super::duplicate_effect::DuplicateEffect;
 use super::facts::View;
 use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
+use super::ghost_state::GhostState;
 use super::grant_overlap::GrantOverlap;
-use super::layout::{At, Layout, Touched};
+use super::layout::{At, Footprint, Layout};
 use super::liveness::Liveness;
 use super::lost_update::LostUpdate;
-use super::moment::Moment;
 use super::stale_overwrite::StaleOverwrite;
 use super::stale_read::StaleRead;
 use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
 use super::{Monitor, Property, PropertySet, Ruling, ledger};
-use crate::rules::{Loop, Part, Slot};
-use crate::world::observation::Observation;
-use crate::world::signal::{Activity, Signal};
+use crate::interpreter::observation::Observation;
+use crate::interpreter::signal::{Activity, Signal};
+use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 
 /// The monitors of the properties that were asked for, and the books they share.
 ///
@@ -35,20 +35,20 @@ use crate::world::signal::{Activity, Signal};
 pub struct Monitors {
     asked: PropertySet,
     slots: Vec<Slot>,
-    books: Books,
+    books: GhostState,
     monitors: Vec<(Property, Arc<dyn Monitor>)>,
     liveness: Liveness,
     /// The locks whose grants may be renewed after [`Observation::Idle`].
     extensible: Vec<LockId>,
     /// The clients and locks for which `want` begins a new round.
     rounds: Vec<(ClientId, LockId)>,
-    parts: Vec<Part>,
+    parts: Vec<TickPart>,
     lists: Vec<Range<At>>,
 }
 
 /// What an observation amounts to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Judged {
+pub struct MonitorOutput {
     /// What it violates.
     pub violated: PropertySet,
     /// What happens in it as far as infinite executions are concerned: see [`super::marks`].
@@ -67,7 +67,7 @@ impl Monitors {
     pub fn new(program: &Program, asked: PropertySet) -> Monitors {
         let uses = Uses::of(program);
         let mut layout = Layout::default();
-        let books = Books::new(&mut layout, program, &uses, asked);
+        let books = GhostState::new(&mut layout, program, &uses, asked);
         let monitors: Vec<_> = asked
             .iter()
             .filter_map(|property| {
@@ -104,7 +104,7 @@ impl Monitors {
     }
 
     /// The slots that the monitors remember things in. Those of counters that are renamed to ranks
-    /// ([`crate::rules::Meaning::Rank`]) take any number: whoever knows the whole state knows
+    /// ([`crate::next_state::SlotType::Rank`]) take any number: whoever knows the whole state knows
     /// how many ranks there can be.
     #[must_use]
     pub fn slots(&self) -> &[Slot] {
@@ -118,7 +118,7 @@ impl Monitors {
     }
 
     /// Shows an observation to the monitors; `memory` is what they remember, and is brought up to date.
-    pub fn observe(&self, memory: &mut [u16], seen: &Observation) -> Judged {
+    pub fn observe(&self, memory: &mut [u16], seen: &Observation) -> MonitorOutput {
         self.observe_with(memory, seen, false)
     }
 
@@ -138,14 +138,19 @@ impl Monitors {
     }
 
     /// As [`Monitors::observe`]; `is_new` is whether [`Signal::NewGrant`] precedes the observation.
-    pub fn observe_with(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> Judged {
+    pub fn observe_with(
+        &self,
+        memory: &mut [u16],
+        seen: &Observation,
+        is_new: bool,
+    ) -> MonitorOutput {
         if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
             let idle = Observation::Idle(client, lock);
             if !self.books.ledger.holds_quorum(memory, lock, client) {
                 self.judge(memory, &idle, false);
             }
             if *seen == idle {
-                return Judged::default();
+                return MonitorOutput::default();
             }
         }
         self.judge(memory, seen, is_new)
@@ -164,13 +169,13 @@ impl Monitors {
         }
     }
 
-    fn judge(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> Judged {
+    fn judge(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> MonitorOutput {
         let grant = self.books.ledger.begins(memory, seen, is_new);
         let moment = Moment { seen, grant };
-        let mut judged = Judged {
+        let mut judged = MonitorOutput {
             marks: self.liveness.marks(&self.books, memory, &moment),
             grant,
-            ..Judged::default()
+            ..MonitorOutput::default()
         };
         for (property, monitor) in &self.monitors {
             match monitor.judge(&self.books, memory, &moment) {
@@ -184,11 +189,11 @@ impl Monitors {
     }
 
     /// Which slots [`Monitors::observe`] can touch for an observation of this shape: with these clients,
-    /// locks, servers, threads, protected values, effects and [`By`](crate::world::observation::By).
+    /// locks, servers, threads, protected values, effects and [`By`](crate::interpreter::observation::ClearedBy).
     /// What else it carries (the length of a lease, a token, a job, the kind of a snapshot) does not
     /// matter.
     #[must_use]
-    pub fn touches(&self, seen: &Observation) -> Touched {
+    pub fn touches(&self, seen: &Observation) -> Footprint {
         let mut touched = self.touched_by(seen);
         if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
             for at in self.touched_by(&Observation::Idle(client, lock)).writes {
@@ -201,12 +206,12 @@ impl Monitors {
         touched.finish()
     }
 
-    fn touched_by(&self, seen: &Observation) -> Touched {
+    fn touched_by(&self, seen: &Observation) -> Footprint {
         let moment = Moment {
             seen,
             grant: self.books.ledger.could_begin(seen),
         };
-        let mut touched = Touched::default();
+        let mut touched = Footprint::default();
         self.books.touches(&moment, &mut touched);
         self.liveness.touches(&self.books, &moment, &mut touched);
         for (_, monitor) in &self.monitors {
@@ -217,7 +222,7 @@ impl Monitors {
 
     /// What time changes by itself: one part for each promise that can have an end.
     #[must_use]
-    pub fn parts(&self) -> Vec<Part> {
+    pub fn parts(&self) -> Vec<TickPart> {
         self.parts.clone()
     }
 
@@ -300,7 +305,7 @@ impl Monitors {
     /// Which slots [`Monitors::facts`] looks at.
     #[must_use]
     pub fn facts_read(&self) -> Vec<u16> {
-        let mut touched = Touched::default();
+        let mut touched = Footprint::default();
         self.liveness
             .facts
             .iter()
@@ -309,9 +314,9 @@ impl Monitors {
     }
 
     /// The infinite executions that violate a property. Whoever knows of slow threads adds what is fair
-    /// to each ([`Loop::fair`]).
+    /// to each ([`AcceptanceCondition::fair`]).
     #[must_use]
-    pub fn loops(&self) -> Vec<Loop> {
+    pub fn loops(&self) -> Vec<AcceptanceCondition> {
         self.liveness.loops.clone()
     }
 }

@@ -5,14 +5,14 @@
 
 use fencepost_language::program::{DataId, Machine, Program, ThreadId};
 
+use super::context::Moment;
 use super::count::count;
-use super::layout::{At, Layout, Touched, get, letter_name, owner_of_letter, set};
-use super::moment::Moment;
+use super::layout::{At, Footprint, Layout, get, letter_name, owner_of_letter, set};
 use super::uses::Uses;
 use super::{Property, PropertySet};
-use crate::rules::Owner;
-use crate::world::observation::{From, Observation};
-use crate::world::signal::Signal;
+use crate::interpreter::observation::{Observation, Provenance};
+use crate::interpreter::signal::Signal;
+use crate::next_state::Owner;
 
 /// Nothing was read.
 const NONE: u16 = 0;
@@ -69,7 +69,7 @@ impl Reader {
     }
 
     /// Says what [`Reader::learn`] touches, if it is called only in some states or in all.
-    fn learns(&self, is_certain: bool, touched: &mut Touched) {
+    fn learns(&self, is_certain: bool, touched: &mut Footprint) {
         for at in self.slots() {
             match is_certain && self.call.is_none() {
                 true => touched.write(at),
@@ -173,19 +173,19 @@ impl Snapshots {
         memory: &[u16],
         thread: ThreadId,
         data: DataId,
-        from: From,
+        from: Provenance,
     ) -> bool {
         match from {
-            From::LastRead => self
+            Provenance::LastRead => self
                 .reader(thread, data)
                 .is_some_and(|it| it.basis(memory) == REPLACED),
-            From::Kept(is_current) => !is_current,
-            From::Nothing => false,
+            Provenance::Kept(is_current) => !is_current,
+            Provenance::Nothing => false,
         }
     }
 
     /// Says what [`Snapshots::is_replaced`] reads.
-    pub(crate) fn looks_at(&self, thread: ThreadId, data: DataId, touched: &mut Touched) {
+    pub(crate) fn looks_at(&self, thread: ThreadId, data: DataId, touched: &mut Footprint) {
         self.reader(thread, data)
             .into_iter()
             .flat_map(Reader::slots)
@@ -278,7 +278,7 @@ impl Snapshots {
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Touched) {
+    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
         match *moment.seen {
             Observation::Read(thread, data) => self
                 .reader(thread, data)

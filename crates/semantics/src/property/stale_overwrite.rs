@@ -5,15 +5,15 @@
 
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
 
-use super::books::Books;
+use super::context::Moment;
 use super::count::count;
-use super::layout::{At, Layout, Touched, get, letter_name, owner_of_letter, set};
+use super::ghost_state::GhostState;
+use super::layout::{At, Footprint, Layout, get, letter_name, owner_of_letter, set};
 use super::ledger::Bearer;
-use super::moment::Moment;
 use super::uses::Uses;
 use super::{Monitor, Ruling};
-use crate::rules::Owner;
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
+use crate::next_state::Owner;
 
 /// Remembers, for each protected value that a lock guards, the clients whose grant is older than that
 /// of an applied write.
@@ -87,7 +87,7 @@ impl StaleOverwrite {
 
     /// What is known of one that is known of another from now on: from where to where, and whether it is
     /// forgotten there.
-    fn passed_on(&self, books: &Books, seen: &Observation) -> Vec<(At, At, bool)> {
+    fn passed_on(&self, books: &GhostState, seen: &Observation) -> Vec<(At, At, bool)> {
         let (from, to, moves) = match *seen {
             Observation::Sent { letter, thread, .. } => {
                 (books.bearer(thread), Bearer::Letter(letter), false)
@@ -117,7 +117,7 @@ impl StaleOverwrite {
 
 impl Overtaken {
     /// A write is applied: all whose grant is older are overtaken. Whether the writer was itself.
-    fn write(&self, books: &Books, memory: &mut [u16], bearer: Bearer) -> bool {
+    fn write(&self, books: &GhostState, memory: &mut [u16], bearer: Bearer) -> bool {
         let own = books.ledger.rank(memory, self.guard, bearer);
         for (other, at) in &self.bearers {
             let rank = books.ledger.rank(memory, self.guard, *other);
@@ -143,7 +143,7 @@ fn over(moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
 }
 
 impl Monitor for StaleOverwrite {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         if let Some((lock, client)) = over(moment) {
             self.bits(lock, client).for_each(|at| set(memory, at, 0));
         }
@@ -171,7 +171,7 @@ impl Monitor for StaleOverwrite {
         }
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Some((lock, client)) = over(moment) {
             self.bits(lock, client).for_each(|at| touched.change(at));
         }

@@ -1,17 +1,17 @@
 //! `stale-read`: a client shows a snapshot to the world that an accepted write has replaced.
 
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Stateless: it is known whose last read was replaced.
 #[derive(Debug)]
 pub(super) struct StaleRead;
 
 impl Monitor for StaleRead {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         match *moment.seen {
             Observation::Served(thread, data, from) => books
                 .snapshots
@@ -21,7 +21,7 @@ impl Monitor for StaleRead {
         }
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Observation::Served(thread, data, _) = *moment.seen {
             books.snapshots.looks_at(thread, data, touched);
         }

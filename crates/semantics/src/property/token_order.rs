@@ -1,16 +1,16 @@
 //! `token-order`: a later grant carries a token that is not higher.
 
-use fencepost_language::program::{ClientId, Expr, Line, LockId, Program};
+use fencepost_language::program::{ClientId, Expr, Instruction, LockId, Program};
 
-use super::books::Books;
+use super::context::Moment;
 use super::count::count;
-use super::layout::{At, Layout, Touched, get, of_lock, set};
+use super::ghost_state::GhostState;
+use super::layout::{At, Footprint, Layout, get, of_lock, set};
 use super::ledger::Bearer;
-use super::moment::Moment;
 use super::uses::{Uses, highest};
 use super::{Monitor, Ruling};
-use crate::rules::{Meaning, Owner};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
+use crate::next_state::{Owner, SlotType};
 
 /// Remembers the highest token of all grants, lock by lock.
 ///
@@ -105,7 +105,7 @@ impl TokenOrder {
 /// What clients can show as tokens of a lock.
 pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = &'a Expr> {
     uses.lines().filter_map(move |line| match line {
-        Line::Hold {
+        Instruction::Hold {
             lock: held, with, ..
         } if *held == lock => with.as_ref(),
         _ => None,
@@ -115,20 +115,20 @@ pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = 
 /// The highest number that a token can be, and what it means. Counters are renamed together with all of
 /// their class: then the slot takes any number, and how many there are at once is for those to say who
 /// know the whole state.
-fn kind(program: &Program, tokens: &[&Expr]) -> (u16, Meaning) {
+fn kind(program: &Program, tokens: &[&Expr]) -> (u16, SlotType) {
     let mut counters = tokens.iter().filter_map(|token| token.counter_class());
     let Some(class) = counters.next() else {
         let most = tokens
             .iter()
             .map(|token| highest(token).unwrap_or(u16::MAX))
             .max();
-        return (most.unwrap_or(0).saturating_add(1), Meaning::Plain);
+        return (most.unwrap_or(0).saturating_add(1), SlotType::Plain);
     };
     let known = &program.classes[usize::from(class)];
     match known.ranks {
         // 0 is none, 1 is a counter that was never raised: both stay.
-        true => (u16::MAX, Meaning::Rank(class, 2)),
-        false => (known.bound.saturating_add(1), Meaning::Plain),
+        true => (u16::MAX, SlotType::Rank(class, 2)),
+        false => (known.bound.saturating_add(1), SlotType::Plain),
     }
 }
 
@@ -138,7 +138,7 @@ impl Tokens {
     }
 
     /// Records a token, and returns whether it is the first of its grant and out of order.
-    fn show(&self, books: &Books, memory: &mut [u16], client: ClientId, token: u16) -> bool {
+    fn show(&self, books: &GhostState, memory: &mut [u16], client: ClientId, token: u16) -> bool {
         let Some(own) = self.of(client) else {
             return false;
         };
@@ -162,7 +162,7 @@ impl Tokens {
 }
 
 impl Monitor for TokenOrder {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         if let Some((lock, client)) = moment.grant
             && let Some(tokens) = self.of(lock)
             && let Some(own) = tokens.of(client)
@@ -189,7 +189,7 @@ impl Monitor for TokenOrder {
         }
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Some((lock, client)) = moment.grant
             && let Some(tokens) = self.of(lock)
         {

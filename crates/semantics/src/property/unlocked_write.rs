@@ -4,18 +4,18 @@
 
 use fencepost_language::program::{ClientId, LockId};
 
-use super::books::Books;
-use super::layout::Touched;
-use super::moment::Moment;
+use super::context::Moment;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
 use super::{Monitor, Ruling};
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Stateless: the ledger knows whose promises are live.
 #[derive(Debug)]
 pub(super) struct UnlockedWrite;
 
 /// The lock that guards the value that was written, and whose write it was.
-fn wrote(books: &Books, moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
+fn wrote(books: &GhostState, moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
     match *moment.seen {
         Observation::Wrote { thread, data, .. } => Some((books.guard(data)?, books.client(thread))),
         _ => None,
@@ -23,7 +23,7 @@ fn wrote(books: &Books, moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
 }
 
 impl Monitor for UnlockedWrite {
-    fn judge(&self, books: &Books, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
         let ledger = &books.ledger;
         let is_locked = |(lock, client)| ledger.holds_quorum(memory, lock, client);
         wrote(books, moment)
@@ -31,7 +31,7 @@ impl Monitor for UnlockedWrite {
             .into()
     }
 
-    fn touches(&self, books: &Books, moment: &Moment<'_>, touched: &mut Touched) {
+    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         if let Some((lock, client)) = wrote(books, moment) {
             books.ledger.looks_at_all_of(lock, client, touched);
         }

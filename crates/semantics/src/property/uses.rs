@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use fencepost_language::program::{
-    Basis, ClientId, Code, CodeId, DataId, DataPlace, Domain, Expr, Line, Link, LockId, PathStep,
-    Place, Program, ServiceId, Snapshot, Ticks, Type, Value,
+    Basis, ClientId, Code, CodeId, DataId, DataPlace, Domain, Expr, Instruction, Link, Literal,
+    LockId, PathStep, Place, Program, ServiceId, Snapshot, Ticks, Type,
 };
 
+use super::control_flow;
 use super::count::count;
-use super::flow;
 
 /// What the code can do that can ever be executed.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Every line that can be executed.
-    pub(crate) fn lines(&self) -> impl Iterator<Item = &'a Line> {
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &'a Instruction> {
         let program = self.program;
         self.codes
             .iter()
@@ -67,7 +67,7 @@ impl<'a> Uses<'a> {
     }
 
     /// The lines of a client's own threads and handlers.
-    pub(crate) fn client_lines(&self, client: ClientId) -> impl Iterator<Item = &'a Line> {
+    pub(crate) fn client_lines(&self, client: ClientId) -> impl Iterator<Item = &'a Instruction> {
         client_codes(self.program, client)
             .into_iter()
             .flat_map(|code| &self.code(code).lines)
@@ -76,32 +76,34 @@ impl<'a> Uses<'a> {
     /// Whether a client can ever want a lock.
     pub(crate) fn can_want(&self, client: ClientId, lock: LockId) -> bool {
         self.client_lines(client)
-            .any(|line| *line == Line::Want(lock))
+            .any(|line| *line == Instruction::Want(lock))
     }
 
     /// Whether a client can ever act as holder of a lock.
     pub(crate) fn can_hold(&self, client: ClientId, lock: LockId) -> bool {
         self.client_lines(client)
-            .any(|line| matches!(line, Line::Hold { lock: held, .. } if *held == lock))
+            .any(|line| matches!(line, Instruction::Hold { lock: held, .. } if *held == lock))
     }
 
     /// Whether the lock is ever promised to anybody.
     pub(crate) fn is_granted(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
-            Line::Grant {
+            Instruction::Grant {
                 place, to, joins, ..
-            } => !joins && *to != Expr::Value(Value::None) && self.locks_of(place).contains(&lock),
+            } => {
+                !joins && *to != Expr::Value(Literal::None) && self.locks_of(place).contains(&lock)
+            }
             _ => false,
         })
     }
 
     /// Whether the lock can be promised to a client without a call of its own.
     pub(crate) fn is_granted_to_others(&self, lock: LockId) -> bool {
-        let is_to_caller = |line: &Line| match line {
-            Line::Grant { place, to, .. } | Line::Set(place, to)
+        let is_to_caller = |line: &Instruction| match line {
+            Instruction::Grant { place, to, .. } | Instruction::Set(place, to)
                 if self.locks_of(place).contains(&lock) =>
             {
-                matches!(to, Expr::Caller | Expr::Value(Value::None))
+                matches!(to, Expr::Caller | Expr::Value(Literal::None))
             }
             _ => true,
         };
@@ -111,7 +113,9 @@ impl<'a> Uses<'a> {
     /// Whether a server can join a promise of others.
     pub(crate) fn joins(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
-            Line::Grant { place, joins, .. } => *joins && self.locks_of(place).contains(&lock),
+            Instruction::Grant { place, joins, .. } => {
+                *joins && self.locks_of(place).contains(&lock)
+            }
             _ => false,
         })
     }
@@ -122,7 +126,7 @@ impl<'a> Uses<'a> {
             return longest;
         }
         let lengths = self.lines().filter_map(|line| match line {
-            Line::Grant {
+            Instruction::Grant {
                 place,
                 length,
                 promised,
@@ -159,14 +163,14 @@ impl<'a> Uses<'a> {
     }
 
     /// The field of a lock that a line of an operation can clear because of its caller.
-    pub(crate) fn cleared(line: &Line) -> Option<Place> {
+    pub(crate) fn cleared(line: &Instruction) -> Option<Place> {
         match line {
-            Line::Clear(place) => Some(place.clone()),
-            Line::Grant { place, to, .. } => {
-                let is_somebody = matches!(to, Expr::Caller | Expr::Value(Value::Client(_)));
+            Instruction::Clear(place) => Some(place.clone()),
+            Instruction::Grant { place, to, .. } => {
+                let is_somebody = matches!(to, Expr::Caller | Expr::Value(Literal::Client(_)));
                 (!is_somebody).then(|| place.clone())
             }
-            Line::Set(place, _) if matches!(place.ty, Type::Grant(_)) => Some(place.clone()),
+            Instruction::Set(place, _) if matches!(place.ty, Type::Grant(_)) => Some(place.clone()),
             _ => None,
         }
     }
@@ -174,7 +178,7 @@ impl<'a> Uses<'a> {
     /// The operations of its service that can clear a lock's field because of their caller.
     pub(crate) fn clearing(&self, lock: LockId) -> Vec<u8> {
         let service = self.program.locks[usize::from(lock)].service;
-        let clears = |line: &Line| {
+        let clears = |line: &Instruction| {
             Uses::cleared(line).is_some_and(|place| self.locks_of(&place).contains(&lock))
         };
         let operations = &self.program.services[usize::from(service)].operations;
@@ -224,7 +228,7 @@ impl<'a> Uses<'a> {
     /// Whether a write of this value can be computed from the last read.
     pub(crate) fn is_written_from_last_read(&self, data: DataId) -> bool {
         self.lines().any(|line| match line {
-            Line::Write(place, Basis::LastRead) => self.data_of(place).contains(&data),
+            Instruction::Write(place, Basis::LastRead) => self.data_of(place).contains(&data),
             _ => false,
         })
     }
@@ -238,13 +242,13 @@ impl<'a> Uses<'a> {
                 .map(|data| data.service)
         };
         self.lines().any(|line| match line {
-            Line::Serve(Snapshot::LastRead(served)) => service(*served) == service(data),
+            Instruction::Serve(Snapshot::LastRead(served)) => service(*served) == service(data),
             _ => false,
         })
     }
 
     /// The lines that a client can execute itself or have executed by its calls.
-    fn lines_for(&self, client: ClientId) -> impl Iterator<Item = &'a Line> {
+    fn lines_for(&self, client: ClientId) -> impl Iterator<Item = &'a Instruction> {
         let codes = self
             .program
             .with_callees(client_codes(self.program, client));
@@ -257,7 +261,9 @@ impl<'a> Uses<'a> {
     /// Whether a client can ever have a last read of this value: by a read or a write.
     pub(crate) fn can_have_read(&self, client: ClientId, data: DataId) -> bool {
         self.lines_for(client).any(|line| match line {
-            Line::Read(place) | Line::Write(place, _) => self.data_of(place).contains(&data),
+            Instruction::Read(place) | Instruction::Write(place, _) => {
+                self.data_of(place).contains(&data)
+            }
             _ => false,
         })
     }
@@ -271,14 +277,16 @@ impl<'a> Uses<'a> {
         let lines = || codes.iter().flat_map(|code| &self.code(*code).lines);
         let is_elsewhere =
             known.service == link.service && known.server.is_some_and(|of| of != link.server);
-        let goes_on_to_others =
-            || lines().any(|line| matches!(line, Line::Send(call) if call.service == link.service));
+        let goes_on_to_others = || {
+            lines()
+                .any(|line| matches!(line, Instruction::Send(call) if call.service == link.service))
+        };
         if is_elsewhere && !goes_on_to_others() {
             return false;
         }
         lines().any(|line| match line {
-            Line::Read(place) => !writes && self.data_of(place).contains(&data),
-            Line::Write(place, _) => self.data_of(place).contains(&data),
+            Instruction::Read(place) => !writes && self.data_of(place).contains(&data),
+            Instruction::Write(place, _) => self.data_of(place).contains(&data),
             _ => false,
         })
     }
@@ -286,7 +294,7 @@ impl<'a> Uses<'a> {
     /// Whether a client can ever write this value.
     pub(crate) fn can_write(&self, client: ClientId, data: DataId) -> bool {
         self.lines_for(client).any(|line| match line {
-            Line::Write(place, _) => self.data_of(place).contains(&data),
+            Instruction::Write(place, _) => self.data_of(place).contains(&data),
             _ => false,
         })
     }
@@ -294,13 +302,15 @@ impl<'a> Uses<'a> {
     /// Whether the lock can ever be promised to a client: it has called, or whoever it is for is worked
     /// out in another way.
     pub(crate) fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
-        let can_be = |line: &Line, caller: bool| match line {
-            Line::Grant { place, to, .. } if self.locks_of(place).contains(&lock) => match to {
-                Expr::Caller => caller,
-                Expr::Value(Value::Client(other)) => *other == client,
-                Expr::Value(Value::None) => false,
-                _ => true,
-            },
+        let can_be = |line: &Instruction, caller: bool| match line {
+            Instruction::Grant { place, to, .. } if self.locks_of(place).contains(&lock) => {
+                match to {
+                    Expr::Caller => caller,
+                    Expr::Value(Literal::Client(other)) => *other == client,
+                    Expr::Value(Literal::None) => false,
+                    _ => true,
+                }
+            }
             _ => false,
         };
         self.lines_for(client).any(|line| can_be(line, true))
@@ -311,15 +321,15 @@ impl<'a> Uses<'a> {
     pub(crate) fn can_refuse_writes(&self) -> bool {
         let can_refuse = |code: &Code, place: &DataPlace| {
             let values = self.data_of(place);
-            let writes = |line: &Line| match line {
-                Line::Write(other, _) => self.data_of(other) == values,
+            let writes = |line: &Instruction| match line {
+                Instruction::Write(other, _) => self.data_of(other) == values,
                 _ => false,
             };
-            place.index.is_some() || flow::can_end_without(code, writes)
+            place.index.is_some() || control_flow::can_end_without(code, writes)
         };
         self.operations().any(|code| {
             code.lines.iter().any(|line| match line {
-                Line::Write(place, _) => can_refuse(code, place),
+                Instruction::Write(place, _) => can_refuse(code, place),
                 _ => false,
             })
         })
@@ -342,7 +352,7 @@ fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
 /// The highest number that an expression can be, if its types tell.
 pub(crate) fn highest(expr: &Expr) -> Option<u16> {
     let number = match expr {
-        Expr::Value(Value::Number(number)) => *number,
+        Expr::Value(Literal::Number(number)) => *number,
         Expr::Load(Place {
             ty: Type::Number { high, .. },
             ..

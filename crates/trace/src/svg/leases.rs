@@ -1,6 +1,6 @@
 //! Leases as bars: a filled end where they begin, an open end where they are over.
 
-use fencepost_semantics::world::{By, Observation};
+use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::paint::{Canvas, Ink};
 use super::scene::{LEFT, SERVER_ROW, Scene, ServerLane, lease_label};
@@ -77,7 +77,7 @@ fn end_of(scene: &Scene<'_>, granted: usize, lease: &LeaseInterval) -> Option<f6
     let given_back = lease.ended == Some(LeaseEnd::Released) && lease.end != lease.promised;
     if given_back {
         let releases = |seen: &Observation| {
-            matches!(seen, Observation::Cleared { lock, server, client, by: By::Client(by), .. }
+            matches!(seen, Observation::Cleared { lock, server, client, by: ClearedBy::Client(by), .. }
                 if (*lock, *server, *client, *by)
                     == (lease.lock, lease.server, lease.client, lease.client))
         };

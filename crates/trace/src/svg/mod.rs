@@ -11,7 +11,7 @@ mod leases;
 mod paint;
 mod scene;
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 
 use super::Trace;
 use paint::{Canvas, Ink};

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use crate::harmless::markup;
+use crate::escape::markup;
 use crate::timeline::cell::width;
 
 /// How wide a character of the picture's font is.

@@ -1,9 +1,9 @@
 //! Where everything lies: a slot for every row of the timeline, a lane for every actor.
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, LockId, ServerId, ServiceId};
+use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::{Event, Observation};
 
 use super::paint::{CHARACTER, LINE, text_width};
 use crate::timeline::cell::{Cell, Look};

@@ -6,8 +6,8 @@ use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Limits, Reference};
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::Checked;
 
 use crate::Trace;
 
@@ -62,7 +62,7 @@ fn violated(clock: &str) -> Vec<(Property, u64)> {
     lockstep(program, asked, whole(), 100_000).unwrap_or_else(|wrong| panic!("{clock}: {wrong}"));
     let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default())
         .expect("no mistake");
-    let checked = Checked::new(program, asked);
+    let checked = Product::new(program, asked);
     let faults = |choices: &[usize]| Trace::of_choices(&checked, choices, None).faults().total();
     let violations = found.violations.iter();
     violations

@@ -4,11 +4,11 @@ mod clocks;
 
 use fencepost_loader::ModelFile;
 use fencepost_search::{Limits, Reference};
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
-use fencepost_semantics::world::Checked;
 
+use super::explanation::explain;
 use super::timeline::{Style, draw};
-use super::words::explain;
 use super::{Trace, describe_event};
 
 /// The cheapest violation of a property.
@@ -21,7 +21,7 @@ fn violation(text: &str, property: Property) -> Trace {
         .expect("no mistake");
     let example = &found.violations[&property];
     Trace::of_choices(
-        &Checked::new(&model.program, asked),
+        &Product::new(&model.program, asked),
         &example.choices,
         example.loop_from,
     )

@@ -1,8 +1,8 @@
 //! Every lease of the lock service as an interval, and whether any two of one server overlap.
 
 use super::cell::{padded, width};
-use crate::facts::LeaseGroup;
 use crate::phrase::{self, interval};
+use crate::queries::LeaseGroup;
 use crate::{LeaseEnd, Trace};
 
 const INDENT: &str = "  ";

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_semantics::interpreter::{Event, Observation, Response};
 use fencepost_semantics::property::PropertySet;
-use fencepost_semantics::world::{Answered, Event, Observation};
 
 use crate::{Step, Trace};
 
@@ -32,7 +32,7 @@ fn is_mere_waiting(step: &Step) -> bool {
         Event::Act { .. } => {
             let is_quiet = |seen: &Observation| match seen {
                 Observation::Wanted(..) => true,
-                Observation::Called { answer, sent, .. } => *sent || *answer == Answered::No,
+                Observation::Called { answer, sent, .. } => *sent || *answer == Response::No,
                 _ => false,
             };
             let asks = |seen: &Observation| matches!(seen, Observation::Wanted(..));

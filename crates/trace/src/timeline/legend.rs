@@ -1,7 +1,7 @@
 //! What the symbols mean, for a first-time reader. Only what occurs is explained.
 
-use fencepost_language::document::words::counted;
-use fencepost_semantics::world::Observation;
+use fencepost_language::document::wording::counted;
+use fencepost_semantics::interpreter::Observation;
 
 use super::rows::Line;
 use crate::value::is_abridged;

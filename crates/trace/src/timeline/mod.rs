@@ -1,7 +1,6 @@
 //! A trace as a table in text: time runs down, every client has a lane, and the lock service and the
 //! resource stand beside them.
 
-mod acts;
 pub mod audit;
 pub(super) mod cell;
 mod fold;
@@ -9,20 +8,21 @@ mod layout;
 mod legend;
 pub(super) mod row;
 pub(super) mod rows;
+mod thread_steps;
 
+use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::world::{Checked, Event};
 
 use super::Trace;
-use acts::Scribe;
 use cell::TIE;
 use layout::Layout;
+use thread_steps::Scribe;
 
 /// The narrowest that a timeline is drawn; a smaller width counts as this one.
 const NARROWEST: usize = 60;
 
 /// What would stand in its client's lane if this event followed on these; nothing if it is no step of a client.
-pub fn in_lane(model: &Checked, events: &[Event], next: &Event) -> Option<String> {
+pub fn in_lane(model: &Product, events: &[Event], next: &Event) -> Option<String> {
     let events: Vec<Event> = events.iter().chain([next]).cloned().collect();
     let trace = Trace::replay(model, &events, None).ok()?;
     let position = events.len() - 1;

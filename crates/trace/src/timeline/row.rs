@@ -3,7 +3,7 @@
 use fencepost_language::program::{ClientId, Program};
 
 use super::cell::{Cell, Look};
-use crate::arrival::Arrival;
+use crate::delivery::Arrival;
 
 /// What stands in one row.
 #[derive(Clone, Debug, Default)]

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::document::words::counted;
+use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, Program};
+use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{Level, Property, PropertySet};
-use fencepost_semantics::world::Event;
 
-use super::acts::Scribe;
 use super::cell::{Cell, Look, tied};
 use super::fold::eventful_ticks;
 use super::row::Row;
+use super::thread_steps::Scribe;
 use crate::describe::{add_passings, happening};
-use crate::{Moment, Step, Trace, beginning, clocks, crash, phrase};
+use crate::{Frame, Step, Trace, clocks, crash, initial_state, phrase};
 
 /// A line of the table.
 #[derive(Clone, Debug)]
@@ -70,7 +70,7 @@ impl Table<'_> {
         let step = &self.trace.steps[position];
         if matches!(step.event, Event::Begin { .. })
             && clocks::are_right(&step.seen)
-            && beginning::begun(self.trace, position).is_empty()
+            && initial_state::begun(self.trace, position).is_empty()
         {
             return;
         }
@@ -170,7 +170,7 @@ impl Table<'_> {
     }
 
     /// Who holds the locks in the meantime, and how long it is.
-    fn fill_stretch(&self, row: &mut Row, now: &Moment) {
+    fn fill_stretch(&self, row: &mut Row, now: &Frame) {
         let program = self.trace.program();
         let mut has_said_how_long = false;
         for service in 0..program.services.len() {
@@ -258,7 +258,7 @@ fn is_silent(step: &Step) -> bool {
     matches!(step.event, Event::Deliver { .. }) && step.seen.is_empty()
 }
 
-fn deed_row(program: &Program, of: fencepost_language::program::PauseOf, text: &str) -> Row {
+fn deed_row(program: &Program, of: fencepost_language::program::PauseTarget, text: &str) -> Row {
     let clients = crate::describe::clients_of(program, of).into_iter();
     let text = match phrase::part_of(program, of) {
         Some(thread) => format!("{thread} {text}"),
@@ -298,7 +298,7 @@ pub(crate) fn unmarked(text: &str) -> String {
     text.trim_start_matches("<--").trim_start().to_string()
 }
 
-fn asleep(program: &Program, now: &Moment) -> Vec<ClientId> {
+fn asleep(program: &Program, now: &Frame) -> Vec<ClientId> {
     (0..)
         .take(program.clients.len())
         .filter(|client| now.is_paused(program, *client))

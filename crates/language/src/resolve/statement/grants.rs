@@ -1,20 +1,26 @@
 //! Lines about locks: who is promised what, and for how long.
 
-use crate::ast::{Expr as Ast, ExprAt, Span};
-use crate::program::{Expr, Line, LockId, Ticks, Type, Value};
+use crate::ast::{Expr as Ast, Span, SpannedExpr};
+use crate::program::{Expr, Instruction, Literal, LockId, Ticks, Type};
 use crate::resolve::env::Variable;
 use crate::resolve::lower::{Found, Lower};
 use crate::resolve::types::{Ty, in_words};
 
 impl Lower<'_, '_> {
-    pub(super) fn set_grant(&mut self, found: Found, lock: LockId, value: &ExprAt, span: &Span) {
+    pub(super) fn set_grant(
+        &mut self,
+        found: Found,
+        lock: LockId,
+        value: &SpannedExpr,
+        span: &Span,
+    ) {
         if value.node == Ast::None {
-            self.emit.line(Line::Clear(found.place), span);
+            self.emit.line(Instruction::Clear(found.place), span);
             return;
         }
         if let Some(typed) = self.expected(value, &Type::Client) {
             self.promised(lock, None, None);
-            let line = Line::Grant {
+            let line = Instruction::Grant {
                 place: found.place,
                 to: typed.expr,
                 length: None,
@@ -53,11 +59,11 @@ impl Lower<'_, '_> {
 
     pub(super) fn grant(
         &mut self,
-        target: &ExprAt,
-        to: &ExprAt,
+        target: &SpannedExpr,
+        to: &SpannedExpr,
         joins: bool,
-        length: Option<&ExprAt>,
-        promised: Option<&ExprAt>,
+        length: Option<&SpannedExpr>,
+        promised: Option<&SpannedExpr>,
         span: &Span,
     ) {
         let Some((found, lock)) = self.grant_field(target) else {
@@ -75,7 +81,7 @@ impl Lower<'_, '_> {
         let Some(to) = to else {
             return;
         };
-        if let (Some((_, kept)), Some((Expr::Value(Value::Number(_)), said)), Some(at)) =
+        if let (Some((_, kept)), Some((Expr::Value(Literal::Number(_)), said)), Some(at)) =
             (&length, &ahead, promised)
             && said > kept
         {
@@ -86,7 +92,7 @@ impl Lower<'_, '_> {
         }
         let ticks = |one: &Option<(Expr, Ticks)>| one.as_ref().map(|(_, most)| *most);
         self.promised(lock, ticks(&length), ticks(&ahead));
-        let line = Line::Grant {
+        let line = Instruction::Grant {
             place: found.place,
             to: to.expr,
             length: length.map(|(value, _)| value),
@@ -97,9 +103,9 @@ impl Lower<'_, '_> {
     }
 
     /// The ticks of a promise. One for none at all would make every proof of it an empty one.
-    pub(super) fn some_ticks(&mut self, expr: &ExprAt) -> Option<(Expr, Ticks)> {
+    pub(super) fn some_ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.ticks(expr)?;
-        if ticks.0 == Expr::Value(Value::Number(0)) && !self.dead {
+        if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
             self.report
                 .error(&expr.span, "a promise for 0 ticks is none")
                 .help("promise at least 1 tick; without `for` it lasts until it is given back");
@@ -108,7 +114,7 @@ impl Lower<'_, '_> {
         Some(ticks)
     }
 
-    pub(super) fn grant_field(&mut self, target: &ExprAt) -> Option<(Found, LockId)> {
+    pub(super) fn grant_field(&mut self, target: &SpannedExpr) -> Option<(Found, LockId)> {
         let found = self.target(target)?;
         match found.ty {
             Ty::Is(Type::Grant(lock)) => Some((found, lock)),
@@ -130,11 +136,11 @@ impl Lower<'_, '_> {
         }
     }
 
-    pub(super) fn revoke(&mut self, target: &ExprAt, span: &Span) {
+    pub(super) fn revoke(&mut self, target: &SpannedExpr, span: &Span) {
         if self.in_service("revoke", span)
             && let Some((found, _)) = self.grant_field(target)
         {
-            self.emit.line(Line::Revoke(found.place), span);
+            self.emit.line(Instruction::Revoke(found.place), span);
         }
     }
 }

@@ -1,18 +1,18 @@
 //! What clients do with a lock, and show to the world.
 
-use crate::ast::{self, Expr as Ast, ExprAt, Span};
-use crate::document::words::{listed, quoted};
-use crate::program::{Line, LockId, Snapshot, Type};
+use crate::ast::{self, Expr as Ast, Span, SpannedExpr};
+use crate::document::wording::{listed, quoted};
+use crate::program::{Instruction, LockId, Snapshot, Type};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::number_of;
-use crate::resolve::spelled;
+use crate::resolve::type_exprs;
 use crate::resolve::types::{Ty, in_words};
 
 impl Lower<'_, '_> {
     /// The lock that a client means.
     pub(super) fn own_lock(
         &mut self,
-        named: Option<&ExprAt>,
+        named: Option<&SpannedExpr>,
         what: &str,
         span: &Span,
     ) -> Option<LockId> {
@@ -53,7 +53,7 @@ impl Lower<'_, '_> {
             }
             return None;
         }
-        let (lock, count) = spelled::named_lock(self.env, None, named, self.report)?;
+        let (lock, count) = type_exprs::named_lock(self.env, None, named, self.report)?;
         if count > 1 {
             self.report
                 .error(&named.span, "which of these locks?")
@@ -68,9 +68,9 @@ impl Lower<'_, '_> {
 
     pub(super) fn hold(
         &mut self,
-        lock: Option<&ExprAt>,
-        while_: Option<&ExprAt>,
-        with: Option<&ExprAt>,
+        lock: Option<&SpannedExpr>,
+        while_: Option<&SpannedExpr>,
+        with: Option<&SpannedExpr>,
         span: &Span,
     ) {
         let lock = self.own_lock(lock, "hold", span);
@@ -99,7 +99,7 @@ impl Lower<'_, '_> {
             },
         };
         if let Some(lock) = lock {
-            let line = Line::Hold {
+            let line = Instruction::Hold {
                 lock,
                 while_: timer,
                 with: token,
@@ -122,7 +122,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    pub(super) fn serve(&mut self, what: &ExprAt, span: &Span) {
+    pub(super) fn serve(&mut self, what: &SpannedExpr, span: &Span) {
         if !self.in_client("serve", span) {
             return;
         }
@@ -131,7 +131,7 @@ impl Lower<'_, '_> {
             && self.meaning(service).is_none()
         {
             let owner = self.context.owner();
-            let Some(data) = spelled::named_data(self.env, &owner, what, self.report) else {
+            let Some(data) = type_exprs::named_data(self.env, &owner, what, self.report) else {
                 return;
             };
             let shape = self.env.shapes.get(&data).copied();
@@ -145,14 +145,14 @@ impl Lower<'_, '_> {
                     .help("keep what a call returns, `x = …`, and show that: `serve x`");
                 return;
             }
-            let line = Line::Serve(Snapshot::LastRead(data));
+            let line = Instruction::Serve(Snapshot::LastRead(data));
             self.emit.line(line, span);
             return;
         }
         let typed = self.expr(what, None);
         match &typed.ty {
             Ty::Is(Type::Copy(_)) => {
-                let line = Line::Serve(Snapshot::Copy(typed.expr));
+                let line = Instruction::Serve(Snapshot::Copy(typed.expr));
                 self.emit.line(line, span);
             }
             Ty::Unknown => {}
@@ -167,7 +167,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    pub(super) fn effect(&mut self, name: &ast::Name, job: Option<&ExprAt>, span: &Span) {
+    pub(super) fn effect(&mut self, name: &ast::Name, job: Option<&SpannedExpr>, span: &Span) {
         let job = match job.map(|job| self.expr(job, None)) {
             Some(typed) if typed.ty == Ty::Unknown => return,
             other => other.map(|typed| typed.expr),
@@ -177,6 +177,7 @@ impl Lower<'_, '_> {
             self.env.effects.push(name.node.clone());
             self.env.effects.len() - 1
         });
-        self.emit.line(Line::Effect(number_of(number), job), span);
+        self.emit
+            .line(Instruction::Effect(number_of(number), job), span);
     }
 }

@@ -1,16 +1,16 @@
 //! Procedures: their lines stand where they are called.
 
-use crate::ast::{self, ExprAt, Span};
-use crate::document::words::{counted, quoted};
+use crate::ast::{self, Span, SpannedExpr};
+use crate::document::wording::{counted, quoted};
 use crate::limits;
-use crate::program::{Expr, Line};
+use crate::program::{Expr, Instruction};
 use crate::resolve::declare::arguments;
 use crate::resolve::lower::{Bound, Labels, Lower};
 use crate::resolve::types::Ty;
 
 impl Lower<'_, '_> {
     /// A procedure stands for its text.
-    pub(super) fn procedure(&mut self, name: &ast::Name, args: &[ExprAt], span: &Span) {
+    pub(super) fn procedure(&mut self, name: &ast::Name, args: &[SpannedExpr], span: &Span) {
         let Some(procedure) = self.text().procedures.get(name.node.as_str()).copied() else {
             let mut known: Vec<String> = self
                 .text()
@@ -96,7 +96,7 @@ impl Lower<'_, '_> {
     pub(super) fn bind_arguments(
         &mut self,
         procedure: &crate::resolve::env::Procedure<'_>,
-        args: &[ExprAt],
+        args: &[SpannedExpr],
         span: &Span,
     ) -> bool {
         if args.is_empty() {
@@ -130,7 +130,7 @@ impl Lower<'_, '_> {
                     let ty = typed.ty.known().cloned().unwrap_or(param.ty.clone());
                     let local = self.hidden(&param.name, Some(ty.clone()));
                     let place = self.local_place(local, ty);
-                    self.emit.line(Line::Set(place, typed.expr), span);
+                    self.emit.line(Instruction::Set(place, typed.expr), span);
                     Bound::Local(local)
                 }
             };

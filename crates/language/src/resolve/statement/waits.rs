@@ -1,11 +1,11 @@
 //! How long a thread rests.
 
-use crate::ast::{ExprAt, Most, Span};
-use crate::program::{Expr, Line, Value};
+use crate::ast::{MaxWait, Span, SpannedExpr};
+use crate::program::{Expr, Instruction, Literal};
 use crate::resolve::lower::{Context, Lower};
 
 impl Lower<'_, '_> {
-    pub(super) fn wait(&mut self, least: &ExprAt, most: Option<&Most>, span: &Span) {
+    pub(super) fn wait(&mut self, least: &SpannedExpr, most: Option<&MaxWait>, span: &Span) {
         let in_thread = matches!(self.context, Context::Thread(..));
         if !in_thread && !matches!(self.context, Context::Operation(..)) {
             self.only_in(false, "wait", "a thread or an operation", span);
@@ -20,7 +20,7 @@ impl Lower<'_, '_> {
                 .note("`wait 1` is the ordinary next tick");
             return;
         }
-        let is_fixed = most.is_none() && matches!(value, Expr::Value(Value::Number(_)));
+        let is_fixed = most.is_none() && matches!(value, Expr::Value(Literal::Number(_)));
         if in_thread && self.emit.len() == 0 && !is_fixed {
             self.report
                 .error(
@@ -32,12 +32,12 @@ impl Lower<'_, '_> {
         }
         let most = match most {
             None => Some(value.clone()),
-            Some(Most::Any) => None,
-            Some(Most::Ticks(most)) => {
+            Some(MaxWait::Any) => None,
+            Some(MaxWait::Ticks(most)) => {
                 let Some((ticks, highest)) = self.ticks(most) else {
                     return;
                 };
-                if let Expr::Value(Value::Number(low)) = value
+                if let Expr::Value(Literal::Number(low)) = value
                     && i32::from(highest) < low
                 {
                     self.report
@@ -48,11 +48,11 @@ impl Lower<'_, '_> {
                 Some(ticks)
             }
         };
-        let line = Line::Wait { least: value, most };
+        let line = Instruction::Wait { least: value, most };
         self.emit.line(line, span);
     }
 
-    pub(super) fn wait_until(&mut self, condition: &ExprAt, span: &Span) {
+    pub(super) fn wait_until(&mut self, condition: &SpannedExpr, span: &Span) {
         if !matches!(self.context, Context::Thread(..) | Context::Operation(..)) {
             self.only_in(false, "wait until", "a thread or an operation", span);
             return;
@@ -62,7 +62,7 @@ impl Lower<'_, '_> {
             .replace("no call can stand in this condition: it is looked at all the time");
         let condition = self.looked_at(condition);
         self.no_calls = saved;
-        self.emit.line(Line::WaitUntil(condition), span);
+        self.emit.line(Instruction::WaitUntil(condition), span);
     }
 
     pub(super) fn wait_any(&mut self, span: &Span) {
@@ -73,7 +73,7 @@ impl Lower<'_, '_> {
             return;
         }
         if self.in_thread("wait any", span) {
-            self.emit.line(Line::WaitAny, span);
+            self.emit.line(Instruction::WaitAny, span);
         }
     }
 }

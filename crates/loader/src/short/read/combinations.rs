@@ -1,8 +1,8 @@
 //! Values that are allowed each by itself, and not together.
 
 use fencepost_language::document::node::Node;
-use fencepost_language::document::words::listed;
-use fencepost_language::document::{Place, SpecError};
+use fencepost_language::document::wording::listed;
+use fencepost_language::document::{Location, SpecError};
 
 use crate::short::shape::{ClientSetup, Expiry, Reach, Short, Step};
 
@@ -30,7 +30,7 @@ pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
 }
 
 /// One side of a contradiction, and what to say beneath it.
-struct Side<'a>(&'a Place, &'a str);
+struct Side<'a>(&'a Location, &'a str);
 
 /// The contradiction, shown at the side that was given last.
 fn contradiction(title: &str, first: Side<'_>, second: Side<'_>) -> SpecError {
@@ -124,7 +124,7 @@ fn client_nodes(root: &Node) -> &[Node] {
 }
 
 /// The place of a value, or, where it has its default, of its table.
-fn place<'a>(root: &'a Node, table: &str, key: &str) -> &'a Place {
+fn place<'a>(root: &'a Node, table: &str, key: &str) -> &'a Location {
     let Some(table) = root.entry(table) else {
         return &root.place;
     };
@@ -133,7 +133,7 @@ fn place<'a>(root: &'a Node, table: &str, key: &str) -> &'a Place {
 }
 
 /// The place of the first such step in the program of a client.
-fn step_place(client: &Node, step: Step) -> &Place {
+fn step_place(client: &Node, step: Step) -> &Location {
     let program = client.entry("program").map(|entry| &entry.node);
     let steps = program.and_then(Node::list).unwrap_or_default();
     let found = steps.iter().find(|node| node.text() == Some(step.name()));

@@ -2,7 +2,7 @@
 
 use fencepost_language::document::fields::{Field, must_be};
 use fencepost_language::document::node::Node;
-use fencepost_language::document::words::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, SpecError};
 
 use crate::short::shape::Step;

@@ -1,14 +1,14 @@
 //! Monitors on short stories, on random ones, and where each can be asked.
 
-mod asked;
-mod endless;
-mod stories;
-mod touched;
+mod applicability;
+mod footprints;
+mod liveness;
+mod scenarios;
 
-use fencepost_language::program::{ClientId, Line, Program, ThreadId, Ticks};
+use fencepost_language::program::{ClientId, Instruction, Program, ThreadId, Ticks};
 
 use super::*;
-use crate::world::observation::Observation;
+use crate::interpreter::observation::Observation;
 
 /// Clients, and their only threads.
 const A: ClientId = 0;
@@ -45,7 +45,7 @@ fn wrote(thread: ThreadId) -> Observation {
     Observation::Wrote {
         thread,
         data: 0,
-        from: crate::world::observation::From::LastRead,
+        from: crate::interpreter::observation::Provenance::LastRead,
     }
 }
 
@@ -63,7 +63,7 @@ impl Watched {
     }
 
     /// What each observation of a story amounts to.
-    fn watch(&mut self, story: &[Observation]) -> Vec<Judged> {
+    fn watch(&mut self, story: &[Observation]) -> Vec<MonitorOutput> {
         story
             .iter()
             .map(|seen| self.monitors.observe(&mut self.memory, seen))
@@ -93,8 +93,8 @@ fn violated_in(program: &Program, story: &[Observation]) -> Vec<&'static str> {
 /// Clients wait no longer than a tick for an answer.
 fn give_up(program: &mut Program) {
     for line in program.codes.iter_mut().flat_map(|code| &mut code.lines) {
-        if let Line::Call(call) = line {
-            call.within = Some(super::small::number(1));
+        if let Instruction::Call(call) = line {
+            call.within = Some(super::fixtures::number(1));
         }
     }
 }

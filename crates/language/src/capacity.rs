@@ -1,0 +1,314 @@
+//! How many messages can be under way at once from somebody to a server: as many as can be sent in the time that
+//! one can be.
+
+use std::collections::BTreeMap;
+
+use super::clocks::ClockOwner;
+use super::program::{
+    Call, CallTarget, Code, CodeId, Expr, Instruction, Literal, Machine, Pc, Program, Sender,
+    ServiceId, ThreadId, Ticks,
+};
+use super::resolve::paths::successors;
+
+/// So many letters on one link are the most, whatever the code says.
+const MOST_LETTERS: u8 = 12;
+
+/// For so many ticks more a letter is expected to stay where an operation waits until something is so.
+const PATIENCE: Ticks = 2;
+
+/// What each call of an operation comes to, in messages; others to none.
+type Weights = BTreeMap<(ServiceId, u8), u8>;
+
+/// How many letters from somebody to each server of a service there can be at once.
+pub(super) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
+    let Some(delay) = program.network.delay(service) else {
+        return 0;
+    };
+    let (asked, more) = match from.server {
+        None => (one_each(program, service), 0),
+        // Of what arrives in a tick some may be sent on before what was sent on earlier has arrived.
+        Some((by, _)) => (asked_by(program, by, service), 1),
+    };
+    let sent_in = |ticks| match from.server {
+        None => sent(program, from.thread, &asked, ticks),
+        Some((by, _)) => {
+            let weights = sent_on(program, by, &asked);
+            executed(program, from.thread, by, &weights, ticks, 0)
+        }
+    };
+    let ticks = delay.most + longest_at_server(program, &asked, |_| true) + more;
+    let all = sent_in(ticks);
+    if let Some(under_way) = delay.under_way {
+        return if all > 0 { under_way } else { 0 };
+    }
+    // A copy is under way for as long again.
+    let copies = match program.adversary.doubles(service) {
+        Some(0) => 0,
+        doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
+    };
+    at_most(all + copies)
+}
+
+fn at_most(letters: usize) -> u8 {
+    u8::try_from(letters).unwrap_or(u8::MAX).min(MOST_LETTERS)
+}
+
+/// Each call of this service is a message to each of its servers.
+fn one_each(program: &Program, service: ServiceId) -> Weights {
+    let operations = &program.services[usize::from(service)].operations;
+    let operations = (0..).zip(operations);
+    operations
+        .map(|(operation, _)| ((service, operation), 1))
+        .collect()
+}
+
+/// Likewise, if the operations of another service send it.
+fn asked_by(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
+    let operations = &program.services[usize::from(by)].operations;
+    let codes = operations
+        .iter()
+        .map(|operation| usize::from(operation.code));
+    let lines = codes.flat_map(|code| &program.codes[code].lines);
+    let sent = lines.filter_map(|line| match line {
+        Instruction::Send(call) if call.service == service => Some((service, call.operation)),
+        _ => None,
+    });
+    sent.map(|operation| (operation, 1)).collect()
+}
+
+/// What the operations of a service come to by what they send.
+fn sent_on(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
+    let operations = (0..).zip(&program.services[usize::from(by)].operations);
+    let sends = operations.map(|(number, operation)| {
+        let sent = sent_by(program, operation.code, weights);
+        ((by, number), at_most(sent))
+    });
+    sends.filter(|(_, sent)| *sent > 0).collect()
+}
+
+/// What the operations come to that one server of a service can execute on behalf of a thread in so many ticks.
+/// Who sends on what was sent on to it, for ever, needs the most.
+fn executed(
+    program: &Program,
+    thread: ThreadId,
+    service: ServiceId,
+    weights: &Weights,
+    ticks: Ticks,
+    depth: usize,
+) -> usize {
+    if weights.is_empty() {
+        return 0;
+    }
+    let operations = program.services.iter().map(|it| it.operations.len());
+    if depth > operations.sum() {
+        return MOST_LETTERS.into();
+    }
+    let sends = |line: &Instruction| matches!(line, Instruction::Send(_));
+    let waits = longest_at_server(program, weights, sends);
+    let delay = program.network.delay(service);
+    let spread = match delay {
+        None => 0,
+        Some(delay) if program.adversary.doubles(service) != Some(0) => 2 * delay.most,
+        Some(delay) => delay.most - delay.least,
+    };
+    // What arrives in this time was sent in a longer one.
+    let ticks = ticks + waits + spread;
+    // Where messages take any time, all that can be under way may arrive together.
+    let heaped = delay.filter(|delay| delay.endless);
+    let heaped = heaped.and_then(|delay| delay.under_way).unwrap_or(0);
+    let heaped = usize::from(heaped) * usize::from(weights.values().copied().max().unwrap_or(0));
+    let mut all = sent(program, thread, weights, ticks) + heaped;
+    for (other, known) in (0..).zip(&program.services) {
+        if all < MOST_LETTERS.into() {
+            let weights = sent_on(program, other, weights);
+            let each = executed(program, thread, other, &weights, ticks, depth + 1);
+            all += usize::from(known.servers) * each;
+        }
+    }
+    let times = match program.adversary.doubles(service) {
+        Some(0) => 1,
+        _ => 2,
+    };
+    (all * times).min(MOST_LETTERS.into())
+}
+
+/// What a thread can send in so many ticks, one step a tick.
+fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
+    let it = &program.threads[usize::from(thread)];
+    let client = &program.clients[usize::from(it.client)];
+    let sent_by = |code| sent_by(program, code, weights);
+    let at_least = sent_by(it.code).min(1);
+    // What a handler sends, it sends for the first thread, and once in a tick.
+    let kind = &program.kinds[usize::from(client.kind)];
+    let handlers = kind.handlers.iter();
+    let handlers = handlers.filter(|_| client.threads.start == thread);
+    let by_handlers: usize = handlers.map(|handler| sent_by(handler.code)).sum();
+    let begins_anew = program.is_started(kind, it.number)
+        || program.adversary.can_restart(Machine::Node(client.node));
+    let own = most_sent(program, thread, weights, ticks, begins_anew);
+    usize::from(own).max(at_least) + by_handlers * usize::from(ticks)
+}
+
+/// What the lines of a code send, each once.
+fn sent_by(program: &Program, code: CodeId, weights: &Weights) -> usize {
+    let lines = program.codes[usize::from(code)].lines.iter();
+    lines.map(|line| weight(line, weights)).sum()
+}
+
+/// What a line sends.
+fn weight(line: &Instruction, weights: &Weights) -> usize {
+    let (Instruction::Call(call) | Instruction::Send(call)) = line else {
+        return 0;
+    };
+    let weight = weights.get(&(call.service, call.operation));
+    weight.copied().unwrap_or(0).into()
+}
+
+/// For how many ticks of true time one of these operations can stay at its server, until it comes to the last of
+/// such lines.
+fn longest_at_server(
+    program: &Program,
+    operations: &Weights,
+    is_last: impl Fn(&Instruction) -> bool,
+) -> Ticks {
+    let stays = |line: &Instruction| match line {
+        Instruction::Wait {
+            most: Some(Expr::Value(Literal::Number(most))),
+            ..
+        } => Ticks::try_from(*most).unwrap_or(PATIENCE),
+        Instruction::Wait { .. } | Instruction::WaitUntil(_) => PATIENCE,
+        _ => 0,
+    };
+    let clocks = &program.adversary.clocks;
+    let each = operations.keys().map(|(service, operation)| {
+        let known = &program.services[usize::from(*service)].operations[usize::from(*operation)];
+        let lines = &program.codes[usize::from(known.code)].lines;
+        let last = lines.iter().rposition(&is_last).unwrap_or(0);
+        let own = match lines[..last].iter().map(stays).sum() {
+            0 => return 0,
+            own => clocks.set_back().saturating_add(own),
+        };
+        let of_service = clocks.all.iter().filter(|clock| clock.of.is_of(*service));
+        let rates = of_service.flat_map(|clock| clock.beats.iter().map(|beat| beat.rate));
+        rates.map(|rate| rate.lasts(own)).max().unwrap_or(own)
+    });
+    each.max().unwrap_or(0)
+}
+
+/// For how many ticks at least a thread rests at a line.
+fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Ticks {
+    let node = program.node_of(thread);
+    let keeps_time = program
+        .adversary
+        .clocks
+        .of(ClockOwner::Node(node))
+        .is_none();
+    let length = |expr: &Expr| match expr {
+        Expr::Value(Literal::Number(ticks)) if keeps_time => Ticks::try_from(*ticks).unwrap_or(1),
+        _ => 1,
+    };
+    let least = match line {
+        Some(Instruction::Wait { least, .. }) => length(least),
+        // The request travels, and then the answer, unless it is clear at once that there are not enough.
+        Some(Instruction::Call(call)) if (1..=asked(program, call)).contains(&call.enough) => {
+            let delay = program.network.delay(call.service);
+            let travels = delay.map_or(1, |delay| 2 * delay.least);
+            travels.min(call.within.as_ref().map_or(travels, length))
+        }
+        _ => 1,
+    };
+    least.max(1)
+}
+
+/// How many servers a call asks at least.
+fn asked(program: &Program, call: &Call) -> u8 {
+    let servers = program.services[usize::from(call.service)].servers;
+    match call.to {
+        CallTarget::All => servers,
+        CallTarget::Others => servers - 1,
+        CallTarget::One(_) | CallTarget::AnyOne => 1,
+        CallTarget::Those(..) => 0,
+    }
+}
+
+/// What a thread can send at most in so many ticks, if it may begin anew between two steps or not.
+fn most_sent(
+    program: &Program,
+    thread: ThreadId,
+    weights: &Weights,
+    ticks: Ticks,
+    begins_anew: bool,
+) -> u8 {
+    let code = program.threads[usize::from(thread)].code;
+    let code = &program.codes[usize::from(code)];
+    let pcs: Vec<Pc> = code.rests.iter().map(|rest| rest.pc).collect();
+    let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
+    let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
+    // What a thread sends that takes a step from a rest with so many ticks to go, this one included.
+    let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new()];
+    for left in 1..=usize::from(ticks) {
+        let later = |pc: Pc, rests: Ticks| {
+            let then = left.checked_sub(rests.into());
+            let known = then.and_then(|left| sent[left].get(&pc));
+            known.copied().unwrap_or(0)
+        };
+        let anew = match begins_anew {
+            true => later(code.rests_first(), 1),
+            false => 0,
+        };
+        let now = steps.iter().map(|(pc, ends)| {
+            let each = ends.iter().map(|(end, now)| {
+                let line = code.lines.get(usize::from(*end));
+                now + later(*end, rests(program, thread, line)).max(anew)
+            });
+            (*pc, each.max().unwrap_or(0).min(MOST_LETTERS))
+        });
+        let now = now.collect();
+        sent.push(now);
+    }
+    let last = sent.last().into_iter().flat_map(BTreeMap::values);
+    last.copied().max().unwrap_or(0)
+}
+
+/// Where a step from a rest can end, and what it sends at most on the way.
+fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
+    // A place: the line, whether it is being left, and whether something was done, or a label passed.
+    type Place = (usize, bool, bool);
+    let mut most: BTreeMap<Place, u8> = BTreeMap::from([((usize::from(from), true, false), 0)]);
+    let mut todo: Vec<Place> = most.keys().copied().collect();
+    if from == code.rests_first() {
+        // Nothing has been called yet.
+        most.insert((usize::from(from), false, false), 0);
+        todo.push((usize::from(from), false, false));
+    }
+    let mut ends = BTreeMap::new();
+    while let Some(place) = todo.pop() {
+        let (at, is_leaving, is_busy) = place;
+        let Some(line) = code.lines.get(at) else {
+            continue;
+        };
+        let sent = most[&place];
+        let pc = Pc::try_from(at).unwrap_or(Pc::MAX);
+        let sends = if is_leaving { 0 } else { weight(line, weights) };
+        let sent = at_most(usize::from(sent) + sends);
+        let rests_here = match line {
+            Instruction::Step => is_busy,
+            _ => rests.contains(&pc) && !is_leaving,
+        };
+        if rests_here || matches!(line, Instruction::Stop | Instruction::End) {
+            let end = ends.entry(pc).or_insert(0);
+            *end = sent.max(*end);
+            continue;
+        }
+        let goes_on = matches!(line, Instruction::Jump(_) | Instruction::Branch(..));
+        let is_busy = is_busy || !(goes_on || is_leaving && !matches!(line, Instruction::Step));
+        for next in successors(&code.lines, at) {
+            let next = (next, false, is_busy);
+            if most.get(&next).is_none_or(|known| *known < sent) {
+                most.insert(next, sent);
+                todo.push(next);
+            }
+        }
+    }
+    ends
+}

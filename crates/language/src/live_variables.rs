@@ -1,0 +1,198 @@
+//! What a thread can still need where it rests; the rest is forgotten.
+//!
+//! A variable is *live* at a line if some path from there reads it before it is set. So is the last read
+//! of a protected value if some path leads to a call that can write from it before it is read anew, and
+//! the grant of a lock if some path leads to a call that can write what the lock guards, before a
+//! new grant is certain. What is not live is the same as if it had never been: forgetting it lets a round of a
+//! protocol end where it began.
+//!
+//! Where something is unsure, it counts as live.
+
+mod belief_timers;
+mod dataflow;
+mod operation;
+mod supersedes;
+
+use std::collections::BTreeSet;
+
+use super::program::{
+    Code, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program, ThreadId,
+};
+use dataflow::{Live, lives};
+use operation::Effect;
+
+/// Works out what is forgotten at each rest of the program.
+pub(super) fn fill(program: &mut Program) {
+    let effects = operation::effects(program);
+    let mut forgets: Vec<(usize, Vec<DeadVariables>)> = Vec::new();
+    for kind in 0..program.kinds.len() {
+        forgets.extend(of_kind(program, kind, &effects));
+    }
+    for service in &program.services {
+        for operation in &service.operations {
+            let number = usize::from(operation.code);
+            let code = &program.codes[number];
+            let lives = lives(code, program, &effects, None);
+            let of_rest = |pc: Pc| DeadVariables {
+                locals: dead(code.locals.len(), &lives.at_rest(code, pc).locals),
+                ..DeadVariables::default()
+            };
+            let of_code = code.rests.iter().map(|rest| of_rest(rest.pc)).collect();
+            forgets.push((number, of_code));
+        }
+    }
+    for (code, of_code) in forgets {
+        let rests = &mut program.codes[code].rests;
+        for (rest, forget) in rests.iter_mut().zip(of_code) {
+            rest.forget = forget;
+        }
+    }
+}
+
+/// What the threads of a kind of client forget.
+fn of_kind(
+    program: &Program,
+    kind: usize,
+    effects: &[Vec<Effect>],
+) -> Vec<(usize, Vec<DeadVariables>)> {
+    let known = &program.kinds[kind];
+    let code_of = |number: u16| &program.codes[usize::from(number)];
+    let threads: Vec<&Code> = known.threads.iter().map(|one| code_of(one.code)).collect();
+    let handlers: Vec<&Code> = known.handlers.iter().map(|one| code_of(one.code)).collect();
+    let others = known.other_codes().map(code_of);
+    let all: Vec<&Code> = threads.iter().copied().chain(others).collect();
+    // What a handler needs can be needed at any time.
+    let mut always = Live::default();
+    for handler in &handlers {
+        let lives = lives(handler, program, effects, None);
+        always.add(&lives.at(0));
+        always.state.extend(belief_timers::timers_of(handler));
+    }
+    // After a restart nothing is left but what is durable, and everything may read that.
+    if let Some(code) = known.on_restart {
+        always.state.extend(belief_timers::timers_of(code_of(code)));
+    }
+    let variables = (0..known.state.len()).filter_map(|variable| u16::try_from(variable).ok());
+    let kind_number = u8::try_from(kind).unwrap_or(u8::MAX);
+    always
+        .state
+        .extend(variables.filter(|variable| program.outlasts_restarts(kind_number, *variable)));
+    for (number, thread) in threads.iter().enumerate() {
+        let stopped = does(&all, |line| names(line, number, false));
+        always
+            .state
+            .extend(belief_timers::outliving(thread, stopped));
+    }
+    // A client is still under its old grant after a restart, until it gets a new one.
+    if can_restart(program, kind_number) {
+        for code in &all {
+            always
+                .grants
+                .extend(lives(code, program, effects, None).at(0).grants);
+        }
+    }
+    always.locals.clear();
+    let mut forgets = Vec::new();
+    for (number, thread) in threads.iter().enumerate() {
+        let started = does(&all, |line| names(line, number, true));
+        let stopped = does(&all, |line| names(line, number, false));
+        let lives = lives(thread, program, effects, started.then_some(0));
+        let held = belief_timers::held(thread);
+        let of_thread = thread.rests.iter().map(|rest| {
+            let mut live = lives.at_rest(thread, rest.pc);
+            live.add(&always);
+            if started && stopped {
+                // It can be stopped here, and started again at its beginning.
+                let beginning = lives.at(0);
+                live.state.extend(beginning.state);
+                live.reads.extend(beginning.reads);
+                live.grants.extend(beginning.grants);
+            }
+            held.add_to(rest.pc, &mut live);
+            DeadVariables {
+                locals: dead(thread.locals.len(), &live.locals),
+                state: dead(known.state.len(), &live.state),
+                reads: (0..program.data.len())
+                    .filter_map(|data| DataId::try_from(data).ok())
+                    .filter(|data| !live.reads.contains(data))
+                    .collect(),
+                grants: (0..program.locks.len())
+                    .filter_map(|lock| LockId::try_from(lock).ok())
+                    .filter(|lock| !live.grants.contains(lock))
+                    .collect(),
+            }
+        });
+        let code = usize::from(known.threads[number].code);
+        forgets.push((code, of_thread.collect()));
+    }
+    forgets
+}
+
+fn can_restart(program: &Program, kind: u8) -> bool {
+    let mut clients = program.clients.iter().filter(|client| client.kind == kind);
+    clients.any(|client| program.adversary.can_restart(Machine::Node(client.node)))
+}
+
+impl Program {
+    /// What is dead at each rest of a thread, followed by what is dead while it is stopped.
+    pub fn forgets_by_rest(&self, thread: ThreadId) -> Vec<DeadVariables> {
+        let rests = self.thread_code(thread).rests.iter();
+        rests
+            .map(|rest| rest.forget.clone())
+            .chain([self.forget_when_stopped(thread)])
+            .collect()
+    }
+
+    /// What is dead, as far as a thread is concerned, while it is stopped.
+    pub fn forget_when_stopped(&self, thread: ThreadId) -> DeadVariables {
+        let number = self.clients[usize::from(self.client_of(thread))].kind;
+        let (kind, code) = (&self.kinds[usize::from(number)], self.thread_code(thread));
+        if self.is_started(kind, self.threads[usize::from(thread)].number) {
+            let first = code.rests.iter().find(|rest| rest.pc == code.rests_first());
+            return first.map(|rest| rest.forget.clone()).unwrap_or_default();
+        }
+        let mut forget = DeadVariables {
+            locals: Vec::new(),
+            state: (0..).take(kind.state.len()).collect(),
+            reads: (0..).take(self.data.len()).collect(),
+            grants: (0..).take(self.locks.len()).collect(),
+        };
+        // What handlers, beliefs and restarts need outlives the thread. It is live at every rest.
+        if !kind.handlers.is_empty()
+            || !belief_timers::timers_of(code).is_empty()
+            || can_restart(self, number)
+        {
+            let rests = || code.rests.iter().map(|rest| &rest.forget);
+            forget
+                .state
+                .retain(|it| rests().any(|dead| dead.state.contains(it)));
+            forget
+                .reads
+                .retain(|it| rests().any(|dead| dead.reads.contains(it)));
+            forget
+                .grants
+                .retain(|it| rests().any(|dead| dead.grants.contains(it)));
+        }
+        forget
+    }
+}
+
+fn does(codes: &[&Code], is: impl Fn(&Instruction) -> bool) -> bool {
+    codes.iter().any(|code| code.lines.iter().any(&is))
+}
+
+/// Whether a line starts, or stops, this thread of its client.
+fn names(line: &Instruction, thread: usize, starts: bool) -> bool {
+    match line {
+        Instruction::StartThread(number) => starts && usize::from(*number) == thread,
+        Instruction::StopThread(number) => !starts && usize::from(*number) == thread,
+        _ => false,
+    }
+}
+
+fn dead(count: usize, live: &BTreeSet<u16>) -> Vec<u16> {
+    (0..count)
+        .filter_map(|variable| u16::try_from(variable).ok())
+        .filter(|variable| !live.contains(variable))
+        .collect()
+}

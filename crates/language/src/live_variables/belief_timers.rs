@@ -1,0 +1,100 @@
+//! Timers of beliefs (`hold while T`): nobody reads them, and yet the belief ends with them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::dataflow::Live;
+use crate::program::{Base, Code, Instruction, LockId, Pc};
+use crate::resolve::paths::successors;
+
+type Timers = BTreeMap<LockId, Vec<Base>>;
+
+/// For each line, the timers on which a belief of the thread can depend when it comes there.
+pub(super) struct Held(Vec<Timers>);
+
+impl Held {
+    /// What beliefs depend on at a line is live there.
+    pub(super) fn add_to(&self, pc: Pc, live: &mut Live) {
+        let timers = self
+            .0
+            .get(usize::from(pc))
+            .into_iter()
+            .flat_map(BTreeMap::values);
+        for base in timers.flatten() {
+            match base {
+                Base::Local(local) => {
+                    live.locals.insert(*local);
+                }
+                Base::Client(variable) => {
+                    live.state.insert(*variable);
+                }
+                Base::Server(_) | Base::Shared(_) | Base::Node(_) => {}
+            }
+        }
+    }
+}
+
+/// Follows beliefs forward over the lines of a thread.
+pub(super) fn held(code: &Code) -> Held {
+    let mut known: Vec<Timers> = vec![Timers::new(); code.lines.len()];
+    let mut open: Vec<usize> = (0..code.lines.len()).rev().collect();
+    while let Some(at) = open.pop() {
+        let mut here = known[at].clone();
+        match &code.lines[at] {
+            Instruction::Hold { lock, while_, .. } => {
+                let timer = while_.iter().map(|place| place.base).collect();
+                here.insert(*lock, timer);
+            }
+            Instruction::Drop(lock) => {
+                here.remove(lock);
+            }
+            _ => {}
+        }
+        for next in successors(&code.lines, at) {
+            let mut changed = false;
+            for (lock, timers) in &here {
+                let there = known[next].entry(*lock).or_default();
+                for timer in timers {
+                    if !there.contains(timer) {
+                        there.push(*timer);
+                        changed = true;
+                    }
+                }
+            }
+            if changed {
+                open.push(next);
+            }
+        }
+    }
+    Held(known)
+}
+
+/// The client's variables that end a belief somewhere in this code.
+pub(super) fn timers_of(code: &Code) -> BTreeSet<u16> {
+    let holds = code.lines.iter().filter_map(|line| match line {
+        Instruction::Hold {
+            while_: Some(place),
+            ..
+        } => Some(place.base),
+        _ => None,
+    });
+    holds
+        .filter_map(|base| match base {
+            Base::Client(variable) => Some(variable),
+            _ => None,
+        })
+        .collect()
+}
+
+/// The client's variables that end a belief which can outlive the thread: it stops while it believes, or
+/// others stop it.
+pub(super) fn outliving(code: &Code, stopped_by_others: bool) -> BTreeSet<u16> {
+    let held = held(code);
+    let stops = code.lines.iter().zip(&held.0).any(|(line, timers)| {
+        matches!(line, Instruction::Stop) && timers.values().any(|timers| !timers.is_empty())
+    });
+    if stops || stopped_by_others {
+        timers_of(code)
+    } else {
+        BTreeSet::new()
+    }
+}

@@ -1,0 +1,352 @@
+//! The flow of what is live, backward over the lines of one code.
+
+use std::collections::BTreeSet;
+
+use super::operation::Effect;
+use crate::program::{
+    Base, Call, CallTarget, Code, DataId, Expr, Instruction, Literal, LockId, Machine, Pc, Place,
+    Program, ReplyMode, Snapshot,
+};
+use crate::resolve::paths::successors;
+use crate::resolve::visit;
+
+/// What is live at a place.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Live {
+    /// Locals of the code.
+    pub locals: BTreeSet<u16>,
+    /// Variables of the client.
+    pub state: BTreeSet<u16>,
+    /// Protected values whose last read is live.
+    pub reads: BTreeSet<DataId>,
+    /// Locks whose grant is live.
+    pub grants: BTreeSet<LockId>,
+}
+
+impl Live {
+    /// Adds what is live elsewhere.
+    pub(super) fn add(&mut self, other: &Live) {
+        self.locals.extend(&other.locals);
+        self.state.extend(&other.state);
+        self.reads.extend(&other.reads);
+        self.grants.extend(&other.grants);
+    }
+
+    fn use_base(&mut self, base: Base) {
+        match base {
+            Base::Local(local) => {
+                self.locals.insert(local);
+            }
+            Base::Client(variable) => {
+                self.state.insert(variable);
+            }
+            Base::Server(_) | Base::Shared(_) | Base::Node(_) => {}
+        }
+    }
+
+    /// The whole of a place is set: what it was does not matter before.
+    fn set(&mut self, place: &Place) {
+        if !place.path.is_empty() {
+            return;
+        }
+        match place.base {
+            Base::Local(local) => {
+                self.locals.remove(&local);
+            }
+            Base::Client(variable) => {
+                self.state.remove(&variable);
+            }
+            Base::Server(_) | Base::Shared(_) | Base::Node(_) => {}
+        }
+    }
+}
+
+/// What is live at each line.
+pub(super) struct Lives<'c> {
+    lines: Vec<Live>,
+    flow: Flow<'c>,
+}
+
+struct Flow<'c> {
+    code: &'c Code,
+    program: &'c Program,
+    effects: &'c [Vec<Effect>],
+    /// The line at which a thread that has stopped can begin again.
+    again: Option<usize>,
+}
+
+/// Works out what is live at each line, until nothing changes.
+pub(super) fn lives<'c>(
+    code: &'c Code,
+    program: &'c Program,
+    effects: &'c [Vec<Effect>],
+    again: Option<usize>,
+) -> Lives<'c> {
+    let flow = Flow {
+        code,
+        program,
+        effects,
+        again,
+    };
+    let mut lines = vec![Live::default(); code.lines.len()];
+    let mut changed = true;
+    while changed {
+        changed = false;
+        for at in (0..lines.len()).rev() {
+            let live = flow.before(at, &lines);
+            if live != lines[at] {
+                lines[at] = live;
+                changed = true;
+            }
+        }
+    }
+    Lives { lines, flow }
+}
+
+impl Lives<'_> {
+    /// What is live before a line.
+    pub(super) fn at(&self, line: usize) -> Live {
+        self.lines.get(line).cloned().unwrap_or_default()
+    }
+
+    /// What is live while a thread rests at a line.
+    pub(super) fn at_rest(&self, code: &Code, pc: Pc) -> Live {
+        let at = usize::from(pc);
+        match &code.lines[at] {
+            // How long it waits was decided when it came here.
+            Instruction::Wait { .. } => self.flow.after(at, &self.lines),
+            // The call is under way with its arguments. What it carries counts until it is answered.
+            Instruction::Call(call) => {
+                let (positive, negative) = self.flow.ways_out(at, call, &self.lines);
+                let mut live = positive;
+                live.add(&negative);
+                call.into.iter().for_each(|place| live.set(place));
+                let before = &self.lines[at];
+                live.reads.extend(&before.reads);
+                live.grants.extend(&before.grants);
+                if call.within.is_some() || pc == code.rests_first() {
+                    live.add(before);
+                }
+                live
+            }
+            _ => self.at(at),
+        }
+    }
+}
+
+impl Flow<'_> {
+    /// What is live behind a line.
+    fn after(&self, at: usize, lines: &[Live]) -> Live {
+        let mut live = Live::default();
+        for next in successors(&self.code.lines, at) {
+            live.add(&lines[next]);
+        }
+        live
+    }
+
+    fn before(&self, at: usize, lines: &[Live]) -> Live {
+        let line = &self.code.lines[at];
+        let mut live = match line {
+            Instruction::Call(call) => self.before_call(at, call, lines),
+            Instruction::Stop => self.beginning(lines),
+            _ => self.after(at, lines),
+        };
+        self.sets(line, &mut live);
+        self.needs(line, &mut live);
+        live
+    }
+
+    /// What a thread that is started again needs. Its locals begin anew.
+    fn beginning(&self, lines: &[Live]) -> Live {
+        match self.again {
+            Some(line) => Live {
+                locals: BTreeSet::new(),
+                ..lines[line].clone()
+            },
+            None => Live::default(),
+        }
+    }
+
+    /// What a line sets.
+    fn sets(&self, line: &Instruction, live: &mut Live) {
+        match line {
+            Instruction::Set(place, _) | Instruction::StartTimer(place, _) => live.set(place),
+            Instruction::Call(call) => call.into.iter().for_each(|place| live.set(place)),
+            Instruction::Await {
+                into: Some(place), ..
+            } => live.set(place),
+            Instruction::Want(lock)
+                if live.grants.contains(lock) && self.program.may_extend(*lock) =>
+            {
+                let mut threads = self.program.threads.iter();
+                let own = threads
+                    .find(|it| std::ptr::eq(&self.program.codes[usize::from(it.code)], self.code));
+                if own.is_some_and(|it| self.program.has_separate_rounds(it.client, *lock)) {
+                    live.grants.remove(lock);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// What a line needs.
+    fn needs(&self, line: &Instruction, live: &mut Live) {
+        let mut bases: Vec<Base> = Vec::new();
+        let mut binders: Vec<u16> = Vec::new();
+        visit::each_expr(line, &mut |expr| {
+            used(expr, &mut bases);
+            binders.extend(binder(expr));
+        });
+        match line {
+            Instruction::Raise(place)
+            | Instruction::Push(place, _)
+            | Instruction::Remove(place, _) => {
+                bases.push(place.base);
+            }
+            Instruction::Call(call) | Instruction::Send(call) => {
+                if let CallTarget::Those(local, _) = call.to {
+                    binders.push(local);
+                }
+                let effect = self.effect(call);
+                live.reads.extend(&effect.from_last_read);
+                live.grants.extend(&effect.under);
+            }
+            Instruction::Serve(Snapshot::LastRead(data)) => {
+                live.reads.insert(*data);
+            }
+            // The token is compared with those of earlier grants.
+            Instruction::Hold {
+                lock,
+                with: Some(_),
+                ..
+            } => {
+                live.grants.insert(*lock);
+            }
+            _ => {}
+        }
+        for base in bases {
+            // What stands for a member in a condition is no variable.
+            if !matches!(base, Base::Local(local) if binders.contains(&local)) {
+                live.use_base(base);
+            }
+        }
+    }
+
+    fn effect(&self, call: &Call) -> &Effect {
+        &self.effects[usize::from(call.service)][usize::from(call.operation)]
+    }
+
+    fn before_call(&self, at: usize, call: &Call, lines: &[Live]) -> Live {
+        let effect = self.effect(call);
+        let (mut positive, negative) = self.ways_out(at, call, lines);
+        if call.enough >= 1 {
+            positive.reads.retain(|data| !effect.reads.contains(data));
+        }
+        positive
+            .grants
+            .retain(|lock| !super::supersedes::supersedes(self.program, call, *lock));
+        positive.add(&negative);
+        positive
+    }
+
+    /// What is live when the call was answered positively, and when it was not.
+    fn ways_out(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
+        let is_far = self.program.network.delay(call.service).is_some();
+        let always = self.effect(call).always_positive && !is_far && !self.can_be_in_vain(call);
+        let never = Live::default;
+        let Some(positive_if) = self.tested(at, call) else {
+            let after = self.after(at, lines);
+            let negative = if always { never() } else { after.clone() };
+            return (after, negative);
+        };
+        let Instruction::Branch(_, otherwise) = &self.code.lines[at + 1] else {
+            return (never(), never());
+        };
+        let (so, not_so) = (at + 2, usize::from(*otherwise));
+        let (positive, negative) = if positive_if {
+            (so, not_so)
+        } else {
+            (not_so, so)
+        };
+        let at_line = |line: usize| lines.get(line).cloned().unwrap_or_default();
+        let negative = if always { never() } else { at_line(negative) };
+        (at_line(positive), negative)
+    }
+
+    /// Whether the next line asks whether the call was positive: then what the condition is if it was.
+    fn tested(&self, at: usize, call: &Call) -> Option<bool> {
+        let place = call.into.first()?;
+        let Some(Instruction::Branch(condition, _)) = self.code.lines.get(at + 1) else {
+            return None;
+        };
+        // Others may lead to the same question.
+        let only = (0..self.code.lines.len())
+            .filter(|other| *other != at)
+            .all(|other| !successors(&self.code.lines, other).contains(&(at + 1)));
+        if !only {
+            return None;
+        }
+        says(condition, place, &call.answer)
+    }
+
+    /// Whether a call can remain without an answer although the operation always gives one.
+    fn can_be_in_vain(&self, call: &Call) -> bool {
+        let adversary = &self.program.adversary;
+        let is_lossy = adversary.losses.iter().any(|rule| {
+            rule.service == call.service
+                && rule.operation.is_none_or(|one| one == call.operation)
+                && rule.budget != Some(0)
+        });
+        let service = &self.program.services[usize::from(call.service)];
+        let waits = service.operations[usize::from(call.operation)].waits;
+        let may_be_gone =
+            |server| adversary.can_be_down(server) || waits && adversary.can_restart(server);
+        let servers = (0..service.servers).map(|server| Machine::Server(call.service, server));
+        is_lossy
+            || servers.into_iter().any(may_be_gone)
+            || self.program.can_be_cut_off(call.service)
+    }
+}
+
+/// What a condition is if the answer was positive, if it says just that.
+fn says(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
+    match condition {
+        Expr::Not(inner) => says(inner, place, answer).map(|so| !so),
+        Expr::Load(loaded) if loaded == place && *answer == ReplyMode::YesNo => Some(true),
+        Expr::Is(one, other) => {
+            let is_place = |expr: &Expr| matches!(expr, Expr::Load(loaded) if loaded == place);
+            let is_none = |expr: &Expr| *expr == Expr::Value(Literal::None);
+            let asks = (is_place(one) && is_none(other)) || (is_none(one) && is_place(other));
+            let brings_none = matches!(
+                answer,
+                ReplyMode::Value | ReplyMode::Highest | ReplyMode::Lowest
+            );
+            (asks && brings_none).then_some(false)
+        }
+        _ => None,
+    }
+}
+
+/// The variables that an expression itself reads, apart from its parts.
+fn used(expr: &Expr, bases: &mut Vec<Base>) {
+    match expr {
+        Expr::Load(place)
+        | Expr::IsRunning(place)
+        | Expr::LeftOf(place)
+        | Expr::LengthOf(place)
+        | Expr::In(_, place)
+        | Expr::First(place, _)
+        | Expr::Pick(place, _) => bases.push(place.base),
+        _ => {}
+    }
+}
+
+/// The local that stands for a member in the expression's condition.
+fn binder(expr: &Expr) -> Option<u16> {
+    match expr {
+        Expr::First(_, Some((local, _)))
+        | Expr::Pick(_, Some((local, _)))
+        | Expr::AnyOf(_, Some((local, _))) => Some(*local),
+        _ => None,
+    }
+}

@@ -1,0 +1,302 @@
+//! Branches, loops and choices.
+
+use super::has_label;
+use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr};
+use crate::program::{Expr, Instruction, Literal, Type};
+use crate::resolve::declare::head;
+use crate::resolve::emit::Mark;
+use crate::resolve::lower::{Bound, Context, Labels, Loop, Lower};
+use crate::resolve::number::number_of;
+use crate::resolve::type_exprs;
+
+impl Lower<'_, '_> {
+    /// Goes elsewhere if a condition is so, or is not so. Says whether that is known beforehand.
+    pub(in crate::resolve) fn jump_if(
+        &mut self,
+        condition: &SpannedExpr,
+        value: bool,
+        to: Mark,
+    ) -> Option<bool> {
+        if !self.has_call(condition) {
+            let typed = self.yes_no(condition);
+            return self.branch(typed, value, to, &condition.span);
+        }
+        match &condition.node {
+            Ast::Not(inner) => self.jump_if(inner, !value, to).map(|known| !known),
+            Ast::Binary(left, operator, right)
+                if matches!(operator.node, ast::BinaryOp::And | ast::BinaryOp::Or) =>
+            {
+                let decided_by = operator.node == ast::BinaryOp::Or;
+                if value == decided_by {
+                    self.jump_if(left, value, to);
+                    self.jump_if(right, value, to);
+                } else {
+                    let past = self.emit.mark();
+                    self.jump_if(left, decided_by, past);
+                    self.jump_if(right, value, to);
+                    self.emit.place(past);
+                }
+                None
+            }
+            _ => {
+                let typed = self.yes_no(condition);
+                self.branch(typed, value, to, &condition.span)
+            }
+        }
+    }
+
+    pub(super) fn branch(
+        &mut self,
+        typed: crate::resolve::lower::Typed,
+        value: bool,
+        to: Mark,
+        span: &Span,
+    ) -> Option<bool> {
+        if let Some(known) = typed.constant() {
+            if known == value {
+                self.emit.line(Instruction::Jump(to), span);
+            }
+            return Some(known);
+        }
+        let condition = if value {
+            crate::resolve::expr::negated(typed).expr
+        } else {
+            typed.expr
+        };
+        self.emit.line(Instruction::Branch(condition, to), span);
+        None
+    }
+
+    pub(super) fn if_(
+        &mut self,
+        arms: &[(SpannedExpr, Block)],
+        otherwise: Option<&Block>,
+        span: &Span,
+    ) {
+        let end = self.emit.mark();
+        let was_dead = self.dead;
+        let mut decided = false;
+        for (condition, block) in arms {
+            let next = self.emit.mark();
+            self.dead = was_dead || decided;
+            let known = self.jump_if(condition, false, next);
+            self.part(block, was_dead || decided || known == Some(false));
+            decided |= known == Some(true);
+            self.emit.line(Instruction::Jump(end), span);
+            self.emit.place(next);
+        }
+        if let Some(block) = otherwise {
+            self.part(block, was_dead || decided);
+        }
+        self.dead = was_dead;
+        self.emit.place(end);
+    }
+
+    /// A block that may be dead. What has a label can be reached from elsewhere.
+    pub(super) fn part(&mut self, block: &Block, dead: bool) {
+        let saved = std::mem::replace(&mut self.dead, dead && !has_label(block));
+        self.block(block);
+        self.dead = saved;
+    }
+
+    pub(super) fn loop_(&mut self, body: &Block, span: &Span) {
+        let start = self.emit.mark();
+        let end = self.emit.mark();
+        self.emit.place(start);
+        self.loops.push(Loop { end, next: start });
+        self.block(body);
+        self.loops.pop();
+        self.emit.line(Instruction::Jump(start), &head(span));
+        self.emit.place(end);
+    }
+
+    /// `repeat` stands for its text so many times: what counts the times would be a step of its own
+    /// before a label.
+    pub(super) fn repeat(
+        &mut self,
+        times: &SpannedExpr,
+        body: &Block,
+        otherwise: Option<&Block>,
+        span: &Span,
+    ) {
+        let Some(count) = self.constant(times) else {
+            return;
+        };
+        if !(1..=64).contains(&count) {
+            self.report
+                .error(&times.span, format!("this would be repeated {count} times"))
+                .note("`repeat` is for 1 to 64 times");
+            return;
+        }
+        let end = self.emit.mark();
+        for _ in 0..count {
+            if !self.has_room(&head(span)) {
+                return;
+            }
+            let next = self.emit.mark();
+            self.loops.push(Loop { end, next });
+            self.own_labels(|lower| lower.block(body));
+            self.loops.pop();
+            self.emit.place(next);
+        }
+        if let Some(block) = otherwise {
+            self.block(block);
+        }
+        self.emit.place(end);
+    }
+
+    /// Makes lines whose labels are their own.
+    pub(super) fn own_labels(&mut self, make: impl FnOnce(&mut Self)) {
+        let outer = self.label_scope;
+        self.labels.push(Labels {
+            outer: Some(outer),
+            ..Labels::default()
+        });
+        self.label_scope = self.labels.len() - 1;
+        make(self);
+        self.label_scope = outer;
+    }
+
+    pub(super) fn either(&mut self, blocks: &[Block], span: &Span) {
+        let end = self.emit.mark();
+        let marks: Vec<Mark> = blocks.iter().map(|_| self.emit.mark()).collect();
+        self.emit
+            .line(Instruction::Either(marks.clone()), &head(span));
+        for (block, mark) in blocks.iter().zip(marks) {
+            self.emit.place(mark);
+            self.block(block);
+            self.emit.line(Instruction::Jump(end), span);
+        }
+        self.emit.place(end);
+    }
+
+    pub(super) fn for_each(&mut self, binder: &ast::Binder, body: &Block, span: &Span) {
+        if !self.may_declare(&binder.name) {
+            return;
+        }
+        match &binder.over {
+            ast::Domain::Type(ty) => self.for_each_of(&binder.name, ty, body, span),
+            ast::Domain::Members(of) => self.for_each_member(&binder.name, of, body, span),
+        }
+    }
+
+    /// Over all values of a type, the text stands once for each.
+    pub(super) fn for_each_of(
+        &mut self,
+        name: &ast::Name,
+        ty: &Spanned<ast::TypeExpr>,
+        body: &Block,
+        span: &Span,
+    ) {
+        let owner = self.context.owner();
+        let Some(domain) = type_exprs::domain(self.env, &owner, ty, self.report) else {
+            return;
+        };
+        let Some(member) = type_exprs::member_type(self.env, &owner, ty, self.report) else {
+            return;
+        };
+        let low = match &member {
+            Type::Number { low, .. } => *low,
+            _ => 0,
+        };
+        let count = self.members(&domain);
+        if count > 64 {
+            self.report
+                .error(&ty.span, format!("this would be done {count} times"))
+                .note("`for each` goes over at most 64 values");
+            return;
+        }
+        let end = self.emit.mark();
+        for index in 0..count {
+            let value = match &member {
+                Type::Client => Literal::Client(number_of(index)),
+                Type::Server(_) => Literal::Server(number_of(index)),
+                Type::Choice { .. } => Literal::Choice(number_of(index)),
+                Type::YesNo => Literal::YesNo(index == 1),
+                _ => Literal::Number(low + i32::try_from(index).unwrap_or(0)),
+            };
+            if !self.has_room(&head(span)) {
+                return;
+            }
+            let next = self.emit.mark();
+            self.scope
+                .push((name.node.clone(), Bound::Constant(value, member.clone())));
+            self.loops.push(Loop { end, next });
+            self.own_labels(|lower| lower.block(body));
+            self.loops.pop();
+            self.scope.pop();
+            self.emit.place(next);
+        }
+        self.emit.place(end);
+    }
+
+    /// Over a queue or set as it is at the beginning: a copy is emptied, one member after another.
+    pub(super) fn for_each_member(
+        &mut self,
+        name: &ast::Name,
+        of: &SpannedExpr,
+        body: &Block,
+        span: &Span,
+    ) {
+        let Some((place, member, most)) = self.collection(of) else {
+            return;
+        };
+        let is_queue = matches!(place.ty, Type::Queue(..));
+        let ty = place.ty.clone();
+        let copy = self.hidden(&format!("members for {}", name.node), Some(ty.clone()));
+        let local = self.hidden(&name.node, Some(member.clone()));
+        let copy = self.local_place(copy, ty);
+        let one = self.local_place(local, member);
+        let (next, end) = (self.emit.mark(), self.emit.mark());
+        debug_assert!(most > 0);
+        let head = head(span);
+        self.emit
+            .line(Instruction::Set(copy.clone(), Expr::Load(place)), &head);
+        self.emit.place(next);
+        let empty = Expr::Is(
+            Box::new(Expr::LengthOf(copy.clone())),
+            Box::new(Expr::Value(Literal::Number(0))),
+        );
+        self.emit
+            .line(Instruction::Branch(Expr::Not(Box::new(empty)), end), &head);
+        let chosen = if is_queue {
+            Expr::First(copy.clone(), None)
+        } else {
+            Expr::Pick(copy.clone(), None)
+        };
+        self.emit.line(Instruction::Set(one.clone(), chosen), &head);
+        self.emit
+            .line(Instruction::Remove(copy, Expr::Load(one)), &head);
+        self.scope.push((name.node.clone(), Bound::Local(local)));
+        self.loops.push(Loop { end, next });
+        self.block(body);
+        self.loops.pop();
+        self.scope.pop();
+        self.emit.bounded_jump(next, &head);
+        self.emit.place(end);
+    }
+
+    /// `break` or `continue`.
+    pub(super) fn leave(&mut self, span: &Span, ends: bool) {
+        let what = if ends { "break" } else { "continue" };
+        let Some(around) = self.loops.last().copied() else {
+            let note = if self.inside.is_empty() {
+                "it belongs into `loop`, `repeat` or `for each`"
+            } else {
+                "a procedure does not leave the loop in which it is used"
+            };
+            self.report
+                .error(span, format!("there is no loop around this `{what}`"))
+                .note(note);
+            return;
+        };
+        if ends {
+            self.emit.line(Instruction::Jump(around.end), span);
+            return;
+        }
+        if let Context::Thread(..) = self.context {
+            self.emit.line(Instruction::NextTick, span);
+        }
+        self.emit.line(Instruction::Jump(around.next), span);
+    }
+}

@@ -1,0 +1,161 @@
+//! What services tell clients.
+
+use crate::ast::{self, Span, SpannedExpr};
+use crate::document::wording::{listed, quoted};
+use crate::program::{Instruction, Ticks, Type};
+use crate::resolve::env::NoticeEnv;
+use crate::resolve::lower::Lower;
+use crate::resolve::number::number_of;
+use crate::resolve::types::{Ty, fits, in_words};
+
+impl Lower<'_, '_> {
+    pub(super) fn notify(
+        &mut self,
+        client: &SpannedExpr,
+        notice: &ast::Name,
+        value: Option<&SpannedExpr>,
+        within: Option<&SpannedExpr>,
+        span: &Span,
+    ) {
+        if !self.in_service("notify", span) {
+            return;
+        }
+        let client = self.expected(client, &Type::Client);
+        let value = value.map(|value| (value, self.expr(value, None)));
+        let within = match within.map(|within| self.constant(within)) {
+            None => 0,
+            Some(Some(ticks)) => Ticks::try_from(ticks).unwrap_or(0),
+            Some(None) => return,
+        };
+        let ty = value.as_ref().map(|(_, typed)| typed.ty.clone());
+        let number = self.told(notice, ty, span);
+        if let Some(client) = client {
+            let line = Instruction::Notify {
+                client: client.expr,
+                notice: number,
+                value: value.map(|(_, typed)| typed.expr),
+                within,
+            };
+            self.emit.line(line, span);
+        }
+    }
+
+    /// A notice that somebody is told of, and the type of the value that it brings.
+    pub(super) fn told(&mut self, notice: &ast::Name, value: Option<Ty>, span: &Span) -> u8 {
+        let known = self
+            .env
+            .notices
+            .iter()
+            .position(|one| one.name == notice.node);
+        let Some(known) = known else {
+            self.env.notices.push(NoticeEnv {
+                name: notice.node.clone(),
+                value: value.and_then(|ty| ty.known().cloned()),
+            });
+            self.env.changed = true;
+            return number_of(self.env.notices.len() - 1);
+        };
+        let before = self.env.notices[known].value.clone();
+        let after = match (&before, value) {
+            (None, Some(Ty::Is(ty))) => Some(ty),
+            (Some(known), Some(Ty::Is(given))) if fits(known, &given) => {
+                Some(self.env.counters.merged(known, &given, false))
+            }
+            (Some(known), Some(Ty::Is(given))) => {
+                let title = format!(
+                    "the notice {} brings {} here, and {} elsewhere",
+                    quoted(&notice.node),
+                    in_words(&given),
+                    in_words(known)
+                );
+                self.report.error(span, title);
+                before.clone()
+            }
+            _ => before.clone(),
+        };
+        if after != before {
+            self.env.notices[known].value = after;
+            self.env.changed = true;
+        }
+        self.env.changed |= std::mem::take(&mut self.env.counters.changed);
+        number_of(known)
+    }
+
+    /// The number of a notice that is waited for.
+    pub(in crate::resolve) fn heard(&mut self, notice: &ast::Name) -> Option<u8> {
+        let names: Vec<String> = self
+            .env
+            .notices
+            .iter()
+            .map(|one| one.name.clone())
+            .collect();
+        let found = names.iter().position(|one| *one == notice.node);
+        if found.is_none() {
+            let title = format!("nobody is told of {}", quoted(&notice.node));
+            let mistake = self
+                .report
+                .error(&notice.span, title)
+                .nearest(&notice.node, &names);
+            if names.is_empty() {
+                mistake.help(format!("a service tells: `notify c of {}`", notice.node));
+            } else {
+                mistake.note(format!("there is {}", listed(&names, "and")));
+            }
+        }
+        found.map(number_of)
+    }
+
+    pub(super) fn await_notice(
+        &mut self,
+        targets: &[SpannedExpr],
+        notice: &ast::Name,
+        within: Option<&SpannedExpr>,
+        span: &Span,
+    ) {
+        if !self.in_thread("await", span) {
+            return;
+        }
+        let number = self.heard(notice);
+        let within = match within.map(|within| self.ticks(within)) {
+            Some(None) => return,
+            other => other.flatten().map(|(ticks, _)| ticks),
+        };
+        let into = match targets {
+            [] => None,
+            [target] => {
+                let Some(found) = self.target(target) else {
+                    return;
+                };
+                let value =
+                    number.and_then(|number| self.env.notices[usize::from(number)].value.clone());
+                let ty = value.map_or(Type::YesNo, |ty| crate::resolve::types::optional(&ty));
+                if let Ty::Is(known) = &found.ty
+                    && !fits(known, &ty)
+                {
+                    let title = format!(
+                        "the notice brings {}, not {}",
+                        in_words(&ty),
+                        in_words(known)
+                    );
+                    self.report.error(&target.span, title);
+                    return;
+                }
+                self.learn(&found, &Ty::Is(ty));
+                self.takes_answer(&found.variable);
+                Some(found.place)
+            }
+            _ => {
+                self.report.error(span, "a notice brings one value");
+                return;
+            }
+        };
+        if let Some(notice) = number {
+            let line = Instruction::Await {
+                notice,
+                into,
+                within,
+            };
+            self.emit.line(line, span);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! How operations end, and what they answer.
+
+use crate::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
+use crate::program::{Instruction, Type};
+use crate::resolve::lower::{Context, Lower};
+use crate::resolve::types::{Ty, fits, in_words};
+
+impl Lower<'_, '_> {
+    pub(super) fn guarded(&mut self, guard: &Guard, line: Instruction, what: &str, span: &Span) {
+        if !self.in_operation(what, span) {
+            return;
+        }
+        let (condition, value) = match guard {
+            Guard::Always => {
+                self.emit.line(line, span);
+                return;
+            }
+            Guard::If(condition) | Guard::While(condition) => (condition, false),
+            Guard::Unless(condition) => (condition, true),
+        };
+        let past = self.emit.mark();
+        self.jump_if(condition, value, past);
+        self.emit.line(line, span);
+        self.emit.place(past);
+    }
+
+    pub(super) fn returned(&mut self, values: &[SpannedExpr], span: &Span) {
+        if !self.in_operation("return", span) {
+            return;
+        }
+        self.returns = true;
+        if let [value] = values {
+            let typed = self.expr(value, None);
+            if typed.ty == Ty::Is(Type::YesNo) {
+                let no = self.emit.mark();
+                match typed.constant() {
+                    Some(true) => {}
+                    Some(false) => self.emit.line(Instruction::Jump(no), span),
+                    None => self.emit.line(Instruction::Branch(typed.expr, no), span),
+                }
+                self.answers(Vec::new(), span);
+                self.emit.line(Instruction::Return(Vec::new()), span);
+                self.emit.place(no);
+                self.emit.line(Instruction::Refuse, span);
+                return;
+            }
+            self.answers(vec![typed.ty], span);
+            self.emit.line(Instruction::Return(vec![typed.expr]), span);
+            return;
+        }
+        let typed: Vec<_> = values.iter().map(|value| self.expr(value, None)).collect();
+        for (value, typed) in values.iter().zip(&typed) {
+            if typed.ty == Ty::Is(Type::YesNo) {
+                self.report
+                    .error(&value.span, "yes or no cannot be one of several values")
+                    .help("answer with `refuse` where it is no");
+                return;
+            }
+        }
+        let (types, values) = typed.into_iter().map(|one| (one.ty, one.expr)).unzip();
+        self.answers(types, span);
+        self.emit.line(Instruction::Return(values), span);
+    }
+
+    /// Learns what an operation answers with.
+    pub(super) fn answers(&mut self, types: Vec<Ty>, span: &Span) {
+        let Context::Operation(service, operation) = self.context else {
+            return;
+        };
+        if self.dead {
+            return;
+        }
+        let known = &self.env.services[service].operations[operation].answers;
+        match known.clone() {
+            None => {
+                let types: Option<Vec<Type>> = types.iter().map(|ty| ty.known().cloned()).collect();
+                if let Some(types) = types {
+                    self.env.services[service].operations[operation].answers = Some(types);
+                    self.env.changed = true;
+                }
+            }
+            Some(known) if known.len() != types.len() => {
+                let title = format!(
+                    "the operation answers with {} here, and with {} elsewhere",
+                    answered(types.len()),
+                    answered(known.len())
+                );
+                self.report
+                    .error(span, title)
+                    .note("callers have to know how many values there are");
+            }
+            Some(known) => {
+                let mut merged = Vec::new();
+                for (known, given) in known.iter().zip(&types) {
+                    merged.push(match given {
+                        Ty::Is(given) if fits(known, given) => {
+                            self.env.counters.merged(known, given, false)
+                        }
+                        Ty::Is(given) => {
+                            let title = format!(
+                                "the operation answers with {} here, and with {} elsewhere",
+                                in_words(given),
+                                in_words(known)
+                            );
+                            self.report.error(span, title);
+                            known.clone()
+                        }
+                        Ty::None => crate::resolve::types::optional(known),
+                        Ty::Unknown => known.clone(),
+                    });
+                }
+                self.env.changed |= merged != known;
+                self.env.changed |= std::mem::take(&mut self.env.counters.changed);
+                self.env.services[service].operations[operation].answers = Some(merged);
+            }
+        }
+    }
+
+    /// A call whose answer nobody looks at, or a procedure.
+    pub(super) fn done(&mut self, expr: &SpannedExpr, span: &Span) {
+        match &expr.node {
+            Ast::Name(name) => {
+                let name = Spanned {
+                    node: name.clone(),
+                    span: expr.span.clone(),
+                };
+                self.procedure(&name, &[], span);
+            }
+            Ast::Call(call)
+                if call.service.is_none()
+                    && (self.context.service().is_none()
+                        || self
+                            .text()
+                            .procedures
+                            .contains_key(call.operation.node.as_str())) =>
+            {
+                self.procedure(&call.operation, &call.args, span);
+            }
+            _ => match self.as_call(expr) {
+                Some(call) => {
+                    self.call_into(&[], &call, span, false);
+                }
+                None if expr.node == Ast::Error => {}
+                None => {
+                    if let Ast::Field(..) = expr.node {
+                        self.expr(expr, None);
+                    }
+                    self.report
+                        .error(&expr.span, "this does nothing")
+                        .help("a line is a call, an assignment or a statement");
+                }
+            },
+        }
+    }
+}
+
+fn answered(values: usize) -> String {
+    match values {
+        0 => "a plain yes".to_string(),
+        1 => "one value".to_string(),
+        n => format!("{n} values"),
+    }
+}

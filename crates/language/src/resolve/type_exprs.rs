@@ -1,0 +1,534 @@
+//! Types, domains and values at the beginning, as they are spelled in declarations.
+
+use super::constant::{self, Parameters};
+use super::diagnostics::Report;
+use super::env::{Env, Text, beginnings, innermost, members};
+use super::number::number_of;
+use super::size;
+use super::types::{can_be_none, in_words, initial, number};
+use crate::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
+use crate::declaration::Constant;
+use crate::document::wording::{listed, quoted};
+use crate::program::{DataId, Domain, Literal, LockId, Type};
+use crate::{limits, syntax_hints};
+
+/// Whose declaration it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Owner {
+    /// A service's.
+    Service(usize),
+    /// A kind of client's.
+    Kind(usize),
+    /// A node's.
+    Node(usize),
+}
+
+/// The text that declares it; nodes have none of their own.
+pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e Text<'p>> {
+    match owner {
+        Owner::Service(service) => Some(&env.services[*service].text),
+        Owner::Kind(kind) => Some(&env.kinds[*kind].text),
+        Owner::Node(_) => None,
+    }
+}
+
+fn parameters<'p>(env: &Env<'p>, owner: &Owner) -> Parameters<'p> {
+    match text(env, owner) {
+        Some(text) => text.parameters.clone(),
+        None => env.page.parameters.iter().collect(),
+    }
+}
+
+/// A constant number within the numbers that programs have.
+pub(super) fn constant_number(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    expr: &SpannedExpr,
+    report: &mut Report,
+) -> Option<i32> {
+    let parameters = parameters(env, owner);
+    match constant::number(expr, &parameters, &mut env.used) {
+        Err(mistake) => {
+            mistake.report(report);
+            None
+        }
+        Ok(value) => match i32::try_from(value) {
+            Ok(value) if (-30_000..=30_000).contains(&value) => Some(value),
+            _ => {
+                report
+                    .error(&expr.span, format!("{value} is too large"))
+                    .note("numbers go from -30000 to 30000");
+                None
+            }
+        },
+    }
+}
+
+/// The type that is spelled so.
+pub(super) fn type_of(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    ty: &Spanned<TypeExpr>,
+    name: &str,
+    report: &mut Report,
+) -> Option<Type> {
+    if report.has_exceeded_limit() {
+        return None;
+    }
+    let resolved = match &ty.node {
+        TypeExpr::YesNo => Some(Type::YesNo),
+        TypeExpr::Range(low, high) => {
+            let low = constant_number(env, owner, low, report)?;
+            let high = constant_number(env, owner, high, report)?;
+            if low > high {
+                report
+                    .error(&ty.span, format!("{low}..{high} has no number in it"))
+                    .help("the lower bound comes first");
+                return None;
+            }
+            Some(number(low, high))
+        }
+        TypeExpr::Choice(words) => {
+            let words: Vec<String> = words.iter().map(|word| word.node.clone()).collect();
+            Some(Type::Choice {
+                words,
+                optional: false,
+            })
+        }
+        TypeExpr::Client => Some(Type::Client),
+        TypeExpr::Server(service) => server(env, owner, ty, service.as_ref(), report),
+        TypeExpr::Id => Some(Type::Id),
+        TypeExpr::Counter => {
+            let full = match owner {
+                Owner::Service(service) => format!("{}.{name}", env.services[*service].name),
+                Owner::Kind(kind) => format!("{}.{name}", env.kinds[*kind].name),
+                Owner::Node(node) => format!("{}.{name}", env.nodes[*node].name),
+            };
+            Some(Type::Counter(env.counters.add(full)))
+        }
+        TypeExpr::Timer => Some(Type::Timer(0)),
+        TypeExpr::Instant => Some(Type::Instant { past: 0, ahead: 0 }),
+        TypeExpr::Grant => Some(Type::Grant(0)),
+        TypeExpr::Data => Some(Type::Data(0)),
+        TypeExpr::Copy(of) => named_data(env, owner, of, report).map(Type::Copy),
+        TypeExpr::Queue(member, most) => {
+            let most = at_most(env, owner, ty, most.as_deref(), "queue", report);
+            let member = type_of(env, owner, member, name, report)?;
+            Some(Type::Queue(Box::new(member), most?))
+        }
+        TypeExpr::Set(member, most) => {
+            let most = at_most(env, owner, ty, most.as_deref(), "set", report);
+            let member = type_of(env, owner, member, name, report)?;
+            Some(Type::Set(Box::new(member), most?))
+        }
+        TypeExpr::Named(word) => record(env, owner, ty, word, name, report),
+    }?;
+    report
+        .within(limits::TYPE_SIZE, size::values(env, &resolved), &ty.span)
+        .then_some(resolved)
+}
+
+fn server(
+    env: &Env<'_>,
+    owner: &Owner,
+    ty: &Spanned<TypeExpr>,
+    service: Option<&ast::Name>,
+    report: &mut Report,
+) -> Option<Type> {
+    match (service, owner) {
+        (Some(name), _) => known_service(env, name, report).map(Type::Server),
+        (None, Owner::Service(service)) => Some(Type::Server(number_of(*service))),
+        (None, Owner::Kind(_) | Owner::Node(_)) => {
+            let mistake = report.error(&ty.span, "a server of which service?");
+            if let Some(service) = env.services.first() {
+                mistake.help(format!("say it, as in `server of {}`", service.name));
+            }
+            None
+        }
+    }
+}
+
+/// The service of this name.
+pub(super) fn known_service(env: &Env<'_>, name: &ast::Name, report: &mut Report) -> Option<u8> {
+    let found = env.service(&name.node);
+    if found.is_none() {
+        let names: Vec<&str> = env.services.iter().map(|one| one.name).collect();
+        let mistake = report
+            .error(
+                &name.span,
+                format!("there is no service {}", quoted(&name.node)),
+            )
+            .nearest(&name.node, &names);
+        if !names.is_empty() {
+            mistake.note(format!("there is {}", listed(&names, "and")));
+        }
+    }
+    found
+}
+
+fn at_most(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    ty: &Spanned<TypeExpr>,
+    most: Option<&SpannedExpr>,
+    what: &str,
+    report: &mut Report,
+) -> Option<u8> {
+    let Some(most) = most else {
+        report
+            .error(&ty.span, format!("this {what} has no bound"))
+            .help(format!("say how many it holds: `{what} of … at most 3`"));
+        return None;
+    };
+    let number = constant_number(env, owner, most, report)?;
+    let bound = u8::try_from(number)
+        .ok()
+        .filter(|bound| (1..=64).contains(bound));
+    if bound.is_none() {
+        report
+            .error(&most.span, format!("a {what} holds at most 64"))
+            .label("has to be from 1 to 64");
+    }
+    bound
+}
+
+fn record(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    ty: &Spanned<TypeExpr>,
+    word: &str,
+    name: &str,
+    report: &mut Report,
+) -> Option<Type> {
+    let fields = text(env, owner).and_then(|text| text.records.get(word).copied());
+    let Some(fields) = fields else {
+        let mistake = report.error(&ty.span, format!("there is no type {}", quoted(word)));
+        if let Some(meant) = syntax_hints::instead_of(word) {
+            mistake.help(meant);
+            return None;
+        }
+        let known = [
+            "yes/no", "client", "server", "id", "counter", "timer", "instant", "grant", "data",
+        ];
+        mistake
+            .note(format!("types are {}, numbers as `0..9`, choices as `waiting or done`, queues, sets and records", listed(known, "and")))
+            .nearest(word, known);
+        return None;
+    };
+    let depth = name.matches('.').count() + 1;
+    if !report.within(limits::FIELDS, fields.len(), &ty.span)
+        || !report.within(limits::RECORD_DEPTH, depth, &ty.span)
+    {
+        return None;
+    }
+    let mut values = 0;
+    let mut resolved = Vec::new();
+    for field in fields {
+        if let Some(per) = field.per.first() {
+            report.error(&per.span, "a field of a record has one value");
+        }
+        let nested = format!("{name}.{}", field.name.node);
+        // A record that contains itself would have no end.
+        if let TypeExpr::Named(inner) = &field.ty.node
+            && depth > 4
+        {
+            report
+                .error(&field.ty.span, format!("{} contains itself", quoted(inner)))
+                .note("or more than 5 records are nested directly, which is the limit");
+            return None;
+        }
+        let field_type = type_of(env, owner, &field.ty, &nested, report)?;
+        if let Type::Grant(_) | Type::Data(_) = field_type {
+            report.error(&field.ty.span, "grants and data are variables of their own");
+            return None;
+        }
+        values += size::values(env, &field_type);
+        if !report.within(limits::TYPE_SIZE, values, &field.name.span) {
+            return None;
+        }
+        resolved.push((field.name.node.clone(), field_type));
+    }
+    Some(Type::Record(resolved))
+}
+
+/// The types of which all values can be gone through.
+const BOUNDED: &str = "allowed are `client`, `server`, numbers as `0..3`, choices and `yes/no`";
+
+/// The domain that is spelled so.
+pub(super) fn domain(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    ty: &Spanned<TypeExpr>,
+    report: &mut Report,
+) -> Option<Domain> {
+    match type_of(env, owner, ty, "", report)? {
+        Type::Client => Some(Domain::Client),
+        Type::Server(service) => Some(Domain::Server(service)),
+        Type::Number { low, high, .. } => Some(Domain::Number(low, high)),
+        Type::Choice { words, .. } => Some(Domain::Choice(number_of(words.len()))),
+        Type::YesNo => Some(Domain::YesNo),
+        other => {
+            report
+                .error(
+                    &ty.span,
+                    format!("{} has no bounds to go over", in_words(&other)),
+                )
+                .note(BOUNDED);
+            None
+        }
+    }
+}
+
+/// The type of the members of a domain.
+pub(super) fn member_type(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    ty: &Spanned<TypeExpr>,
+    report: &mut Report,
+) -> Option<Type> {
+    type_of(env, owner, ty, "", report)
+}
+
+/// The value at the beginning that is spelled so.
+pub(super) fn initial_value(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    ty: &Type,
+    expr: &SpannedExpr,
+    report: &mut Report,
+) -> Option<Literal> {
+    if let Type::Table(_, member) = ty {
+        let value = initial_value(env, owner, member, expr, report)?;
+        return Some(Literal::Each(Box::new(value)));
+    }
+    let wrong = |report: &mut Report| {
+        report
+            .error(&expr.span, "this cannot be the value at the beginning")
+            .label(format!("{} is expected", in_words(ty)));
+        None
+    };
+    match (&expr.node, ty) {
+        (Expr::None, ty) if can_be_none(ty) => Some(match ty {
+            Type::Grant(_) => Literal::Empty,
+            _ => Literal::None,
+        }),
+        (Expr::Name(word), _) if word == "any" => any(env, ty, &expr.span, report),
+        (Expr::Pick(pick), _) if !pick.first && pick.condition.is_none() => {
+            any(env, ty, &expr.span, report)
+        }
+        (Expr::Name(word), Type::Choice { words, .. }) if words.contains(word) => words
+            .iter()
+            .position(|one| one == word)
+            .map(|position| Literal::Choice(number_of(position))),
+        (_, Type::Number { low, high, .. }) => {
+            let value = constant_number(env, owner, expr, report)?;
+            if !(*low..=*high).contains(&value) {
+                report.error(&expr.span, format!("{value} is not within {low}..{high}"));
+                return None;
+            }
+            Some(Literal::Number(value))
+        }
+        (_, Type::Counter(_)) => match constant_number(env, owner, expr, report)? {
+            0 => Some(initial(ty)),
+            _ => wrong(report),
+        },
+        (_, Type::YesNo | Type::Choice { .. }) => {
+            let parameters = parameters(env, owner);
+            match (constant::evaluate(expr, &parameters, &mut env.used), ty) {
+                (Ok(Constant::YesNo(value)), Type::YesNo) => Some(Literal::YesNo(value)),
+                (Ok(Constant::Word(word)), Type::Choice { words, .. }) => words
+                    .iter()
+                    .position(|one| *one == word)
+                    .map(|position| Literal::Choice(number_of(position)))
+                    .or_else(|| wrong(report)),
+                (Ok(_), _) => wrong(report),
+                (Err(mistake), _) => {
+                    mistake.report(report);
+                    None
+                }
+            }
+        }
+        _ => wrong(report),
+    }
+}
+
+/// A free choice among as many values, at most.
+const MOST_VALUES: usize = 255;
+
+fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Report) -> Option<Literal> {
+    match beginnings(env, ty) {
+        Some(1..=MOST_VALUES) => return Some(Literal::Any),
+        Some(0) => report.error(span, format!("there is not {}", in_words(ty))),
+        Some(values) => report
+            .error(span, format!("any of {values} values is too much"))
+            .note(format!("{MOST_VALUES} are the most")),
+        None => report
+            .error(
+                span,
+                format!("{} cannot begin with any value", in_words(ty)),
+            )
+            .note(BOUNDED)
+            .help("leave out `= any`, and let code choose"),
+    };
+    None
+}
+
+/// The protected field that is named `store.value`, or `value` in its own service: its first value.
+pub(super) fn named_data(
+    env: &Env<'_>,
+    owner: &Owner,
+    expr: &SpannedExpr,
+    report: &mut Report,
+) -> Option<DataId> {
+    let own = match owner {
+        Owner::Service(service) => Some(*service),
+        Owner::Kind(_) | Owner::Node(_) => None,
+    };
+    let (service, field) = named_field(env, own, expr, report)?;
+    let source = env.page.services[service].source;
+    let items = env.page.sources.get(usize::from(source))?;
+    // Types may be spelled before the variables of other services are known.
+    let mut position = env
+        .data
+        .iter()
+        .position(|data| usize::from(data.service) == service)
+        .unwrap_or(0);
+    for item in &items.code.items {
+        let ast::Item::State { fields, .. } = &item.node else {
+            continue;
+        };
+        for declared in fields {
+            if declared.ty.node != TypeExpr::Data {
+                continue;
+            }
+            if declared.name.node == field.node {
+                return Some(number_of(position));
+            }
+            let shape = env.shapes.get(&number_of(position))?;
+            let servers = if shape.of_each_server {
+                usize::from(env.services[service].servers)
+            } else {
+                1
+            };
+            position += usize::from(shape.count) * servers;
+        }
+    }
+    let names = env.data.iter().map(|data| data.name.as_str());
+    let mistake = report.error(
+        &field.span,
+        format!("{} is no `data` of that service", quoted(field.node)),
+    );
+    if !env.data.is_empty() {
+        mistake.note(format!("there is {}", listed(names, "and")));
+    }
+    None
+}
+
+fn named_field<'e>(
+    env: &Env<'_>,
+    own: Option<usize>,
+    expr: &'e SpannedExpr,
+    report: &mut Report,
+) -> Option<(usize, Spanned<&'e str>)> {
+    match &expr.node {
+        Expr::Field(base, field) => {
+            let Expr::Name(service) = &base.node else {
+                report.error(&base.span, "the name of a service is expected here");
+                return None;
+            };
+            let name = Spanned {
+                node: service.clone(),
+                span: base.span.clone(),
+            };
+            let service = known_service(env, &name, report)?;
+            let field = Spanned {
+                node: field.node.as_str(),
+                span: field.span.clone(),
+            };
+            Some((usize::from(service), field))
+        }
+        Expr::Name(field) => match own {
+            Some(service) => Some((
+                service,
+                Spanned {
+                    node: field.as_str(),
+                    span: expr.span.clone(),
+                },
+            )),
+            None => {
+                let has = |service: &usize| env.fields(*service).any(|one| one.name == *field);
+                let service = (0..env.services.len()).find(has);
+                let mistake = report.error(&expr.span, "of which service?");
+                if let Some(service) = service {
+                    let service = env.services[service].name;
+                    mistake.help(format!("say it: `{service}.{field}`"));
+                }
+                None
+            }
+        },
+        Expr::Error => None,
+        _ => {
+            let title = "a service and its variable are expected here, with a point between them";
+            report.error(&expr.span, title);
+            None
+        }
+    }
+}
+
+/// The lock that is named so: its first, and how many there are.
+pub(super) fn named_lock(
+    env: &Env<'_>,
+    own: Option<usize>,
+    expr: &SpannedExpr,
+    report: &mut Report,
+) -> Option<(LockId, usize)> {
+    let (base, index) = match &expr.node {
+        Expr::Index(base, index) => (base.as_ref(), Some(index)),
+        _ => (expr, None),
+    };
+    let (service, field) = named_field(env, own, base, report)?;
+    let Some(first) = env.lock(service, field.node) else {
+        let names: Vec<&str> = env.locks.iter().map(|lock| lock.name.as_str()).collect();
+        let mistake = report
+            .error(
+                &field.span,
+                format!("{} is no lock of that service", quoted(field.node)),
+            )
+            .nearest(field.node, &names);
+        if !names.is_empty() {
+            mistake.note(format!("there is {}", listed(&names, "and")));
+        }
+        return None;
+    };
+    let ty = env
+        .fields(service)
+        .find(|one| one.name == field.node)
+        .map(|one| &one.ty)?;
+    let count = match ty {
+        Type::Table(domain, _) => members(env, domain),
+        other => {
+            debug_assert!(matches!(innermost(other), Type::Grant(_)));
+            1
+        }
+    };
+    let Some(index) = index else {
+        return Some((first, count));
+    };
+    let Type::Table(Domain::Number(low, high), _) = ty else {
+        report.error(&index.span, "this lock has no numbers as indices");
+        return None;
+    };
+    match index.node {
+        Expr::Number(number) if (i64::from(*low)..=i64::from(*high)).contains(&number) => {
+            let offset = usize::try_from(number - i64::from(*low)).unwrap_or(0);
+            Some((number_of(usize::from(first) + offset), 1))
+        }
+        _ => {
+            let title = format!("a number from {low} to {high} has to stand here, and no variable");
+            report
+                .error(&index.span, title)
+                .note("which lock it is has to be known before anything runs");
+            None
+        }
+    }
+}

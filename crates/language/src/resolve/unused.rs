@@ -1,0 +1,91 @@
+//! Variables that nothing reads: most often a slip of the pen in the name of another.
+//!
+//! An undeclared name that is assigned is a local. So `onwer = nobody` would be a model of its own, without a
+//! release.
+
+use super::diagnostics::Report;
+use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
+use super::lower::{Found, Lower};
+use crate::ast::Span;
+use crate::document::wording::quoted;
+use crate::program::Type;
+
+impl Lower<'_, '_> {
+    /// Notes that a name is assigned, if nobody declares it.
+    pub(super) fn assigns(&mut self, name: &str, found: &Found, span: &Span) {
+        let Some(variable @ Variable::Local(..)) = &found.variable else {
+            return;
+        };
+        if self.env.assigned.contains_key(variable) {
+            return;
+        }
+        let mut others = self.visible();
+        others.retain(|other| other != name);
+        let assigned = Assigned {
+            source: self.text().source,
+            span: span.clone(),
+            is_answer: false,
+            others,
+        };
+        self.env.assigned.insert(variable.clone(), assigned);
+    }
+
+    /// Notes that a variable takes the answer of a call, or a notice.
+    pub(super) fn takes_answer(&mut self, variable: &Option<Variable>) {
+        let known = variable
+            .as_ref()
+            .and_then(|one| self.env.assigned.get_mut(one));
+        if let Some(assigned) = known {
+            assigned.is_answer = true;
+        }
+    }
+}
+
+/// Reports what nothing reads.
+pub(super) fn unread(env: &Env<'_>, report: &mut Report) {
+    for (variable, assigned) in &env.assigned {
+        if !env.read.contains(variable) {
+            unread_local(env, variable, assigned, report);
+        }
+    }
+    for (source, variable, declared) in declared(env) {
+        if !env.read.contains(&variable) && !is_watched(declared) {
+            report.source = Some(source);
+            let title = format!("nothing reads {}", quoted(&declared.name));
+            report
+                .error(&declared.span, title)
+                .help("leave it out, or look at it somewhere");
+        }
+    }
+}
+
+fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report: &mut Report) {
+    let Variable::Local(code, name) = variable else {
+        return;
+    };
+    report.source = Some(assigned.source);
+    let title = format!("{} is assigned, and nothing reads it", quoted(name));
+    let mistake = report
+        .error(&assigned.span, title)
+        .label("a name that nobody declares");
+    let is_elsewhere = env.assigned.iter().any(|(other, known)| {
+        known.source == assigned.source
+            && matches!(other, Variable::Local(one, other) if one != code && other == name)
+    });
+    if let Some(near) = crate::document::wording::did_you_mean(name, &assigned.others) {
+        mistake.help(near);
+    } else if is_elsewhere {
+        mistake
+            .note("without a declaration each operation and each thread has its own")
+            .help(format!("declare {} under `state`", quoted(name)));
+    } else if assigned.is_answer {
+        mistake.help(format!("leave out `{name} =`"));
+    } else {
+        mistake.help("leave it out, or look at it somewhere");
+    }
+}
+
+/// Whether an onlooker reads it.
+fn is_watched(variable: &VariableEnv) -> bool {
+    matches!(innermost(&variable.ty), Type::Grant(_) | Type::Data(_))
+}

@@ -1,0 +1,165 @@
+//! How messages travel: `delay`, `under-way` and `reorder`, of the whole network or of one service.
+//!
+//! `delay = [1, 2]` is how many ticks each request and each answer takes, at least and at most, and `delay = 2` is
+//! both; with `"any"` it is one, or however many. Without, or with `"none"`, a call and its answer happen inside the
+//! caller's step. `under-way = 2` is how many messages there can be at once from one thread to one server. With
+//! `reorder = true` requests of one thread to one server may overtake one another.
+
+use std::ops::Range;
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::wording::quoted;
+use fencepost_language::program::Delay;
+
+use super::reader::Reader;
+use crate::keys;
+
+const DELAY: &str = keys::TRAVEL[0];
+const UNDER_WAY: &str = keys::TRAVEL[1];
+const REORDER: &str = keys::TRAVEL[2];
+
+/// Reads how messages travel. What is said of one service comes after what is said of all.
+pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
+    let all = 0..reader.page.services.len();
+    of_services(reader, entries, all, "network");
+    for entry in entries {
+        let mut services = reader.page.services.iter();
+        let number = services.position(|service| service.name == entry.key);
+        if let (Some(number), Value::Table(table)) = (number, &entry.node.value) {
+            let path = format!("network.{}", entry.key);
+            of_services(reader, &table.entries, number..number + 1, &path);
+        }
+    }
+    let is_open = |delay: &Option<Delay>| {
+        delay.is_some_and(|delay| delay.endless && delay.under_way.is_none())
+    };
+    let mut services = reader.page.services.iter();
+    let open = services.find(|service| is_open(&service.delay));
+    if let Some(name) = open.map(|service| service.name.clone()) {
+        let said = said_of(entries, &name).into_iter();
+        let errors = said.map(|entry| {
+            let title = "where messages take any time, there can be any number of them";
+            let label = "how many are looked at?";
+            let help =
+                "write for example `under-way = 2`: so many at once from one thread to one server";
+            SpecError::at(&entry.node.place, title, label).help([help])
+        });
+        reader.errors.extend(errors);
+    }
+}
+
+/// Where the delay of a service is said: at the service, or of all.
+fn said_of<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
+    let delay = |entries: &'a [Entry]| entries.iter().find(|entry| entry.key == DELAY);
+    let own = entries.iter().find(|entry| entry.key == service);
+    let own = own.and_then(|entry| entry.node.table());
+    own.and_then(|table| delay(&table.entries))
+        .or(delay(entries))
+}
+
+/// What a table says of these services.
+fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, table: &str) {
+    let named = |key: &str| entries.iter().find(|entry| entry.key == key);
+    if let Some(entry) = named(DELAY)
+        && let Some(delay) = delay(reader, entry, format!("{table}.{DELAY}"))
+    {
+        for service in &mut reader.page.services[of.clone()] {
+            // The rest may have been said of all.
+            let before = service.delay;
+            service.delay = delay.map(|delay| Delay {
+                reorders: before.is_some_and(|delay| delay.reorders),
+                under_way: before.and_then(|delay| delay.under_way),
+                ..delay
+            });
+        }
+    }
+    if let Some(entry) = named(UNDER_WAY) {
+        let path = format!("{table}.{UNDER_WAY}");
+        let node = &entry.node;
+        let most = reader.number(&Field { path, node }, keys::UNDER_WAY, &mut Vec::new());
+        // A mistake here is no reason to ask for what is there.
+        let most = most.and_then(|most| u8::try_from(most).ok()).unwrap_or(1);
+        let services = reader.page.services[of.clone()].iter_mut();
+        let delays = services.filter_map(|service| service.delay.as_mut());
+        if delays.map(|delay| delay.under_way = Some(most)).count() == 0 {
+            reader.errors.push(needs_delay(entry, table));
+        }
+    }
+    if let Some(entry) = named(REORDER) {
+        let field = Field {
+            path: format!("{table}.{REORDER}"),
+            node: &entry.node,
+        };
+        let Some(reorders) = reader.errors.take(field.flag()) else {
+            return;
+        };
+        let services = reader.page.services[of].iter_mut();
+        let delays = services.filter_map(|service| service.delay.as_mut());
+        let changed = delays.map(|delay| delay.reorders = reorders).count();
+        if changed == 0 && reorders {
+            reader.errors.push(needs_delay(entry, table));
+        }
+    }
+}
+
+/// What is said here is about messages that travel, and there are none.
+pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
+    let title = format!("{} is about messages that travel", quoted(&entry.key));
+    let label = "here every call is answered at once";
+    let help = format!("write for example `delay = [1, 2]` in `[{table}]`");
+    SpecError::at(&entry.key_place, title, label).help([help])
+}
+
+/// `[1, "any"]`: there is no such thing as a shortest time without a longest one.
+fn no_longest(most: &Node) -> SpecError {
+    let title = "the longest time that a message takes is a number of ticks";
+    SpecError::at(&most.place, title, "`any` is none").help([
+        "write a number, as in `delay = [1, 8]`; or `delay = \"any\"` for a tick or however many, with \
+         `under-way = 2` beside it",
+    ])
+}
+
+/// `[1, 2]`, `2` for exactly so long, `"any"` or `"none"`.
+#[allow(clippy::option_option, reason = "no delay is no mistake")]
+fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<Delay>> {
+    let node = &entry.node;
+    let field = Field { path, node };
+    if matches!(&node.value, Value::Text(word) if word == "none") {
+        return Some(None);
+    }
+    if matches!(&node.value, Value::Text(word) if word == "any") {
+        return Some(Some(Delay {
+            endless: true,
+            ..Delay::new(1, 1)
+        }));
+    }
+    let (least, most) = match &node.value {
+        _ if node.whole().is_some() => (node, node),
+        Value::List(list) if list.len() == 2 => (&list[0], &list[1]),
+        _ => {
+            let wanted = "`\"none\"`, `\"any\"`, a number of ticks, or two of them, at least and at most, such as \
+                          `[1, 2]`";
+            reader.errors.push(field.must_be(wanted));
+            return None;
+        }
+    };
+    if matches!(&most.value, Value::Text(word) if word == "any") {
+        reader.errors.push(no_longest(most));
+        return None;
+    }
+    let mut ticks = |node| {
+        let path = field.path.clone();
+        let mut own = Vec::new();
+        reader.number(&Field { path, node }, keys::DELAY, &mut own)
+    };
+    let (least, most) = (ticks(least)?, ticks(most)?);
+    if most < least {
+        let title = "a message takes at least longer than at most";
+        let error = SpecError::at(&node.place, title, format!("write `[{most}, {least}]`"));
+        reader.errors.push(error);
+        return None;
+    }
+    Some(Some(Delay::new(least, most)))
+}

@@ -1,0 +1,169 @@
+//! A long form in one line.
+
+use fencepost_language::declaration::{
+    AdversaryDecl, ClientDecl, Constant, CrashDecl, FaultDecl, LossDecl, ModelDecl, PartitionDecl,
+    PauseDecl, ServiceDecl,
+};
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::Delay;
+
+use super::bounds;
+
+/// Everything about a model that changes verdicts and that is no code, in one line.
+pub(super) fn line(page: &ModelDecl) -> String {
+    let parameters: Vec<String> = page
+        .parameters
+        .iter()
+        .map(|known| format!("{} {}", known.name, constant(&known.value)))
+        .collect();
+    let adversary = &page.adversary;
+    let parts = [
+        each("service", "services", page.services.iter().map(service)),
+        each("client", "clients", page.clients.iter().map(client)),
+        parameters.join(", "),
+        pauses(adversary),
+        all(adversary.faults.iter().filter_map(fault)),
+        all(adversary.losses.iter().map(loss)),
+        all(adversary.crashes.iter().map(crash)),
+        all(adversary.partition.iter().flat_map(partition)),
+        all(adversary.clocks.iter().flat_map(bounds::clocks)),
+        network(&page.services),
+        all(page.services.iter().filter_map(bounds::under_way)),
+    ];
+    let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+    parts.join("; ")
+}
+
+/// How long messages travel: to which services, if not to all alike.
+fn network(services: &[ServiceDecl]) -> String {
+    let first = services.first().and_then(|service| service.delay);
+    if services.iter().all(|service| service.delay == first) {
+        return first.map_or("instant network".to_string(), travels);
+    }
+    let each = services.iter().map(|service| match service.delay {
+        None => format!("{} is reached at once", service.name),
+        Some(delay) => format!("{} to and from {}", travels(delay), service.name),
+    });
+    all(each)
+}
+
+fn travels(delay: Delay) -> String {
+    let overtake = if delay.reorders {
+        " overtake one another and"
+    } else {
+        ""
+    };
+    if delay.endless {
+        return format!("messages{overtake} take any time");
+    }
+    let most = counted(delay.most, "tick");
+    match delay.least == delay.most {
+        true => format!("messages{overtake} take {most}"),
+        false => format!("messages{overtake} take {} to {most}", delay.least),
+    }
+}
+
+fn all(parts: impl Iterator<Item = String>) -> String {
+    parts.collect::<Vec<_>>().join(", ")
+}
+
+fn each(one: &str, several: &str, parts: impl Iterator<Item = String>) -> String {
+    let parts: Vec<String> = parts.collect();
+    let noun = if parts.len() == 1 { one } else { several };
+    format!("{noun} {}", parts.join(", "))
+}
+
+fn constant(value: &Constant) -> String {
+    match value {
+        Constant::Number(number) => number.to_string(),
+        Constant::YesNo(true) => "yes".to_string(),
+        Constant::YesNo(false) => "no".to_string(),
+        Constant::Word(word) => word.clone(),
+    }
+}
+
+fn service(service: &ServiceDecl) -> String {
+    let told: Vec<String> = service
+        .parameters
+        .iter()
+        .map(|known| format!("{} {}", known.name, constant(&known.value)))
+        .collect();
+    let servers = match (service.servers, service.quorum) {
+        (1, _) => None,
+        (servers, Some(quorum)) => Some(format!("{servers} servers, quorum {quorum}")),
+        (servers, None) => Some(format!("{servers} servers")),
+    };
+    let parts: Vec<String> = servers.into_iter().chain(told).collect();
+    in_parentheses(&service.name, &parts)
+}
+
+fn client(client: &ClientDecl) -> String {
+    let names: Vec<String> = client.copies.iter().map(|copy| copy.name.clone()).collect();
+    match &names[..] {
+        [only] if *only == client.name => only.clone(),
+        _ => in_parentheses(&client.name, &names),
+    }
+}
+
+fn in_parentheses(name: &str, parts: &[String]) -> String {
+    if parts.is_empty() {
+        name.to_string()
+    } else {
+        format!("{name} ({})", parts.join(", "))
+    }
+}
+
+fn pauses(adversary: &AdversaryDecl) -> String {
+    let rules = &adversary.pauses;
+    if rules.is_empty() {
+        return "no pauses".to_string();
+    }
+    let rule = |rule: &PauseDecl| {
+        let pauses = crate::short::pauses(rule.count, rule.length);
+        if rule.of.is_empty() {
+            pauses
+        } else {
+            format!("{pauses} of {}", rule.of.join(", "))
+        }
+    };
+    let apart = adversary.apart.iter().map(|name| format!("{name} apart"));
+    all(rules.iter().map(rule).chain(apart))
+}
+
+fn fault(rule: &FaultDecl) -> Option<String> {
+    let name = format!("{}.{}", rule.service, rule.fault);
+    match rule.budget {
+        Some(0) => None,
+        Some(budget) => Some(format!("at most {}", counted(budget, &name))),
+        None => Some(format!("any number of {name}")),
+    }
+}
+
+fn crash(rule: &CrashDecl) -> String {
+    bounds::crash(rule).unwrap_or_else(|| {
+        let what = if rule.stays_down {
+            "crashes"
+        } else {
+            "restarts"
+        };
+        format!("any {what} of {}", rule.of.join(", "))
+    })
+}
+
+fn partition(rule: &PartitionDecl) -> Vec<String> {
+    let told = bounds::partition(rule);
+    match rule.count {
+        Some(_) => told,
+        None => ["any number of partitions".to_string()]
+            .into_iter()
+            .chain(told)
+            .collect(),
+    }
+}
+
+fn loss(rule: &LossDecl) -> String {
+    bounds::loss(rule).unwrap_or_else(|| {
+        let (what, of) = bounds::lost(rule);
+        format!("any {what} of {of}")
+    })
+}

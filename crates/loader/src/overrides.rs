@@ -1,0 +1,399 @@
+//! One value of a long form, changed: by a variant or on the command line.
+//!
+//! A key is the name of a parameter (`ttl`), a key of a service (`lock.servers`, `store.fencing`), of a
+//! client (`client.worker.copies`, `client.*.pace`, `client.A.length`), or of `adversary`, `network` or
+//! `clock` (`adversary.pauses.length`, `adversary.cell.evict`, `network.lock.loss`, `clock.offset`).
+//! `resource.fencing`, which `--fencing` sets, is the parameter `fencing`, or that of the only service that
+//! has it.
+
+use std::ops::RangeInclusive;
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::keys::names;
+use fencepost_language::document::node::{Entry, Node, Table, Value};
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+
+use super::library::Piece;
+use super::{faults, keys};
+
+/// What `--fencing` sets.
+const FENCING: &str = "resource.fencing";
+
+/// Tables whose keys may be new to the file.
+const OPEN: [&str; 3] = ["adversary", "network", "clock"];
+
+/// Changes the tree of a model; `entry` has a dotted key.
+///
+/// # Errors
+/// If there is no such key to change. Whether the value fits the key shows when the tree is read.
+pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
+    let mut entry = entry.clone().in_layer(layer);
+    if entry.key == FENCING {
+        fencing(root, &mut entry)?;
+    }
+    let parts: Vec<String> = entry.key.split('.').map(ToString::to_string).collect();
+    let parts: Vec<&str> = parts.iter().map(String::as_str).collect();
+    match parts[..] {
+        [name] | ["parameter", name] if parameter(root, name).is_some() => {
+            put_parameter(root, name, entry.clone())
+        }
+        [key] if names(keys::TOP).any(|known| known == key) => put(root, &[], key, &entry),
+        ["client", who, key] => put_client(root, who, key, &entry),
+        ["service", service, key] | [service, key] if has_key(root, service, key) => {
+            put(root, &["service", service], key, &entry)
+        }
+        [table, ref path @ .., key] if OPEN.contains(&table) => {
+            let path: Vec<&str> = std::iter::once(table).chain(path.iter().copied()).collect();
+            put(root, &path, key, &entry)
+        }
+        _ => Err(unknown(root, &entry)),
+    }
+}
+
+/// The keys that can be set in this file, for messages.
+pub(super) fn settable(root: &Node) -> Vec<String> {
+    let parameters = entries(root, "parameter").map(|entry| entry.key.clone());
+    let services = entries(root, "service").flat_map(|service| {
+        let keys = keys_of_service(service);
+        keys.into_iter()
+            .map(|key| format!("{}.{key}", service.key))
+            .collect::<Vec<_>>()
+    });
+    let clients = client_names(root).into_iter().flat_map(|(name, keys)| {
+        keys.into_iter()
+            .map(move |key| format!("client.{name}.{key}"))
+    });
+    let pauses = ["", ".count", ".length", ".of"].map(|key| format!("adversary.pauses{key}"));
+    parameters
+        .chain(services)
+        .chain(clients)
+        .chain(pauses)
+        .collect()
+}
+
+/// The numbers that a key takes; none if it takes no number, or is no key of this model. Those of what can go wrong
+/// need not be in the file.
+pub(super) fn range(root: &Node, key: &str) -> Option<RangeInclusive<u16>> {
+    let is_number = || settable(root).iter().any(|known| known == key) && is_number(root, key);
+    faults::numbers(key).or_else(|| is_number().then_some(0..=keys::LARGEST))
+}
+
+/// The keys of the long form that have a number, and the number.
+pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
+    let number = |key: &str| {
+        let found = match parameter(root, key) {
+            Some(parameter) => Some(&parameter.node),
+            None => key
+                .split('.')
+                .try_fold(root, |node, key| Some(&node.entry(key)?.node)),
+        };
+        let node = found?;
+        let value = node.entry("value").map_or(node, |value| &value.node);
+        u16::try_from(value.whole()?).ok()
+    };
+    let keys = settable(root).into_iter();
+    keys.filter_map(|key| number(&key).map(|number| (key, number)))
+        .collect()
+}
+
+/// Whether a key takes a number: it has one, or can only have one.
+fn is_number(root: &Node, key: &str) -> bool {
+    let has_number = |node: &Node| {
+        let value = node.entry("value").map_or(node, |value| &value.node);
+        value.whole().is_some()
+    };
+    let last = key.rsplit('.').next().unwrap_or(key);
+    let named = |service: &Entry| key.strip_suffix(last) == Some(&format!("{}.", service.key));
+    let service = entries(root, "service").find(|service| named(service));
+    match (parameter(root, key), service) {
+        (Some(parameter), _) => has_number(&parameter.node),
+        (None, Some(service)) => names(keys::SERVICE)
+            .chain(of_piece_with_numbers(&service.node))
+            .any(|key| key == last),
+        (None, None) => {
+            let path = key.split('.');
+            let node = path
+                .clone()
+                .try_fold(root, |node, key| Some(&node.entry(key)?.node));
+            last == "copies"
+                || node.is_some_and(has_number)
+                || entries(root, "client").any(|kind| {
+                    let mut copies = copies(&kind.node).iter();
+                    copies.any(|copy| copy.entry(last).is_some_and(|own| has_number(&own.node)))
+                })
+        }
+    }
+}
+
+fn of_piece_with_numbers(node: &Node) -> impl Iterator<Item = &'static str> + use<> {
+    let piece = node.entry("use").and_then(|used| used.node.text());
+    let wanted = piece.and_then(Piece::named).into_iter();
+    let wanted = wanted.flat_map(|piece| piece.parameters);
+    wanted
+        .filter(|wanted| wanted.one_of.is_empty())
+        .map(|wanted| wanted.key.name)
+}
+
+fn entries<'a>(root: &'a Node, table: &str) -> impl Iterator<Item = &'a Entry> + use<'a> {
+    let table = root.entry(table).and_then(|entry| entry.node.table());
+    table.into_iter().flat_map(|table| &table.entries)
+}
+
+fn parameter<'a>(root: &'a Node, name: &str) -> Option<&'a Entry> {
+    entries(root, "parameter").find(|entry| entry.key == name)
+}
+
+/// `--fencing`: the entry says then which key it means.
+fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
+    let stores: Vec<&Entry> = entries(root, "service")
+        .filter(|service| keys_of_service(service).contains(&"fencing"))
+        .collect();
+    entry.key = match (parameter(root, "fencing"), &stores[..]) {
+        (Some(_), _) => "fencing".into(),
+        (None, [store]) => format!("{}.fencing", store.key),
+        (None, []) => {
+            return Err(SpecError::at(
+                &entry.key_place,
+                "this model has no fencing rule",
+                "nothing to set",
+            )
+            .note(
+                "a model in the long form has one if it has a parameter `fencing`, or uses \
+                         `library/store`",
+            ));
+        }
+        (None, _) => {
+            let names = stores.iter().map(|store| format!("{}.fencing", store.key));
+            let title = "this model has more than one fencing rule";
+            let error = SpecError::at(&entry.key_place, title, "of which service?");
+            let names = listed(names, "or");
+            return Err(error.help([format!("set {names}")]));
+        }
+    };
+    if entry.node.text() == Some("writes") {
+        entry.node.value = Value::Text("on".into());
+    }
+    Ok(())
+}
+
+/// The keys of a service that can be set: all but where its code comes from.
+fn keys_of_service(service: &Entry) -> Vec<&'static str> {
+    names(keys::SERVICE)
+        .chain(of_piece(&service.node))
+        .collect()
+}
+
+fn of_piece(node: &Node) -> impl Iterator<Item = &'static str> + use<> {
+    let piece = node.entry("use").and_then(|used| used.node.text());
+    let keys = keys::of_piece(piece.and_then(Piece::named));
+    keys.into_iter().map(|key| key.name)
+}
+
+fn has_key(root: &Node, service: &str, key: &str) -> bool {
+    let mut services = entries(root, "service");
+    let service = services.find(|known| known.key == service);
+    service.is_some_and(|service| keys_of_service(service).contains(&key))
+}
+
+/// A parameter keeps its list of words, and stays a number, or yes or no.
+fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), SpecError> {
+    let parameters = root.table_mut().and_then(|root| root.get_mut("parameter"));
+    let table = parameters.and_then(Node::table_mut);
+    let Some(parameter) = table.and_then(|table| table.get_mut(name)) else {
+        return Ok(());
+    };
+    entry.node.value = of_same_kind(parameter, name, &entry)?;
+    match parameter.table_mut() {
+        Some(choice) if entry.node.table().is_none() => choice.put(Entry {
+            key: "value".into(),
+            ..entry
+        }),
+        _ => *parameter = entry.node,
+    }
+    Ok(())
+}
+
+/// The new value of a parameter that has had this one.
+fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecError> {
+    let is_argument = entry.key_place.is_argument();
+    let allowed = match (&known.value, &entry.node.value) {
+        // Reports say it so.
+        (Value::Flag(_), Value::Text(word)) if is_argument && word == "yes" => {
+            return Ok(Value::Flag(true));
+        }
+        (Value::Flag(_), Value::Text(word)) if is_argument && word == "no" => {
+            return Ok(Value::Flag(false));
+        }
+        (Value::Flag(_), Value::Flag(_)) => "",
+        (Value::Flag(_), _) if is_argument => "`yes` or `no`",
+        (Value::Flag(_), _) => "`true` or `false`",
+        _ if known.whole().is_some() && entry.node.whole().is_none() => "a whole number",
+        _ => "",
+    };
+    if allowed.is_empty() {
+        return Ok(entry.node.value.clone());
+    }
+    let field = Field {
+        path: name.to_string(),
+        node: &entry.node,
+    };
+    Err(field.must_be(allowed))
+}
+
+/// Puts the value into the table at this path, which is made if it is not there.
+fn put(root: &mut Node, path: &[&str], key: &str, entry: &Entry) -> Result<(), SpecError> {
+    let mut node = root;
+    for (depth, name) in path.iter().enumerate() {
+        let Some(table) = node.table_mut() else {
+            return Err(no_table(&path[..depth], key, entry));
+        };
+        if table.get(name).is_none() {
+            table.put(Entry {
+                key: (*name).to_string(),
+                key_place: entry.key_place.clone(),
+                node: Node {
+                    value: Value::Table(Table::default()),
+                    place: entry.key_place.clone(),
+                },
+            });
+        }
+        match table.get_mut(name) {
+            Some(inner) => node = inner,
+            None => return Ok(()),
+        }
+    }
+    match node.table_mut() {
+        Some(table) => {
+            table.put(Entry {
+                key: key.to_string(),
+                ..entry.clone()
+            });
+            Ok(())
+        }
+        None => Err(no_table(path, key, entry)),
+    }
+}
+
+fn no_table(path: &[&str], key: &str, entry: &Entry) -> SpecError {
+    let path = path.join(".");
+    let title = format!("`{path}` is one value here and has no {}", quoted(key));
+    let help = if path.ends_with("pauses") {
+        let both = if entry.key_place.is_argument() {
+            format!("set both at once: --set '{path}={{count=1,length=14}}'")
+        } else {
+            format!("set both at once: \"{path}\" = {{ count = 1, length = 14 }}")
+        };
+        Some(both)
+    } else {
+        None
+    };
+    SpecError::at(&entry.key_place, title, "only a table has it").help(help)
+}
+
+/// Every client and kind of client, and the keys of each that can be set.
+fn client_names(root: &Node) -> Vec<(String, Vec<String>)> {
+    let mut clients = Vec::new();
+    for kind in entries(root, "client") {
+        let keys = names(keys::CLIENT).chain(of_piece(&kind.node));
+        let keys: Vec<String> = keys.map(ToString::to_string).collect();
+        clients.push((kind.key.clone(), keys));
+        for copy in copies(&kind.node) {
+            let own = copy.table().map_or(&[][..], |table| &table.entries);
+            let keys = own.iter().map(|entry| entry.key.clone());
+            let keys: Vec<String> = keys.filter(|key| key != "name").collect();
+            clients.extend(name_of(copy).map(|name| (name.to_string(), keys)));
+        }
+    }
+    clients
+}
+
+fn copies(kind: &Node) -> &[Node] {
+    let copies = kind.entry("copies").and_then(|entry| entry.node.list());
+    copies.unwrap_or_default()
+}
+
+fn name_of(copy: &Node) -> Option<&str> {
+    match copy.entry("name") {
+        Some(name) => name.node.text(),
+        None => copy.text(),
+    }
+}
+
+/// `client.A.length`, `client.worker.copies`, `client.*.pace`.
+fn put_client(root: &mut Node, who: &str, key: &str, entry: &Entry) -> Result<(), SpecError> {
+    let known = client_names(root);
+    let has =
+        |name: &str, keys: &[String]| (who == "*" || who == name) && keys.iter().any(|k| k == key);
+    if !known.iter().any(|(name, keys)| has(name, keys)) {
+        return Err(no_client(&known, who, key, entry));
+    }
+    let clients = root.table_mut().and_then(|root| root.get_mut("client"));
+    let kinds = clients.and_then(Node::table_mut);
+    for kind in kinds.into_iter().flat_map(|table| &mut table.entries) {
+        let name = kind.key.clone();
+        if known
+            .iter()
+            .any(|(known, keys)| *known == name && has(known, keys))
+        {
+            put(&mut kind.node, &[], key, entry)?;
+        }
+        let copies = kind
+            .node
+            .table_mut()
+            .and_then(|kind| kind.get_mut("copies"));
+        for copy in copies.and_then(Node::list_mut).into_iter().flatten() {
+            let is_meant = who == "*" || name_of(copy) == Some(who);
+            if is_meant && copy.entry(key).is_some() && key != "name" {
+                put(copy, &[], key, entry)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn no_client(known: &[(String, Vec<String>)], who: &str, key: &str, entry: &Entry) -> SpecError {
+    let names = || known.iter().map(|(name, _)| name.as_str());
+    let of_who = known.iter().filter(|(name, _)| who == "*" || name == who);
+    let keys: Vec<&str> = of_who
+        .flat_map(|(_, keys)| keys.iter().map(String::as_str))
+        .collect();
+    if who != "*" && !names().any(|name| name == who) {
+        let title = format!("there is no client {}", quoted(who));
+        let label = format!("the clients are {}", listed(names(), "and"));
+        return SpecError::at(&entry.key_place, title, label)
+            .help(did_you_mean(who, names()))
+            .help(["`client.*` stands for all of them"]);
+    }
+    let title = format!("client {} has no key {}", quoted(who), quoted(key));
+    let label = if keys.is_empty() {
+        "it has no parameters of its own; its kind has".to_string()
+    } else {
+        format!("it has {}", listed(&keys, "and"))
+    };
+    SpecError::at(&entry.key_place, title, label).help(did_you_mean(key, keys))
+}
+
+fn unknown(root: &Node, entry: &Entry) -> SpecError {
+    let settable = settable(root);
+    let names = |table| entries(root, table).map(|entry| entry.key.as_str());
+    let (services, clients): (Vec<_>, Vec<_>) =
+        (names("service").collect(), names("client").collect());
+    let of_faults = faults::all(&services, &clients);
+    let title = format!("this model has no key {} to set", quoted(&entry.key));
+    let end = format!(".{}", entry.key);
+    let all = || settable.iter().chain(&of_faults);
+    let full: Vec<&String> = all().filter(|full| full.ends_with(&end)).collect();
+    let help = did_you_mean(&entry.key, all()).or_else(|| {
+        let meant = listed(&full, "or");
+        (!full.is_empty()).then(|| format!("did you mean {meant}?"))
+    });
+    SpecError::at(&entry.key_place, title, "unknown key")
+        .note(format!("the keys are {}", listed(&settable, "and")))
+        .note(format!(
+            "of what can go wrong they are {}; of one name only, for example `adversary.{}.crash`",
+            listed(faults::all(&[], &[]), "and"),
+            clients.first().unwrap_or(&"NAME")
+        ))
+        .help(help)
+}

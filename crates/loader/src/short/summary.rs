@@ -1,0 +1,112 @@
+//! A short form in one line.
+
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::Bound;
+
+use super::bounds::often;
+use super::shape::{Arrival, ClientSetup, Expiry, Pauses, Reach, Short};
+use crate::fencing::Fencing;
+
+/// Everything about a short form that changes verdicts, in one line.
+pub(crate) fn line(short: &Short) -> String {
+    let mut parts = vec![
+        servers(short),
+        clients(short),
+        format!("fencing {}", short.fencing.name()),
+        pauses(short.pauses),
+        "instant network".to_string(),
+    ];
+    parts.extend(
+        short
+            .seeded_fault
+            .map(|fault| format!("seeded fault {}", fault.name)),
+    );
+    parts.join("; ")
+}
+
+fn servers(short: &Short) -> String {
+    let lock = &short.lock;
+    let servers = match lock.servers {
+        1 => "1 lock server".to_string(),
+        servers => format!("{servers} lock servers, quorum {}", lock.servers / 2 + 1),
+    };
+    let lease = match lock.expiry {
+        Expiry::Clock => format!("leases of {}", ticks(lock.ttl)),
+        Expiry::Never => "leases that never expire".to_string(),
+    };
+    let reach = match lock.reach {
+        Reach::All => "",
+        Reach::Any => ", any of them reached in an attempt",
+    };
+    format!("{servers}{reach}; {lease}")
+}
+
+/// Clients that differ in nothing but their name are named together.
+fn clients(short: &Short) -> String {
+    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+    for client in &short.clients {
+        let does = client_line(client, short.fencing);
+        match groups.iter_mut().find(|(other, _)| *other == does) {
+            Some((_, names)) => names.push(client.name.clone()),
+            None => groups.push((does, vec![client.name.clone()])),
+        }
+    }
+    let described = groups
+        .into_iter()
+        .map(|(does, names)| match names.as_slice() {
+            [name] => format!("client {name}: {does}"),
+            names => format!("clients {}, each: {does}", names.join(", ")),
+        });
+    described.collect::<Vec<_>>().join("; ")
+}
+
+fn client_line(client: &ClientSetup, fencing: Fencing) -> String {
+    let steps: Vec<_> = client.program.iter().map(|step| step.name()).collect();
+    let rounds = times(client.rounds, "for ever", "round");
+    let attempts = match client.attempts {
+        None => String::new(),
+        bound => format!(", {}", times(bound, "", "attempt a round")),
+    };
+    let arrives = match client.arrives {
+        Arrival::Any => String::new(),
+        Arrival::At(tick) => format!(", arriving at {tick}"),
+    };
+    let pausable = if client.pausable {
+        ""
+    } else {
+        ", never paused"
+    };
+    let asks = if fencing == Fencing::Ask {
+        " (write in two steps)"
+    } else {
+        ""
+    };
+    format!(
+        "{}{asks}, {rounds}{attempts}{arrives}{pausable}",
+        steps.join(" ")
+    )
+}
+
+fn times(bound: Bound, unbounded: &str, what: &str) -> String {
+    match bound {
+        None => unbounded.to_string(),
+        Some(1) => format!("1 {what}"),
+        Some(most) => format!("up to {}", often(most, what)),
+    }
+}
+
+pub(crate) fn pauses(pauses: Pauses) -> String {
+    match (pauses.count, pauses.length) {
+        (Some(0), _) => "no pauses".to_string(),
+        (None, None) => "pauses of any number and length".to_string(),
+        (None, Some(length)) => format!("any number of pauses of up to {}", ticks(length)),
+        (Some(1), None) => "1 pause of any length".to_string(),
+        (Some(1), Some(length)) => format!("1 pause of up to {}", ticks(length)),
+        (Some(count), None) => format!("up to {count} pauses of any length"),
+        (Some(count), Some(length)) => format!("up to {count} pauses of up to {}", ticks(length)),
+    }
+}
+
+fn ticks(ticks: u16) -> String {
+    counted(ticks, "tick")
+}

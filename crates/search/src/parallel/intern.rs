@@ -1,0 +1,152 @@
+//! Words that many states have in common: each stands here once, and has a number.
+
+use super::huge_pages::Pages;
+use crate::Limit;
+
+/// A list of different words.
+#[derive(Debug, Default)]
+pub(super) struct Words {
+    words: Vec<u64>,
+    /// One more than the numbers of words, by their hash; zero where there is none.
+    table: Pages,
+    /// How many places the table has: a power of two, or none.
+    places: usize,
+}
+
+const LEAST: usize = 1 << 8;
+
+impl Words {
+    /// How many words there are.
+    pub(super) fn len(&self) -> usize {
+        self.words.len()
+    }
+
+    /// A word by its number.
+    #[inline]
+    pub(super) fn get(&self, number: u32) -> u64 {
+        self.words[number as usize]
+    }
+
+    /// The number of a word.
+    #[inline]
+    pub(super) fn find(&self, word: u64) -> Option<u32> {
+        self.look(word).ok()
+    }
+
+    /// The number of a word, or the place where it would be found.
+    #[inline]
+    fn look(&self, word: u64) -> Result<u32, usize> {
+        if self.places == 0 {
+            return Err(0);
+        }
+        let mut at = hash(word) & (self.places - 1);
+        loop {
+            match self.at(at) {
+                0 => return Err(at),
+                number if self.words[number as usize - 1] == word => return Ok(number - 1),
+                _ => at = (at + 1) & (self.places - 1),
+            }
+        }
+    }
+
+    /// Looks where a word would be found, so that it is at hand; what it sees means nothing.
+    #[inline]
+    pub(super) fn touch(&self, word: u64) -> u32 {
+        self.at(hash(word) & self.places.saturating_sub(1))
+    }
+
+    #[inline]
+    fn at(&self, place: usize) -> u32 {
+        let bytes = self.table.get(4 * place..);
+        bytes
+            .and_then(<[u8]>::first_chunk)
+            .map_or(0, |bytes| u32::from_le_bytes(*bytes))
+    }
+
+    /// The number of a word, which is added if it is new. `claim` asks for the memory that it takes.
+    #[inline]
+    pub(super) fn number(
+        &mut self,
+        word: u64,
+        claim: impl FnOnce(usize) -> Result<(), Limit>,
+    ) -> Result<u32, Limit> {
+        match self.look(word) {
+            Ok(number) => Ok(number),
+            Err(place) => self.add(word, place, claim),
+        }
+    }
+
+    #[cold]
+    fn add(
+        &mut self,
+        word: u64,
+        place: usize,
+        claim: impl FnOnce(usize) -> Result<(), Limit>,
+    ) -> Result<u32, Limit> {
+        let mut place = place;
+        if 4 * (self.words.len() + 1) > 3 * self.places {
+            self.grow(claim)?;
+            place = self.look(word).err().unwrap_or(place);
+        }
+        let number = u32::try_from(self.words.len())
+            .ok()
+            .filter(|number| *number < u32::MAX)
+            .ok_or(Limit::States(self.words.len()))?;
+        self.words.push(word);
+        self.write(place, number + 1);
+        Ok(number)
+    }
+
+    fn grow(&mut self, claim: impl FnOnce(usize) -> Result<(), Limit>) -> Result<(), Limit> {
+        let places = (2 * self.places).max(LEAST);
+        let more = places - self.places;
+        claim(4 * more + 6 * more)?; // Three quarters of the places will have a word of eight bytes.
+        self.table = Pages::zeroed(4 * places)?;
+        self.places = places;
+        let room = places * 3 / 4 - self.words.len();
+        let reserved = self.words.try_reserve_exact(room);
+        reserved.map_err(|_| Limit::NoMemory)?;
+        for (number, word) in (1..).zip(0..self.words.len()) {
+            let place = self.look_for_room(self.words[word]);
+            self.write(place, number);
+        }
+        Ok(())
+    }
+
+    fn look_for_room(&self, word: u64) -> usize {
+        let mut at = hash(word) & (self.places - 1);
+        while self.at(at) != 0 {
+            at = (at + 1) & (self.places - 1);
+        }
+        at
+    }
+
+    fn write(&mut self, place: usize, number: u32) {
+        self.table[4 * place..][..4].copy_from_slice(&number.to_le_bytes());
+    }
+}
+
+#[inline]
+#[allow(clippy::cast_possible_truncation, reason = "any bits will do")]
+fn hash(word: u64) -> usize {
+    let product = u128::from(word ^ 0x2545_F491_4F6C_DD1D) * 0x9E37_79B9_7F4A_7C15;
+    (product as u64 ^ (product >> 64) as u64) as usize
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_word_has_one_number() {
+        let mut words = Words::default();
+        for turn in 0..2 {
+            for word in 0..3_000_u64 {
+                let number = words.number(word << 40 | word, |_| Ok(())).unwrap();
+                assert_eq!((number, turn < 2), (u32::try_from(word).unwrap(), true));
+                assert_eq!(words.get(number), word << 40 | word);
+            }
+        }
+        assert_eq!((words.len(), words.find(1)), (3_000, None));
+    }
+}

@@ -1,0 +1,408 @@
+//! The fast search: packed states, many workers, one program for a thread, a machine or several.
+//!
+//! It knows slots and groups, and nothing else ([`fencepost_semantics::next_state`]). `flow` is the search itself, a
+//! loop in a timely dataflow. States are packed (`pack`), travel so, and are kept in a `store`, each on
+//! one worker, which takes them in the order of their cost (`moment`, `line`). `expand` works out
+//! successors (`successors`) from what was `learned`, as `plan` says; states that are alike stay together
+//! (`likeness`). Numbers that only count by their order are renamed (`names`), and `symmetry` explores one
+//! state for all that differ only in who is who. When the space is explored, `paths` works out the
+//! cheapest counterexamples, and `loops` looks for infinite executions; both ask a `guide` where states
+//! lead, who reads it in the `graph` that was noted on the way, or works it out once more.
+
+mod budget;
+pub mod cluster;
+mod compact_set;
+mod cross_check;
+mod cycles;
+mod dataflow;
+mod expand;
+mod gather;
+mod graph;
+mod huge_pages;
+mod intern;
+mod job;
+mod locality;
+mod normalise;
+mod order;
+mod pack;
+mod paged_table;
+mod paths;
+mod plan;
+mod queue;
+mod space;
+mod store;
+mod stored_successors;
+mod successors;
+mod symmetry;
+#[cfg(test)]
+mod tests;
+mod timestamp;
+mod transition_cache;
+mod unpacked;
+mod zeno;
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+
+use timely::communication::allocator::AllocatorBuilder;
+use timely::{CommunicationConfig, WorkerConfig};
+
+use self::budget::Budget;
+use self::cross_check::CrossCheck;
+pub use self::cross_check::cross_checked;
+use self::cycles::{Endings, Endless, Family};
+use self::dataflow::{Baton, Begin, Share, Summary};
+use self::expand::Expander;
+use self::job::Job;
+use self::locality::Likeness;
+use self::normalise::Names;
+use self::pack::Packing;
+use self::plan::Plan;
+use self::space::Space;
+use self::store::Store;
+pub use super::reductions::Reductions;
+use super::result::{Property, PropertySet, SearchResult};
+use super::sequential::{Cost, guarded};
+use fencepost_semantics::next_state::{AcceptanceCondition, NextState};
+
+use super::{Cause, Failure, Limit, Limits, threads};
+
+/// The fast search on one machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ParallelSearch {
+    /// How many threads search, at least one.
+    pub threads: usize,
+    /// Which states are explored for others.
+    pub reductions: Reductions,
+}
+
+impl Default for ParallelSearch {
+    fn default() -> ParallelSearch {
+        ParallelSearch {
+            threads: 1,
+            reductions: Reductions::ALL,
+        }
+    }
+}
+
+impl ParallelSearch {
+    /// Explores every state, or as many as the limits allow.
+    ///
+    /// # Errors
+    /// If the rules panic, contradict themselves, or do what is an error of the model; the error has the
+    /// choices that led to it.
+    pub fn explore(
+        &self,
+        rules: &Arc<dyn NextState>,
+        limits: &Limits,
+    ) -> Result<SearchResult, Failure> {
+        self.search(rules, limits, Endings::Settled)
+    }
+
+    /// As [`ParallelSearch::explore`], but of infinite executions it finds out only whether there may be any.
+    ///
+    /// # Errors
+    /// As [`ParallelSearch::explore`].
+    pub fn rule_out(
+        &self,
+        rules: &Arc<dyn NextState>,
+        limits: &Limits,
+    ) -> Result<SearchResult, Failure> {
+        self.search(rules, limits, Endings::RuledOut)
+    }
+
+    fn search(
+        &self,
+        rules: &Arc<dyn NextState>,
+        limits: &Limits,
+        endings: Endings,
+    ) -> Result<SearchResult, Failure> {
+        let threads = self.threads.max(1);
+        let job = Job::new(rules, limits, self.reductions, threads, Arc::default())?;
+        threads::check(threads)?;
+        let (stores, summaries) = job.run_in_relay()?;
+        job.answer(stores, summaries, threads, endings)
+    }
+}
+
+impl Job {
+    fn new(
+        rules: &Arc<dyn NextState>,
+        limits: &Limits,
+        reductions: Reductions,
+        threads: usize,
+        is_alone: Arc<AtomicBool>,
+    ) -> Result<Arc<Job>, Failure> {
+        let prepare = || Job::prepare(rules, limits, reductions, threads, is_alone);
+        let prepared = guarded(prepare, Vec::new);
+        prepared.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
+    }
+
+    fn prepare(
+        rules: &Arc<dyn NextState>,
+        limits: &Limits,
+        reductions: Reductions,
+        threads: usize,
+        is_alone: Arc<AtomicBool>,
+    ) -> Result<Arc<Job>, Failure> {
+        let packing = Packing::new(rules);
+        let names = Names::of(&**rules);
+        let wrong = |misfit: pack::Misfit| Failure::new(Cause::World, misfit.to_string());
+        let mut initial = vec![0; packing.words()];
+        packing
+            .pack(&rules.initial(), &mut initial)
+            .map_err(wrong)?;
+        let (slot, violable) = match rules.violated() {
+            Some((slot, violable)) => (Some(slot), violable),
+            None => (None, Vec::new()),
+        };
+        let uses_facts = rules.loops().iter().any(AcceptanceCondition::needs_facts);
+        let mut job = Job {
+            threads,
+            plan: Arc::new(Plan::new(&**rules, &packing, &names)),
+            likeness: Likeness::new(&**rules, &packing),
+            violated: slot.and_then(|slot| packing.field(slot)),
+            violable,
+            uses_facts,
+            merges_clients: reductions.clients && symmetry::merges_clients(&**rules),
+            rules: Arc::clone(rules),
+            packing: Arc::new(packing),
+            names: Arc::new(names),
+            reductions,
+            budget: Arc::new(Budget::new(limits)),
+            real_initial: initial.clone(),
+            initial,
+            is_alone,
+            cross_check: CrossCheck::for_this_thread(),
+        };
+        let mut representative = job.initial.clone();
+        let found = job.expander().represent(&mut representative);
+        found.map_err(wrong)?;
+        job.initial = representative;
+        Ok(Arc::new(job))
+    }
+
+    fn expander(&self) -> Expander {
+        Expander::new(self, self.reductions)
+    }
+
+    /// Lets one worker begin, and all threads go on when there is enough to do for them. The answer is what
+    /// each worker keeps, and what they all have to tell.
+    fn run_in_relay(self: &Arc<Job>) -> Result<(Vec<Store>, Vec<Summary>), Failure> {
+        let first = match self.threads {
+            1 => Begin::Together,
+            _ => Begin::Alone,
+        };
+        let mut told = Vec::new();
+        let mut shares = self.run_here(vec![first])?;
+        if let Some(first) = shares.pop_if(|first| first.waiting.is_some())
+            && let Some(waiting) = first.waiting
+        {
+            told.push(Summary {
+                states: 0, // Who goes on counts them again.
+                ..first.summary
+            });
+            let baton = Arc::new(Baton::new(first.store, waiting, &self.budget));
+            shares = self.run_here(vec![Begin::With(baton); self.threads])?;
+        }
+        let shares = shares.into_iter().map(|share| (share.store, share.summary));
+        let (stores, summaries): (_, Vec<_>) = shares.unzip();
+        told.extend(summaries);
+        Ok((stores, told))
+    }
+
+    /// Lets workers search in this process, each with its beginning.
+    fn run_here(self: &Arc<Job>, begins: Vec<Begin>) -> Result<Vec<Share>, Failure> {
+        let threads = begins.len();
+        let communication = match threads {
+            1 => CommunicationConfig::Thread,
+            threads => CommunicationConfig::Process(threads),
+        };
+        let (builders, _) = communication
+            .try_build()
+            .map_err(|_| threads::refused(threads))?;
+        self.run(builders, begins, |_, share| Some(share))
+    }
+
+    /// Lets workers search, and do with what each has found as they are told.
+    fn run<T: Send + 'static>(
+        self: &Arc<Job>,
+        builders: Vec<AllocatorBuilder>,
+        begins: Vec<Begin>,
+        then: impl Fn(&mut timely::worker::Worker, Share) -> Option<T> + Send + Sync + 'static,
+    ) -> Result<Vec<T>, Failure> {
+        let job = Arc::clone(self);
+        let begins = Mutex::new(begins);
+        let work = move |worker: &mut timely::worker::Worker| {
+            let _scope = job.budget.deadline().enter();
+            let begin = begins.lock().ok().and_then(|mut begins| begins.pop());
+            let whole = |worker: &mut _| {
+                let share = dataflow::explore(worker, &job, begin.unwrap_or_default())?;
+                then(worker, share)
+            };
+            let result = guarded(|| whole(worker), Vec::new);
+            if result.is_err() {
+                // The others would wait for this worker, and it for its own dataflow.
+                job.is_alone.store(true, Ordering::Relaxed);
+                dataflow::give_up(worker);
+            }
+            result
+        };
+        let nothing = Box::new(());
+        let guards =
+            timely::execute::execute_from(builders, nothing, WorkerConfig::default(), work)
+                .map_err(|_| threads::refused(self.threads))?;
+        let lost = || Failure::new(Cause::Lost, "another process was lost during the search");
+        let died = |message| Failure::new(Cause::Start, format!("a worker died: {message}"));
+        let results = guards.join().into_iter();
+        let results = results.map(|result| match result {
+            Ok(Ok(result)) => Ok(result),
+            Ok(Err(panicked)) => Err(died(panicked.message)),
+            Err(_) => Err(died("it did not say why".to_string())),
+        });
+        let results: Vec<_> = results.collect::<Result<_, _>>()?;
+        results.into_iter().map(|r| r.ok_or_else(lost)).collect()
+    }
+
+    /// The outcome of a search in which each worker found what its summary says.
+    fn answer(
+        self: &Arc<Job>,
+        stores: Vec<Store>,
+        summaries: Vec<Summary>,
+        threads: usize,
+        endings: Endings,
+    ) -> Result<SearchResult, Failure> {
+        let conclude = || self.conclude(stores, &summaries, threads, endings);
+        let answered = guarded(conclude, Vec::new);
+        answered.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
+    }
+
+    fn conclude(
+        self: &Arc<Job>,
+        stores: Vec<Store>,
+        summaries: &[Summary],
+        threads: usize,
+        endings: Endings,
+    ) -> Result<SearchResult, Failure> {
+        let count = |of: fn(&Summary) -> u64| -> usize {
+            usize::try_from(summaries.iter().map(of).sum::<u64>()).unwrap_or(usize::MAX)
+        };
+        let states = count(|summary| summary.states);
+        let limit = summaries.iter().find_map(|summary| summary.cut_off);
+        let mut found = SearchResult {
+            asked: self.rules.asked(),
+            states,
+            transitions: count(|summary| summary.transitions),
+            depth: summaries
+                .iter()
+                .map(|summary| summary.depth as usize)
+                .max()
+                .unwrap_or(0),
+            cut_off: limit.or_else(|| self.budget.too_many(states)),
+            violations: BTreeMap::new(),
+            cheapest: true,
+            reduced: self.reductions != Reductions::NONE,
+            open: PropertySet::EMPTY,
+            time: self.budget.elapsed(),
+        };
+        match Space::new(self, stores) {
+            Some(space) => {
+                let deadline = self.budget.deadline().with_grace();
+                let rebuilt = deadline.run(|| {
+                    paths::to_trouble(&space, summaries, threads).map_or(Ok(()), Err)?;
+                    self.look_for_violations(&space, summaries, threads, &mut found)?;
+                    self.look_for_loops(&space, threads, endings, &mut found)
+                });
+                match rebuilt {
+                    Ok(result) => result?,
+                    Err(limit) => found.cut_off = Some(limit),
+                }
+            }
+            None => found.cut_off = Some(Limit::States(states)),
+        }
+        found.cheapest = found.cut_off.is_none();
+        found.time = self.budget.elapsed();
+        Ok(found)
+    }
+
+    fn look_for_violations(
+        &self,
+        space: &Space,
+        summaries: &[Summary],
+        threads: usize,
+        found: &mut SearchResult,
+    ) -> Result<(), Failure> {
+        let first = first(summaries, self.violable.len());
+        if self.budget.is_over().is_some() {
+            // The grace period may not suffice for all of them, so the shortest go first.
+            let mut goals: Vec<_> = first.clone().into_iter().collect();
+            goals.sort_by_key(|(_, cost)| cost.steps);
+            for goal in goals {
+                let path = paths::to_violations(space, &BTreeMap::from([goal]), threads);
+                found.violations.extend(path);
+            }
+        } else if !first.is_empty() {
+            found.violations = paths::to_violations(space, &first, threads);
+        }
+        let mut violated = first.keys().map(|bit| self.violable[*bit]);
+        match violated.find(|property| !found.violations.contains_key(property)) {
+            Some(property) if found.cut_off.is_none() => self.lost(property),
+            _ => Ok(()),
+        }
+    }
+
+    /// Finds the best lasso of each liveness property, with one family of loops per thread.
+    fn look_for_loops(
+        &self,
+        space: &Space,
+        threads: usize,
+        endings: Endings,
+        found: &mut SearchResult,
+    ) -> Result<(), Failure> {
+        let threads = threads.max(1);
+        let mut families = Family::all(self.rules.loops());
+        let mut lassos = Vec::new();
+        while !families.is_empty() && found.cut_off.is_none() {
+            let batch: Vec<_> = families.drain(..threads.min(families.len())).collect();
+            let results = threads::each(&batch, |family| family.find(space, threads, endings));
+            for (property, result) in batch.iter().map(Family::property).zip(results) {
+                match result {
+                    Ok(Endless::None) => {}
+                    Ok(Endless::Found(lasso)) => lassos.push((property, lasso)),
+                    Ok(Endless::Lost) if !self.merges_clients => self.lost(property)?,
+                    Ok(Endless::Open | Endless::Lost) => found.open.insert(property),
+                    Err(limit) => found.cut_off = Some(limit),
+                }
+            }
+            families.retain(|family| !found.open.contains(family.property()));
+        }
+        lassos.retain(|(property, _)| !found.open.contains(*property));
+        lassos.sort();
+        for (property, lasso) in lassos {
+            found.violations.entry(property).or_insert(lasso.into());
+        }
+        Ok(())
+    }
+
+    /// A violation without a counterexample is an internal error, unless the search is void anyway.
+    fn lost(&self, property: Property) -> Result<(), Failure> {
+        if self.rules.doubts() != 0 {
+            return Ok(());
+        }
+        let name = property.name();
+        let message = format!("`{name}` is violated, but its counterexample could not be rebuilt");
+        Err(Failure::new(Cause::World, message))
+    }
+}
+
+/// The cost of the cheapest violation of each property that has one, by the bit of the property.
+fn first(summaries: &[Summary], properties: usize) -> BTreeMap<usize, Cost> {
+    let of = |bit: usize| {
+        let costs = summaries
+            .iter()
+            .filter_map(|summary| summary.first.get(bit).copied().flatten());
+        costs.min().map(|cost| (bit, cost))
+    };
+    (0..properties).filter_map(of).collect()
+}

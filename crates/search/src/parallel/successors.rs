@@ -1,0 +1,618 @@
+//! From one packed state to its successors, by what was learned.
+//!
+//! Debug builds compare the result with the uncached rules for the states that [`CrossCheck`] selects.
+
+use std::sync::Arc;
+
+use fencepost_semantics::next_state::{NextState, TransitionLabel};
+
+use super::Job;
+use super::cross_check::CrossCheck;
+use super::normalise::{MOST, Names, NewNames, Number, Ranks};
+use super::pack::{Field, Misfit, Packing, narrow};
+use super::plan::{Bundle, Dense, Due, Need, Plan};
+use super::transition_cache::{Learned, Moves, kind_in, names_in, rest};
+use super::unpacked::Whole;
+
+/// Works out the transitions of one state after another, without a single allocation once it is warm.
+#[derive(Debug)]
+pub(super) struct Successors {
+    rules: Arc<dyn NextState>,
+    packing: Arc<Packing>,
+    names: Arc<Names>,
+    plan: Arc<Plan>,
+    whole: Whole,
+    /// Whether the rules have to be asked, and were told the state.
+    is_laid_out: bool,
+    learned: Learned,
+    /// For each of [`Plan::ticks`] that has one, a table: one more than the bits after it, or zero.
+    dense: Vec<Vec<u32>>,
+    /// For each of [`Plan::dues`] that has one, a table: 1 if it is not due, 2 if it is, or zero.
+    due: Vec<Vec<u8>>,
+    /// The bits of what the last transition has violated.
+    violated: Vec<u64>,
+    kinds: Vec<TransitionLabel>,
+    /// Where the transitions lead, one behind another.
+    next: Vec<u64>,
+    before: Vec<u64>,
+    key: Vec<u64>,
+    /// For each slot that keeps a number alive, the bit of this number.
+    alive: Vec<Alive>,
+    /// These bits after the tick, and before it.
+    bits: Vec<(u64, u64)>,
+    packed: Vec<u64>,
+    moves: Vec<u64>,
+    cross_check: CrossCheck,
+}
+
+/// That a number is there: one bit, of several words.
+#[derive(Clone, Copy, Debug, Default)]
+struct Alive {
+    word: usize,
+    bit: u64,
+}
+
+impl Alive {
+    #[inline]
+    fn of(number: Number) -> Alive {
+        let class = u32::from(number.class);
+        Alive {
+            word: usize::from(number.class / 4),
+            bit: 1 << (u32::from(number.number % MOST) + u32::from(MOST) * (class % 4)),
+        }
+    }
+}
+
+/// How many transitions of a bundle can be cached.
+const MOST_MOVES: usize = u16::MAX as usize;
+
+impl Successors {
+    pub(super) fn new(job: &Job) -> Successors {
+        let (packing, plan) = (&job.packing, &job.plan);
+        let words = packing.words();
+        let table = |dense: Option<Dense>| dense.map_or(0, Dense::places);
+        let violated = job.rules.violated().map(|(slot, _)| slot);
+        Successors {
+            whole: Whole::new(&job.rules, packing, &job.names),
+            is_laid_out: false,
+            learned: Learned::new(words + plan.outside_words, Arc::clone(&job.budget)),
+            dense: plan
+                .ticks
+                .iter()
+                .map(|tick| vec![0; table(tick.dense)])
+                .collect(),
+            due: plan
+                .dues
+                .iter()
+                .map(|due| vec![0; table(due.dense)])
+                .collect(),
+            violated: packing.mask(violated.as_slice()),
+            kinds: Vec::new(),
+            next: Vec::new(),
+            before: vec![0; words],
+            key: vec![0; words + plan.outside_words],
+            alive: vec![Alive::default(); plan.keepers.len()],
+            bits: vec![(0, 0); plan.outside_words],
+            packed: vec![0; words],
+            moves: Vec::new(),
+            cross_check: job.cross_check,
+            rules: Arc::clone(&job.rules),
+            names: Arc::clone(&job.names),
+            packing: Arc::clone(packing),
+            plan: Arc::clone(plan),
+        }
+    }
+
+    /// What the transitions of the opened state are.
+    #[inline]
+    pub(super) fn kinds(&self) -> &[TransitionLabel] {
+        &self.kinds
+    }
+
+    /// Where the transitions lead, one behind another.
+    #[inline]
+    pub(super) fn next(&mut self) -> &mut [u64] {
+        &mut self.next
+    }
+
+    /// Where one of the transitions leads.
+    #[inline]
+    pub(super) fn state(&self, choice: usize) -> &[u64] {
+        let words = self.before.len();
+        &self.next[choice * words..][..words]
+    }
+
+    /// Works out the transitions from a packed state.
+    #[inline]
+    pub(super) fn open(&mut self, state: &[u64]) -> Result<(), Misfit> {
+        match state.len() {
+            1 => self.open_words::<1>(state),
+            2 => self.open_words::<2>(state),
+            3 => self.open_words::<3>(state),
+            4 => self.open_words::<4>(state),
+            5 => self.open_words::<5>(state),
+            6 => self.open_words::<6>(state),
+            8 => self.open_words::<8>(state),
+            _ => self.open_words::<0>(state),
+        }
+    }
+
+    /// As [`Successors::open`], for states of so many words; 0 stands for any number of them.
+    fn open_words<const N: usize>(&mut self, state: &[u64]) -> Result<(), Misfit> {
+        self.kinds.clear();
+        self.next.clear();
+        self.is_laid_out = false;
+        let words = if N == 0 { state.len() } else { N };
+        let state = &state[..words];
+        for ((before, state), violated) in self.before.iter_mut().zip(state).zip(&self.violated) {
+            *before = state & !violated;
+        }
+        if !self.note_numbers() {
+            return self.by_the_rules(state);
+        }
+        let plan = Arc::clone(&self.plan);
+        for run in &plan.runs {
+            let number = run.selector.map_or(0, |field| field.of(&self.before));
+            let Some(bundles) = run.by_number.get(usize::from(number)) else {
+                continue;
+            };
+            for number in bundles {
+                let bundle = &plan.bundles[usize::from(*number)];
+                let has = |need: &Need| self.before[need.word] & need.mask == need.bits;
+                if !bundle.needs.iter().all(has) {
+                    continue;
+                }
+                let Some(moves) = self.moves_of::<N>(*number, bundle)? else {
+                    return self.by_the_rules(state);
+                };
+                self.apply::<N>(moves, bundle);
+            }
+        }
+        if self.can_tick::<N>(&plan) {
+            self.tick::<N>(&plan)?;
+        }
+        debug_assert!(
+            !self.cross_check.selects_next() || self.agrees(state),
+            "what was learned is not what the rules say"
+        );
+        Ok(())
+    }
+
+    /// Notes which numbers of each class there are. The answer is whether they can be told apart.
+    #[inline]
+    fn note_numbers(&mut self) -> bool {
+        let mut fit = true;
+        for (alive, named) in self.alive.iter_mut().zip(&self.plan.keepers) {
+            *alive = match named.coding.number(named.field.of(&self.before)) {
+                Some(number) => {
+                    fit &= number.number < MOST;
+                    Alive::of(number)
+                }
+                None => Alive::default(),
+            };
+        }
+        fit
+    }
+
+    /// The moves of a bundle in the opened state; `None` if there are too many to cache.
+    #[inline]
+    fn moves_of<const N: usize>(
+        &mut self,
+        number: u16,
+        bundle: &Bundle,
+    ) -> Result<Option<Moves>, Misfit> {
+        let words = if N == 0 { self.before.len() } else { N };
+        let key = &mut self.key;
+        let seen = self.before.iter().zip(&bundle.mask);
+        for (key, (before, mask)) in key[..words].iter_mut().zip(seen) {
+            *key = before & mask;
+        }
+        key[words..].fill(0);
+        for keeper in &bundle.outside {
+            let alive = self.alive[usize::from(*keeper)];
+            key[words + alive.word] |= alive.bit;
+        }
+        match self.learned.find(number, key) {
+            Some(moves) => Ok(Some(moves)),
+            None => self.learn(number, bundle),
+        }
+    }
+
+    /// Adds the transitions of these moves.
+    #[inline]
+    fn apply<const N: usize>(&mut self, moves: Moves, bundle: &Bundle) {
+        let words = if N == 0 { self.before.len() } else { N };
+        let stride = 2 * words + 1;
+        let range = moves.range(stride);
+        let before = &self.before[..words];
+        for step in self.learned.moves()[range].chunks_exact(stride) {
+            let (kept, flipped) = (&step[..words], &step[words..2 * words]);
+            let rest = step[2 * words];
+            let first = self.next.len();
+            let changed = before.iter().zip(kept).zip(flipped);
+            self.next
+                .extend(changed.map(|((before, kept), flipped)| before & kept ^ flipped));
+            self.kinds.push(kind_in(rest));
+            let names = names_in(rest);
+            if names != 0 {
+                let names = self.learned.names(names, self.names.classes);
+                rename(&mut self.next[first..], bundle, names, &self.plan.lists);
+            }
+        }
+    }
+
+    #[cold]
+    fn learn(&mut self, number: u16, bundle: &Bundle) -> Result<Option<Moves>, Misfit> {
+        self.lay_out();
+        let mut moves = std::mem::take(&mut self.moves);
+        moves.clear();
+        let mut count = 0;
+        for group in &bundle.groups {
+            count += self.learn_group((*group).into(), bundle, &mut moves)?;
+        }
+        if count > MOST_MOVES {
+            return Ok(None);
+        }
+        let found = self.learned.insert(number, &self.key, count, &moves);
+        self.moves = moves;
+        Ok(found)
+    }
+
+    /// Writes down the moves of a group. The answer is how many there are.
+    fn learn_group(
+        &mut self,
+        group: usize,
+        bundle: &Bundle,
+        moves: &mut Vec<u64>,
+    ) -> Result<usize, Misfit> {
+        if !self.whole.is_possible(group) {
+            return Ok(0);
+        }
+        let count = self.whole.fire(group)?;
+        let words = self.before.len();
+        let first = moves.len();
+        for number in 0..count {
+            let kind = self.whole.kind(number);
+            let ranks = self.whole.take(number, &mut self.packed)?;
+            let names = new_names(ranks, &self.names, &self.before, &self.plan);
+            let names = match names {
+                None => 0,
+                Some(names) => self
+                    .learned
+                    .number_of(names)
+                    .ok_or_else(|| Misfit::Model("there are too many names".to_string()))?,
+            };
+            let at = moves.len();
+            moves.resize(at + 2 * words, 0);
+            moves.push(rest(kind, names));
+            self.note_change(group, bundle, number, &mut moves[at..at + 2 * words])?;
+        }
+        self.tell_apart(group, bundle, &mut moves[first..])?;
+        Ok(count)
+    }
+
+    /// Writes down which bits a transition keeps, and which it flips then. Where a slot is written that
+    /// was not looked at, its bits are neither for now.
+    fn note_change(
+        &mut self,
+        group: usize,
+        bundle: &Bundle,
+        number: usize,
+        change: &mut [u64],
+    ) -> Result<(), Misfit> {
+        let words = self.before.len();
+        let (kept, flipped) = change.split_at_mut(words);
+        let known = &self.rules.groups()[group];
+        let after = self.whole.after(number);
+        for field in self.packing.fields() {
+            let (word, mask) = (usize::from(field.word), field.mask());
+            let slot = usize::from(field.slot);
+            let is_seen = bundle.mask[word] & mask != 0;
+            let is_written = known.writes.contains(&field.slot);
+            let is_violated = self.violated[word] & mask != 0;
+            if !is_written && !is_violated && after[slot] != self.whole.state[slot] {
+                return Err(Misfit::Group(known.label.clone()));
+            }
+            if is_seen || is_violated {
+                kept[word] |= mask;
+                flipped[word] |= (self.packed[word] ^ self.before[word]) & mask;
+            } else if !is_written {
+                kept[word] |= mask;
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds out of slots that are written without a look at them whether they are kept or set: the
+    /// group is fired once more, with other numbers there. What is set is not kept, and flipped from zero.
+    fn tell_apart(
+        &mut self,
+        group: usize,
+        bundle: &Bundle,
+        moves: &mut [u64],
+    ) -> Result<(), Misfit> {
+        let known = &self.rules.groups()[group];
+        let is_unseen = |slot: &&u16| {
+            self.packing.field(**slot).is_some_and(|field| {
+                let bits =
+                    bundle.mask[usize::from(field.word)] | self.violated[usize::from(field.word)];
+                bits & field.mask() == 0
+            })
+        };
+        let unseen: Vec<u16> = known.writes.iter().filter(is_unseen).copied().collect();
+        if unseen.is_empty() || moves.is_empty() {
+            return Ok(());
+        }
+        let words = self.before.len();
+        let stride = 2 * words + 1;
+        let number_of =
+            |whole: &Whole, number: usize, slot: u16| whole.after(number)[usize::from(slot)];
+        let once: Vec<u16> = self.whole.state.clone();
+        let first: Vec<Vec<u16>> = (0..moves.len() / stride)
+            .map(|number| {
+                let after = unseen
+                    .iter()
+                    .map(|slot| number_of(&self.whole, number, *slot));
+                after.collect()
+            })
+            .collect();
+        self.whole.alter(&unseen);
+        let count = self.whole.fire(group)?;
+        let dishonest = || Misfit::Group(known.label.clone());
+        if count != first.len() {
+            return Err(dishonest());
+        }
+        for (number, step) in moves.chunks_exact_mut(stride).enumerate() {
+            let (kept, flipped) = step.split_at_mut(words);
+            for (slot, once_after) in unseen.iter().zip(&first[number]) {
+                let at = usize::from(*slot);
+                let again_after = number_of(&self.whole, number, *slot);
+                let Some(field) = self.packing.field(*slot) else {
+                    continue;
+                };
+                let word = usize::from(field.word);
+                if *once_after == again_after {
+                    flipped[word] |= u64::from(again_after) << field.behind;
+                } else if *once_after == once[at] && again_after == self.whole.state[at] {
+                    kept[word] |= field.mask();
+                } else {
+                    return Err(dishonest());
+                }
+            }
+        }
+        self.is_laid_out = false;
+        self.lay_out();
+        Ok(())
+    }
+
+    #[inline]
+    fn can_tick<const N: usize>(&mut self, plan: &Plan) -> bool {
+        !(0..plan.dues.len()).any(|number| self.is_due::<N>(plan, number))
+    }
+
+    /// Whether any of these [`NextState::dues`] is due in a packed state.
+    pub(super) fn is_any_due(&mut self, plan: &Plan, dues: &[usize], state: &[u64]) -> bool {
+        self.is_laid_out = false;
+        self.before.copy_from_slice(state);
+        dues.iter().any(|number| self.is_due::<0>(plan, *number))
+    }
+
+    #[inline]
+    fn is_due<const N: usize>(&mut self, plan: &Plan, number: usize) -> bool {
+        let words = if N == 0 { self.before.len() } else { N };
+        let due = &plan.dues[number];
+        let Some(dense) = due.dense else {
+            return self.find_due(plan, number, due);
+        };
+        let place = dense.place(&self.before[..words]);
+        if self.due[number][place] == 0 {
+            self.due[number][place] = 1 + u8::from(self.ask_due(number));
+        }
+        self.due[number][place] == 2
+    }
+
+    fn find_due(&mut self, plan: &Plan, number: usize, due: &Due) -> bool {
+        let words = self.before.len();
+        for at in 0..words {
+            self.key[at] = self.before[at] & due.mask[at];
+        }
+        self.key[words..].fill(0);
+        let name = narrow(plan.bundles.len() + number);
+        if let Some(moves) = self.learned.find(name, &self.key) {
+            return moves.count != 0;
+        }
+        let is_due = self.ask_due(number);
+        // What it stands for is only counted, and has no words.
+        self.learned.insert(name, &self.key, is_due.into(), &[]);
+        is_due
+    }
+
+    #[cold]
+    fn ask_due(&mut self, due: usize) -> bool {
+        self.lay_out();
+        match self.rules.dues() {
+            [] => !self.whole.can_tick(),
+            _ => self.rules.is_due(due, &self.whole.state),
+        }
+    }
+
+    fn tick<const N: usize>(&mut self, plan: &Plan) -> Result<(), Misfit> {
+        let words = if N == 0 { self.before.len() } else { N };
+        let first = self.next.len();
+        for at in 0..words {
+            self.next.push(self.before[at] & !plan.timed[at]);
+        }
+        for number in 0..plan.ticks.len() {
+            match plan.ticks[number].dense {
+                Some(dense) => {
+                    let place = dense.place(&self.before[..words]);
+                    let mut after = self.dense[number][place];
+                    if after == 0 {
+                        after = self.learn_dense(plan, number, place)?;
+                    }
+                    self.next[first + dense.word] |= u64::from(after - 1) << dense.behind;
+                }
+                None => self.tick_some::<N>(plan, number, first)?,
+            }
+        }
+        self.kinds.push(self.rules.tick_kind());
+        for list in &plan.timed_lists {
+            sort(&mut self.next[first..], list);
+        }
+        if plan.tick_renames {
+            self.rename_after_tick(first)?;
+        }
+        Ok(())
+    }
+
+    #[cold]
+    fn learn_dense(&mut self, plan: &Plan, number: usize, place: usize) -> Result<u32, Misfit> {
+        self.pack_tick(plan, number)?;
+        let tick = &plan.ticks[number];
+        let Some(dense) = tick.dense else {
+            return Ok(1);
+        };
+        // It has no more bits than there are tables for.
+        let after = 1 + u32::try_from(dense.place(&self.packed)).unwrap_or(0);
+        self.dense[number][place] = after;
+        Ok(after)
+    }
+
+    /// Lets time pass for parts of a state of which there is no table.
+    fn tick_some<const N: usize>(
+        &mut self,
+        plan: &Plan,
+        number: usize,
+        first: usize,
+    ) -> Result<(), Misfit> {
+        let words = self.before.len();
+        let tick = &plan.ticks[number];
+        for at in 0..words {
+            self.key[at] = self.before[at] & tick.mask[at];
+        }
+        self.key[words..].fill(0);
+        let name = narrow(plan.bundles.len() + plan.dues.len() + number);
+        let moves = match self.learned.find(name, &self.key) {
+            Some(moves) => moves,
+            None => {
+                self.pack_tick(plan, number)?;
+                let after = self.packed.iter().zip(&tick.mask);
+                let after: Vec<u64> = after.map(|(after, mask)| after & mask).collect();
+                let found = self.learned.insert(name, &self.key, 1, &after);
+                found.ok_or_else(|| Misfit::Model("there is too much to remember".to_string()))?
+            }
+        };
+        let set = &self.learned.moves()[moves.range(words)];
+        for (next, set) in self.next[first..].iter_mut().zip(set) {
+            *next |= set;
+        }
+        Ok(())
+    }
+
+    /// Packs what becomes of the opened state when time passes for some of its parts.
+    fn pack_tick(&mut self, plan: &Plan, number: usize) -> Result<(), Misfit> {
+        self.lay_out();
+        let tick = &plan.ticks[number];
+        let next = self.whole.tick(&tick.parts);
+        self.packing.pack(next, &mut self.packed)?;
+        let rest = self.packed.iter().zip(&self.before).zip(&tick.mask);
+        if rest
+            .into_iter()
+            .any(|((after, before), mask)| (after ^ before) & !mask != 0)
+        {
+            let part = &self.rules.parts()[usize::from(tick.parts[0])];
+            return Err(Misfit::Group(part.label.clone()));
+        }
+        Ok(())
+    }
+
+    /// Renames what has to be renamed after the tick: numbers may have died.
+    fn rename_after_tick(&mut self, first: usize) -> Result<(), Misfit> {
+        self.bits.fill((0, 0));
+        let mut fit = true;
+        for (named, before) in self.plan.keepers.iter().zip(&self.alive) {
+            self.bits[before.word].1 |= before.bit;
+            if let Some(number) = named.coding.number(named.field.of(&self.next[first..])) {
+                fit &= number.number < MOST;
+                let after = Alive::of(number);
+                self.bits[after.word].0 |= after.bit;
+            }
+        }
+        // States are renamed. So if none has died, all stays as it is.
+        if fit && self.bits.iter().all(|(after, before)| after == before) {
+            return Ok(());
+        }
+        let mut state = Vec::new();
+        self.packing.unpack(&self.next[first..], &mut state);
+        self.names.rename(&mut state, &mut Ranks::new());
+        self.packing.pack(&state, &mut self.next[first..])
+    }
+
+    fn lay_out(&mut self) {
+        if !self.is_laid_out {
+            self.whole.open(&self.before);
+            self.is_laid_out = true;
+        }
+    }
+
+    /// The transitions by the rules alone.
+    fn by_the_rules(&mut self, state: &[u64]) -> Result<(), Misfit> {
+        let (kinds, all) = (&mut self.kinds, &mut self.next);
+        kinds.clear();
+        all.clear();
+        self.whole.all(state, &mut self.packed, |kind, next| {
+            kinds.push(kind);
+            all.extend_from_slice(next);
+        })
+    }
+
+    /// Whether the rules say the same.
+    fn agrees(&mut self, state: &[u64]) -> bool {
+        let mut choice = 0;
+        let mut agree = true;
+        let (kinds, all) = (&self.kinds, &self.next);
+        let words = self.before.len();
+        let told = self.whole.all(state, &mut self.packed, |kind, next| {
+            agree &= kinds.get(choice) == Some(&kind);
+            agree &= all.get(choice * words..(choice + 1) * words) == Some(next);
+            choice += 1;
+        });
+        agree && told.is_ok() && choice == kinds.len()
+    }
+}
+
+/// What the numbers of each class become, if any of those that there were becomes another.
+fn new_names(ranks: &Ranks, known: &Names, before: &[u64], plan: &Plan) -> Option<Vec<NewNames>> {
+    let names: Vec<_> = ranks
+        .iter()
+        .enumerate()
+        .map(|(class, numbers)| NewNames::among(numbers, known.lowest(class)))
+        .collect();
+    let numbers = plan.keepers.iter();
+    let mut numbers = numbers.filter_map(|named| named.coding.number(named.field.of(before)));
+    let stays = numbers
+        .all(|Number { class, number }| names[usize::from(class)].get(number) == Some(number));
+    (!stays).then_some(names)
+}
+
+/// Renames the numbers that stand outside of what a bundle looks at.
+fn rename(state: &mut [u64], bundle: &Bundle, names: &[NewNames], lists: &[Vec<Field>]) {
+    for named in &bundle.renamed {
+        if let Some(Number { class, number }) = named.coding.number(named.field.of(state)) {
+            let new = names[usize::from(class)].get(number % MOST);
+            let value = new.map(|number| named.coding.value(Number { class, number }));
+            named.field.put(value.unwrap_or(0), state);
+        }
+    }
+    lists.iter().for_each(|list| sort(state, list));
+}
+
+/// Sorts a list.
+fn sort(state: &mut [u64], list: &[Field]) {
+    let values = list.iter().map(|field| field.of(state));
+    let mut values: smallvec::SmallVec<[u16; 8]> = values.collect();
+    values.sort_unstable();
+    for (field, value) in list.iter().zip(values) {
+        field.put(value, state);
+    }
+}

@@ -1,0 +1,907 @@
+//! The search against a naive walk over the same rules, for small random programs.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use fencepost_semantics::next_state::{
+    AcceptanceCondition, Group, Owner, Slot, SlotSet, SlotType, Slots, TickPart, TransitionLabel,
+};
+use fencepost_test_support::effort::scale;
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::{DiGraph, NodeIndex};
+
+use super::*;
+use crate::result::{Property, PropertySet};
+use crate::sequential;
+
+/// What a client does at one place of its program, with one server.
+#[derive(Clone, Debug)]
+struct Line {
+    guard: Guard,
+    effects: Vec<Effect>,
+    to: u16,
+    faults: u8,
+    marks: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Guard {
+    Always,
+    Word(u16),
+    Free,
+    Mine,
+    Newer,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Effect {
+    /// The word of the world becomes this.
+    Word(u16),
+    /// The server is the client's.
+    Take,
+    Free,
+    /// The server has a number that is higher than all others.
+    Raise,
+    /// The client has the server's number.
+    Copy,
+    /// What the world knows of the newest number.
+    Note,
+    Forget,
+    Join,
+    /// If the client's number is lower than the one of the server, a property is violated.
+    Judge(u16),
+    /// The plain slot of the client is written without a look at it, sometimes.
+    Write(u16),
+}
+
+/// A random program of some clients and servers.
+#[derive(Debug)]
+struct Random {
+    clients: u16,
+    servers: u16,
+    slots: Vec<Slot>,
+    groups: Vec<Group>,
+    /// For each group the client, the server, and the line.
+    does: Vec<(u16, u16, Line)>,
+    parts: Vec<TickPart>,
+    tick_reads: SlotSet,
+    dues: Vec<SlotSet>,
+    loops: Vec<AcceptanceCondition>,
+    like_clients: Vec<Vec<u8>>,
+    like_servers: Vec<u8>,
+    derived: Vec<u16>,
+    fails: bool,
+}
+
+const WORD: u16 = 0;
+const MEMBERS: u16 = 1;
+const NEWEST: u16 = 2;
+const VIOLATED: u16 = 3;
+const HOLDERS: u16 = 4;
+const FIRST: u16 = 5;
+/// By how many the numbers of servers and clients are moved.
+const MOVED: [u16; 2] = [1, 2];
+const FRESH: u16 = 9;
+const PLACES: u16 = 4;
+/// Larger programs are left out.
+const MOST_STATES: usize = 3_000;
+
+struct Dice(u64);
+
+impl Dice {
+    fn roll(&mut self) -> u64 {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        self.0.wrapping_mul(0x2545_F491_4F6C_DD1D) >> 33
+    }
+
+    fn below(&mut self, sides: u16) -> u16 {
+        u16::try_from(self.roll() % u64::from(sides)).unwrap()
+    }
+
+    fn happens(&mut self, percent: u16) -> bool {
+        self.below(100) < percent
+    }
+}
+
+impl Random {
+    fn server(&self, server: u16) -> u16 {
+        FIRST + 3 * server
+    }
+
+    fn client(&self, client: u16) -> u16 {
+        FIRST + 3 * self.servers + 5 * client
+    }
+
+    fn new(seed: u64) -> Random {
+        let mut dice = Dice(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1);
+        (0..5).for_each(|_| _ = dice.below(7));
+        let (clients, servers) = (1 + dice.below(3), 1 + dice.below(2));
+        let mut random = Random {
+            clients,
+            servers,
+            slots: Vec::new(),
+            groups: Vec::new(),
+            does: Vec::new(),
+            parts: Vec::new(),
+            tick_reads: Vec::new(),
+            dues: Vec::new(),
+            loops: Vec::new(),
+            like_clients: Vec::new(),
+            like_servers: Vec::new(),
+            derived: vec![HOLDERS],
+            fails: dice.happens(5),
+        };
+        random.add_slots();
+        // So that states have one word, a few, and many.
+        for slot in random
+            .slots
+            .iter_mut()
+            .filter(|slot| slot.meaning == SlotType::Plain)
+            .skip(2)
+        {
+            slot.most |= [0, 255, u16::MAX][usize::try_from(seed % 3).unwrap()];
+        }
+        let lines: Vec<Vec<Line>> = (0..PLACES)
+            .map(|_| (0..1 + dice.below(2)).map(|_| line(&mut dice)).collect())
+            .collect();
+        for client in 0..clients {
+            for (place, lines) in (0..).zip(&lines) {
+                for line in lines {
+                    (0..servers).for_each(|server| random.add(client, server, place, line));
+                }
+            }
+        }
+        if clients > 1 {
+            random
+                .like_clients
+                .push((0..u8::try_from(clients).unwrap()).collect());
+        }
+        random.like_servers.push(0);
+        if dice.happens(50) {
+            random.dues = (0..clients)
+                .map(|client| vec![random.client(client), random.client(client) + 1])
+                .collect();
+        }
+        random.add_loop(&mut dice);
+        random
+    }
+
+    fn add_slots(&mut self) {
+        let mut add = |name: String, most, owner, meaning| {
+            self.slots.push(Slot {
+                name,
+                most,
+                owner,
+                meaning,
+            });
+        };
+        add("word".into(), 2, Owner::World, SlotType::Plain);
+        add("members".into(), 7, Owner::World, SlotType::Clients);
+        add(
+            "newest".into(),
+            FRESH + 1,
+            Owner::World,
+            SlotType::WeakRank(3, 1),
+        );
+        add("violated".into(), 3, Owner::World, SlotType::Plain);
+        add("holders".into(), 9, Owner::World, SlotType::Plain);
+        for server in 0..u8::try_from(self.servers).unwrap() {
+            let owner = Owner::Server(0, server);
+            add(
+                format!("server[{server}].owner"),
+                3,
+                owner,
+                SlotType::Client(1),
+            );
+            add(format!("server[{server}].left"), 2, owner, SlotType::Plain);
+            add(
+                format!("server[{server}].number"),
+                FRESH + 1,
+                owner,
+                SlotType::Rank(3, MOVED[0]),
+            );
+        }
+        for client in 0..u8::try_from(self.clients).unwrap() {
+            let owner = Owner::Client(client);
+            add(
+                format!("{client}.place"),
+                PLACES - 1,
+                owner,
+                SlotType::Plain,
+            );
+            add(format!("{client}.acted"), 1, owner, SlotType::Plain);
+            add(format!("{client}.left"), 1, owner, SlotType::Plain);
+            add(
+                format!("{client}.number"),
+                FRESH + 2,
+                owner,
+                SlotType::Rank(3, MOVED[1]),
+            );
+            add(format!("{client}.plain"), 2, owner, SlotType::Plain);
+        }
+        for server in 0..self.servers {
+            self.parts.push(TickPart {
+                label: format!("server {server}"),
+                slots: vec![self.server(server), self.server(server) + 1],
+            });
+        }
+        for client in 0..self.clients {
+            let at = self.client(client);
+            self.parts.push(TickPart {
+                label: format!("client {client}"),
+                slots: vec![at + 1],
+            });
+            self.tick_reads.extend([at, at + 1]);
+        }
+    }
+
+    fn add(&mut self, client: u16, server: u16, place: u16, line: &Line) {
+        let (c, s) = (self.client(client), self.server(server));
+        let mut reads = BTreeSet::from([c, c + 1]);
+        let mut writes = BTreeSet::from([c, c + 1, VIOLATED, HOLDERS]);
+        match line.guard {
+            Guard::Always => {}
+            Guard::Word(_) => _ = reads.insert(WORD),
+            Guard::Free | Guard::Mine => _ = reads.insert(s),
+            Guard::Newer => reads.extend([c + 3, s + 2]),
+        }
+        for effect in &line.effects {
+            match effect {
+                Effect::Word(_) => _ = writes.insert(WORD),
+                Effect::Take | Effect::Free => writes.extend([s, s + 1]),
+                Effect::Raise => _ = writes.insert(s + 2),
+                Effect::Copy => {
+                    reads.insert(s + 2);
+                    writes.insert(c + 3);
+                }
+                Effect::Note => {
+                    reads.insert(s + 2);
+                    writes.insert(NEWEST);
+                }
+                Effect::Forget => _ = writes.insert(c + 3),
+                Effect::Join => {
+                    reads.insert(MEMBERS);
+                    writes.insert(MEMBERS);
+                }
+                Effect::Judge(_) => reads.extend([c + 3, s + 2]),
+                Effect::Write(_) => {
+                    reads.insert(WORD);
+                    writes.insert(c + 4);
+                }
+            }
+        }
+        self.groups.push(Group {
+            label: format!("{client} at {place} with {server}"),
+            reads: reads.into_iter().collect(),
+            writes: writes.into_iter().collect(),
+            needs: [(c, place), (c + 1, 0)][..1 + usize::from(place % 2)].to_vec(),
+        });
+        self.does.push((client, server, line.clone()));
+    }
+
+    fn add_loop(&mut self, dice: &mut Dice) {
+        let each = (0..dice.below(3)).map(|_| 1 << dice.below(4)).collect();
+        let (with, without) = match dice.below(4) {
+            0 => (1, 0),
+            1 => (0, 1),
+            _ => (0, 0),
+        };
+        let fair = (0..dice.below(2))
+            .map(|_| (1 << dice.below(4), 1 << dice.below(2)))
+            .collect();
+        self.loops.push(AcceptanceCondition {
+            property: Property::StuckLock,
+            with,
+            without,
+            never: 1 << dice.below(6),
+            each,
+            fair,
+        });
+    }
+}
+
+fn line(dice: &mut Dice) -> Line {
+    let guard = match dice.below(8) {
+        0 => Guard::Word(dice.below(3)),
+        1 | 2 => Guard::Free,
+        3 => Guard::Mine,
+        4 => Guard::Newer,
+        _ => Guard::Always,
+    };
+    let effects = (0..dice.below(4)).map(|_| match dice.below(10) {
+        0 => Effect::Word(dice.below(3)),
+        1 => Effect::Take,
+        2 => Effect::Free,
+        3 => Effect::Raise,
+        4 | 5 => Effect::Copy,
+        6 => Effect::Note,
+        7 => [Effect::Forget, Effect::Join][usize::from(dice.below(2))],
+        8 => Effect::Judge(1 + dice.below(2)),
+        _ => Effect::Write(dice.below(3)),
+    });
+    Line {
+        effects: effects.collect(),
+        guard,
+        to: dice.below(PLACES),
+        faults: dice.happens(20).into(),
+        marks: 1 << dice.below(6),
+    }
+}
+
+impl NextState for Random {
+    fn slots(&self) -> &[Slot] {
+        &self.slots
+    }
+    fn groups(&self) -> &[Group] {
+        &self.groups
+    }
+    fn parts(&self) -> &[TickPart] {
+        &self.parts
+    }
+    fn tick_reads(&self) -> &SlotSet {
+        &self.tick_reads
+    }
+    fn initial(&self) -> Vec<u16> {
+        let mut state = vec![0; self.slots.len()];
+        (0..self.servers).for_each(|server| state[usize::from(self.server(server)) + 2] = 1);
+        state
+    }
+    fn fire(
+        &self,
+        group: usize,
+        state: &Slots,
+        visit: &mut dyn FnMut(TransitionLabel, &Slots),
+    ) -> Result<(), String> {
+        let (client, server, line) = &self.does[group];
+        let (c, s) = (
+            usize::from(self.client(*client)),
+            usize::from(self.server(*server)),
+        );
+        let number = |value: u16, moved: u16| value.checked_sub(moved);
+        let newer = number(state[s + 2], MOVED[0]) > number(state[c + 3], MOVED[1]);
+        let possible = match line.guard {
+            Guard::Always => true,
+            Guard::Word(word) => state[usize::from(WORD)] == word,
+            Guard::Free => state[s] == 0,
+            Guard::Mine => state[s] == client + 1,
+            Guard::Newer => newer,
+        };
+        let mut needs = self.groups[group].needs.iter();
+        let fits = needs.all(|(slot, number)| state[usize::from(*slot)] == *number);
+        if !possible || !fits || state[c + 1] == 1 {
+            return Ok(());
+        }
+        let mut next = state.to_vec();
+        next[c] = line.to;
+        next[c + 1] = 1;
+        for effect in &line.effects {
+            match effect {
+                Effect::Word(word) => next[usize::from(WORD)] = *word,
+                Effect::Take => (next[s], next[s + 1]) = (client + 1, 2),
+                Effect::Free => (next[s], next[s + 1]) = (0, 0),
+                Effect::Raise => next[s + 2] = FRESH,
+                Effect::Copy => next[c + 3] = state[s + 2] + MOVED[1] - MOVED[0],
+                Effect::Note => next[usize::from(NEWEST)] = state[s + 2],
+                Effect::Forget => next[c + 3] = 0,
+                Effect::Join => next[usize::from(MEMBERS)] ^= 1 << client,
+                Effect::Judge(bit) if newer => next[usize::from(VIOLATED)] |= bit,
+                Effect::Judge(_) => {}
+                Effect::Write(number) => {
+                    if state[usize::from(WORD)] == 0 {
+                        next[c + 4] = *number;
+                    }
+                }
+            }
+        }
+        if self.fails && state[usize::from(WORD)] == 2 && matches!(line.guard, Guard::Word(_)) {
+            return Err("this is not done".into());
+        }
+        self.derive(&mut next);
+        let kind = TransitionLabel {
+            faults: line.faults,
+            marks: line.marks,
+        };
+        visit(kind, &next);
+        if line.effects.len() == 3 {
+            next[c] = (line.to + 1) % PLACES;
+            visit(kind, &next);
+        }
+        Ok(())
+    }
+    fn can_tick(&self, state: &Slots) -> bool {
+        !(0..self.clients).any(|client| {
+            let at = usize::from(self.client(client));
+            state[at] == 1 && state[at + 1] == 0
+        })
+    }
+    fn dues(&self) -> &[SlotSet] {
+        &self.dues
+    }
+    fn is_due(&self, due: usize, state: &Slots) -> bool {
+        let at = usize::from(self.client(u16::try_from(due).unwrap()));
+        state[at] == 1 && state[at + 1] == 0
+    }
+    fn tick(&self, part: usize, state: &mut Slots) {
+        let part = u16::try_from(part).unwrap();
+        match part.checked_sub(self.servers) {
+            Some(client) => state[usize::from(self.client(client)) + 1] = 0,
+            None => {
+                let at = usize::from(self.server(part));
+                state[at + 1] = state[at + 1].saturating_sub(1);
+                if state[at + 1] == 0 {
+                    state[at] = 0;
+                }
+            }
+        }
+        self.derive(state);
+    }
+    fn tick_kind(&self) -> TransitionLabel {
+        TransitionLabel {
+            faults: 0,
+            marks: 1 << 6,
+        }
+    }
+    fn violated(&self) -> Option<(u16, Vec<Property>)> {
+        Some((
+            VIOLATED,
+            vec![Property::TokenOrder, Property::StaleOverwrite],
+        ))
+    }
+    fn facts(&self, state: &Slots) -> u64 {
+        let members = u64::from(state[usize::from(MEMBERS)]);
+        u64::from(state[usize::from(WORD)] == 0) | u64::from(members == 0) << 1 | members << 2
+    }
+    fn loops(&self) -> &[AcceptanceCondition] {
+        &self.loops
+    }
+    fn like_clients(&self) -> &[Vec<u8>] {
+        &self.like_clients
+    }
+    fn like_servers(&self) -> &[u8] {
+        &self.like_servers
+    }
+    fn derived(&self) -> &[u16] {
+        &self.derived
+    }
+    fn derive(&self, state: &mut Slots) {
+        if self.derived.is_empty() {
+            return;
+        }
+        let taken =
+            (0..self.servers).filter(|server| state[usize::from(self.server(*server))] != 0);
+        state[usize::from(HOLDERS)] = u16::try_from(taken.count()).unwrap();
+    }
+    fn asked(&self) -> PropertySet {
+        PropertySet::EMPTY
+    }
+}
+
+/// The same rules, on whole states, as plainly as can be.
+struct Naive(Arc<dyn NextState>);
+
+impl Naive {
+    fn renamed(&self, state: &Slots) -> Vec<u16> {
+        let mut state = state.to_vec();
+        let mut numbers: BTreeMap<u8, BTreeSet<u16>> = BTreeMap::new();
+        for (value, slot) in state.iter().zip(self.0.slots()) {
+            if let SlotType::Rank(class, moved) = slot.meaning {
+                numbers
+                    .entry(class)
+                    .or_default()
+                    .extend(value.checked_sub(moved));
+            }
+        }
+        for (value, slot) in state.iter_mut().zip(self.0.slots()) {
+            let (SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved)) = slot.meaning
+            else {
+                continue;
+            };
+            if let Some(number) = value.checked_sub(moved) {
+                let known = &numbers[&class];
+                let rank = u16::try_from(known.range(..number).count()).unwrap();
+                *value = if known.contains(&number) {
+                    rank + moved
+                } else {
+                    0
+                };
+            }
+        }
+        state
+    }
+
+    fn successors(&self, state: &[u16]) -> Vec<(TransitionLabel, Vec<u16>)> {
+        let mut state = state.to_vec();
+        state[usize::from(VIOLATED)] = 0;
+        let mut all = Vec::new();
+        for group in 0..self.0.groups().len() {
+            let mut visit =
+                |kind: TransitionLabel, next: &Slots| all.push((kind, self.renamed(next)));
+            self.0.fire(group, &state, &mut visit).unwrap();
+        }
+        if self.0.can_tick(&state) {
+            let mut next = state.clone();
+            (0..self.0.parts().len()).for_each(|part| self.0.tick(part, &mut next));
+            all.push((self.0.tick_kind(), self.renamed(&next)));
+        }
+        all
+    }
+}
+
+impl fencepost_semantics::space::StateSpace for Naive {
+    type State = Vec<u16>;
+
+    fn initial(&self) -> Vec<u16> {
+        self.0.initial()
+    }
+    fn transitions(
+        &self,
+        state: &Vec<u16>,
+    ) -> Vec<fencepost_semantics::space::Transition<Vec<u16>>> {
+        self.successors(state).into_iter().map(Ok).collect()
+    }
+    fn violated(&self, _: &Vec<u16>) -> PropertySet {
+        PropertySet::EMPTY
+    }
+    fn facts(&self, state: &Vec<u16>) -> u64 {
+        self.0.facts(state)
+    }
+    fn loops(&self) -> Vec<AcceptanceCondition> {
+        self.0.loops().to_vec()
+    }
+    fn lagged(&self) -> Option<fencepost_language::program::ClassId> {
+        None
+    }
+}
+
+/// Whether there is a loop of this kind, by parts of the whole graph.
+fn has_loop(
+    naive: &Naive,
+    space: &sequential::Explored<Vec<u16>>,
+    wanted: &AcceptanceCondition,
+) -> bool {
+    let mut graph = DiGraph::<(), u32, usize>::default();
+    (0..space.len()).for_each(|_| _ = graph.add_node(()));
+    let may = |number: usize| {
+        let facts = naive.0.facts(space.state(number));
+        facts & wanted.with == wanted.with && facts & wanted.without == 0
+    };
+    for from in (0..space.len()).filter(|number| may(*number)) {
+        for (kind, next) in naive.successors(space.state(from)) {
+            let to = space.number(&next).unwrap();
+            if may(to) && kind.faults == 0 && kind.marks & wanted.never == 0 {
+                graph.add_edge(NodeIndex::new(from), NodeIndex::new(to), kind.marks);
+            }
+        }
+    }
+    kosaraju_scc(&graph).into_iter().any(|part| {
+        let inside: BTreeSet<_> = part.iter().copied().collect();
+        let edges = part.iter().flat_map(|from| graph.edges(*from));
+        let marks: Vec<u32> = edges
+            .filter(|edge| inside.contains(&petgraph::visit::EdgeRef::target(edge)))
+            .map(|edge| *edge.weight())
+            .collect();
+        let all = marks.iter().fold(0, |all, marks| all | marks);
+        let states = part
+            .iter()
+            .map(|state| naive.0.facts(space.state(state.index())));
+        let facts = states.fold(0, |all, facts| all | facts);
+        !marks.is_empty()
+            && wanted.each.iter().all(|each| all & each != 0)
+            && wanted
+                .fair
+                .iter()
+                .all(|(some, fact)| all & some != 0 || facts & fact != 0)
+    })
+}
+
+/// Follows choices from the initial state: the cost, and what is seen in the part from a position on.
+fn follow(naive: &Naive, choices: &[usize], from: usize) -> (Cost, Vec<u16>, Vec<u16>, u32, u64) {
+    let mut state = naive.0.initial();
+    let mut entry = state.clone();
+    let (mut cost, mut marks, mut facts) = (Cost::default(), 0, 0);
+    for (at, choice) in choices.iter().enumerate() {
+        if at == from {
+            entry.clone_from(&state);
+        }
+        let (kind, next) = naive.successors(&state).swap_remove(*choice);
+        if at >= from {
+            facts |= naive.0.facts(&state);
+            marks |= kind.marks;
+            assert_eq!(kind.faults, 0);
+        }
+        cost = expand::after(cost, kind);
+        state = next;
+    }
+    (cost, entry, state, marks, facts)
+}
+
+fn search(
+    rules: &Arc<dyn NextState>,
+    threads: usize,
+    reductions: Reductions,
+) -> Result<SearchResult, Failure> {
+    let swift = ParallelSearch {
+        threads,
+        reductions,
+    };
+    swift.explore(rules, &Limits::default())
+}
+
+/// Among states in which clients have changed places, or by name where those leave a property open.
+fn reduced(rules: &Arc<dyn NextState>, threads: usize) -> SearchResult {
+    let found = search(rules, threads, Reductions::ALL).unwrap();
+    if found.open.is_empty() {
+        return found;
+    }
+    let by_name = Reductions {
+        clients: false,
+        ..Reductions::ALL
+    };
+    search(rules, threads, by_name).unwrap()
+}
+
+fn check(seed: u64) -> usize {
+    let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
+    let naive = Naive(Arc::clone(&rules));
+    let enough = |extent: crate::Progress| {
+        (extent.states > MOST_STATES).then_some(Limit::States(MOST_STATES))
+    };
+    let explored = sequential::explore(&naive, enough);
+    if explored.as_ref().is_ok_and(|space| space.cut_off.is_some()) {
+        return 0; // The naive walk is too slow for it.
+    }
+    let Ok(space) = explored else {
+        let told: Vec<_> = [
+            (1, Reductions::NONE),
+            (2, Reductions::NONE),
+            (1, Reductions::ALL),
+        ]
+        .into_iter()
+        .map(|(threads, reductions)| search(&rules, threads, reductions).unwrap_err())
+        .collect();
+        assert!(
+            told.iter().all(|failure| failure.cause == Cause::Model),
+            "{told:?}"
+        );
+        assert!(
+            told.iter()
+                .all(|failure| failure.choices == told[0].choices),
+            "{told:?}"
+        );
+        return 0;
+    };
+    let mut known = HashMap::new();
+    for threads in [1, 2, 3] {
+        let found = search(&rules, threads, Reductions::NONE).unwrap();
+        assert_eq!(found.states, space.len(), "seed {seed}, {threads} threads");
+        assert_eq!(
+            found.transitions, space.transitions,
+            "seed {seed}, {threads} threads"
+        );
+        compare(&naive, &space, &rules, &found, seed);
+        for (property, choices) in &found.violations {
+            let known = known.entry(*property).or_insert_with(|| choices.clone());
+            assert_eq!(known, choices, "seed {seed}, {threads} threads");
+        }
+    }
+    let reduced = self::reduced(&rules, 1);
+    assert!(reduced.states <= space.len());
+    compare(&naive, &space, &rules, &reduced, seed);
+    for property in [Property::TokenOrder, Property::StaleOverwrite] {
+        assert_eq!(
+            known.get(&property),
+            reduced.violations.get(&property),
+            "seed {seed}"
+        );
+    }
+    let again = self::reduced(&rules, 2);
+    assert_eq!(
+        (again.states, again.transitions, again.violations),
+        (reduced.states, reduced.transitions, reduced.violations),
+        "seed {seed}"
+    );
+    space.len()
+}
+
+fn compare(
+    naive: &Naive,
+    space: &sequential::Explored<Vec<u16>>,
+    rules: &Arc<dyn NextState>,
+    found: &SearchResult,
+    seed: u64,
+) {
+    for (bit, property) in (0..).zip([Property::TokenOrder, Property::StaleOverwrite]) {
+        let violations = (0..space.len())
+            .filter(|number| space.state(*number)[usize::from(VIOLATED)] >> bit & 1 == 1);
+        let best = space.best(violations).map(|number| space.choices(number));
+        let told = found
+            .violations
+            .get(&property)
+            .map(|found| found.choices.clone());
+        assert_eq!(told, best, "seed {seed}, {property:?}");
+    }
+    let wanted = &rules.loops()[0];
+    let lasso = found.violations.get(&wanted.property);
+    assert_eq!(
+        lasso.is_some(),
+        has_loop(naive, space, wanted),
+        "seed {seed}, {wanted:?}"
+    );
+    if let Some(lasso) = lasso {
+        let from = lasso.loop_from.unwrap();
+        assert!(from < lasso.choices.len());
+        let (_, entry, end, marks, facts) = follow(naive, &lasso.choices, from);
+        assert_eq!(entry, end, "seed {seed}");
+        assert!(marks & wanted.never == 0, "seed {seed}");
+        assert!(
+            wanted.each.iter().all(|each| marks & each != 0),
+            "seed {seed}"
+        );
+        let mut fair = wanted.fair.iter();
+        assert!(
+            fair.all(|(some, fact)| marks & some != 0 || facts & fact != 0),
+            "seed {seed}"
+        );
+    }
+}
+
+#[test]
+fn random_programs_are_searched_as_the_naive_walk_does() {
+    let sizes: Vec<_> = (0..scale(12, 150)).map(check).collect();
+    let compared = sizes.iter().filter(|states| **states > 0).count();
+    assert!(3 * compared > sizes.len(), "{sizes:?}");
+    assert!(
+        sizes.iter().any(|states| *states > scale(10, 1_000)),
+        "{sizes:?}"
+    );
+}
+
+/// Random rules with several families of loops per property, one of them with a fact per client.
+fn with_many_loops(seed: u64) -> Random {
+    let mut random = Random::new(seed);
+    let mut dice = Dice(seed + 1);
+    (0..3).for_each(|_| random.add_loop(&mut dice));
+    let marks = 1 << dice.below(6);
+    let per_client = (0..random.clients).map(|client| AcceptanceCondition {
+        property: Property::WorkDone,
+        with: 0,
+        without: 0,
+        never: 1 << (seed % 6),
+        each: vec![1 << 6],
+        fair: vec![(marks, 4 << client)],
+    });
+    random.loops.extend(per_client);
+    random.loops[0].property = Property::BeliefWithoutEnd;
+    // Decision diagrams need rules without errors, derived slots or safety violations.
+    random.fails = false;
+    random.derived.clear();
+    for (_, _, line) in &mut random.does {
+        line.effects.retain(|it| !matches!(it, Effect::Judge(_)));
+    }
+    random
+}
+
+#[test]
+fn all_engines_agree_on_properties_with_several_loops() {
+    let limits = Limits {
+        states: Some(500),
+        ..Limits::default()
+    };
+    let mut verdicts = BTreeSet::new();
+    for seed in 0..100 {
+        let rules: Arc<dyn NextState> = Arc::new(with_many_loops(seed));
+        let naive = Naive(Arc::clone(&rules));
+        let plain = crate::reference::walk(&naive, PropertySet::EMPTY, &limits).unwrap();
+        if plain.cut_off.is_some() {
+            continue;
+        }
+        let violated: PropertySet = plain.violations.keys().copied().collect();
+        for found in [
+            search(&rules, 1, Reductions::NONE).unwrap(),
+            reduced(&rules, 2),
+        ] {
+            assert!(
+                found.violations.keys().eq(plain.violations.keys()),
+                "seed {seed}"
+            );
+            for (fast, plain) in found.violations.values().zip(plain.violations.values()) {
+                assert_eq!(fast.choices, plain.choices, "seed {seed}");
+                assert_eq!(fast.loop_from, plain.loop_from, "seed {seed}");
+            }
+        }
+        let symbolic = crate::symbolic::explore(&*rules, &Limits::default()).unwrap();
+        assert_eq!(symbolic.open, violated, "seed {seed}");
+        verdicts.extend(
+            rules
+                .loops()
+                .iter()
+                .map(|it| (it.property, violated.contains(it.property))),
+        );
+    }
+    assert_eq!(verdicts.len(), 6, "each property both holds and fails");
+}
+
+/// A port that is free, or was a moment ago.
+fn host() -> String {
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    listener.local_addr().unwrap().to_string()
+}
+
+/// What two processes find together, of which each has its own rules.
+fn together(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
+    let hosts = [host(), host()].join("\n");
+    let take_part = |process: usize| {
+        let cluster = cluster::Cluster::from_list(&hosts, process).unwrap();
+        let team = cluster.meet(2, &Limits::default(), &|_| {}).unwrap();
+        let search = |seed| {
+            let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
+            let swift = ParallelSearch {
+                threads: 2,
+                reductions: Reductions::NONE,
+            };
+            let found = swift.explore_together(&rules, &Limits::default(), &team);
+            found.transpose()
+        };
+        let found: Vec<_> = seeds.clone().map(search).collect();
+        team.finish((process == 0).then_some(0)).unwrap();
+        found
+    };
+    std::thread::scope(|scope| {
+        let other = scope.spawn(|| take_part(1));
+        let found = take_part(0);
+        assert!(other.join().unwrap().iter().all(Option::is_none));
+        found.into_iter().flatten().collect()
+    })
+}
+
+#[test]
+fn two_processes_find_what_one_finds() {
+    let alone = (0..12).map(|seed| {
+        let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
+        search(&rules, 1, Reductions::NONE)
+    });
+    let both = together(0..12);
+    assert_eq!(both.len(), 12);
+    for (one, two) in alone.zip(both) {
+        match (one, two) {
+            (Ok(one), Ok(two)) => assert_eq!(
+                (one.states, one.transitions, one.depth, one.violations),
+                (two.states, two.transitions, two.depth, two.violations)
+            ),
+            (one, two) => assert_eq!(
+                one.map_err(|failure| failure.choices).err(),
+                two.map_err(|failure| failure.choices).err()
+            ),
+        }
+    }
+}
+
+#[test]
+fn a_limit_cuts_off_and_says_so() {
+    let rules: Arc<dyn NextState> = Arc::new(Random::new(0));
+    for limits in [
+        Limits {
+            states: Some(100),
+            ..Limits::default()
+        },
+        Limits {
+            memory: Some(1),
+            ..Limits::default()
+        },
+        Limits {
+            time: Some(std::time::Duration::ZERO),
+            ..Limits::default()
+        },
+    ] {
+        for threads in [1, 2] {
+            let swift = ParallelSearch {
+                threads,
+                reductions: Reductions::NONE,
+            };
+            let found = swift.explore(&rules, &limits).unwrap();
+            assert!(found.cut_off.is_some() && !found.cheapest, "{limits:?}");
+        }
+    }
+}

@@ -1,0 +1,444 @@
+//! The plain search: every state in order of its cost, each stored whole and compared whole.
+//!
+//! The cost of a state is the fewest faults of any path to it, and among those the fewest
+//! transitions. Between paths of equal cost the one whose choices come first wins, choice by choice:
+//! an order that does not depend on how the space is walked, so every engine can find the same path.
+//! This search decides verdicts, and stays the naive twin that faster engines are held against.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::hash::Hash;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use fencepost_semantics::space::{StateSpace, Transition};
+use indexmap::IndexSet;
+use serde::{Deserialize, Serialize};
+
+use super::{Limit, Progress, cancel};
+
+/// The fewest faults, then the fewest transitions, that lead to a state.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,
+)]
+pub struct Cost {
+    /// How many of the transitions are faults.
+    pub faults: u32,
+    /// How many transitions there are.
+    pub steps: u32,
+}
+
+impl Cost {
+    /// The cost after one more transition with so many faults.
+    #[must_use]
+    pub fn after_so_many(self, faults: u32) -> Cost {
+        Cost {
+            faults: self.faults + faults,
+            steps: self.steps + 1,
+        }
+    }
+
+    /// The cost after one more transition.
+    #[must_use]
+    pub fn after(self, is_fault: bool) -> Cost {
+        Cost {
+            faults: self.faults + u32::from(is_fault),
+            steps: self.steps + 1,
+        }
+    }
+}
+
+/// How the cheapest path reaches a state.
+#[derive(Clone, Copy, Debug)]
+struct Arrival {
+    cost: Cost,
+    /// The state before, and which of its actions leads here. `None` for an initial state.
+    from: Option<(usize, usize)>,
+}
+
+/// The explored part of a space.
+#[derive(Debug)]
+pub struct Explored<S> {
+    /// Every distinct state that was found.
+    states: IndexSet<S>,
+    arrivals: Vec<Arrival>,
+    /// How many transitions were taken.
+    pub transitions: usize,
+    /// What stopped the search before its end.
+    pub cut_off: Option<Limit>,
+}
+
+/// The model makes a mistake, or the checker panicked.
+#[derive(Debug)]
+pub struct Panicked {
+    /// What is to be said about it.
+    pub message: String,
+    /// The choices that led there; to a mistake of the model the last one leads.
+    pub choices: Vec<usize>,
+    /// Whether it is a mistake of the model, and not a defect of the checker.
+    pub is_mistake: bool,
+}
+
+impl Panicked {
+    fn mistake(message: String, mut choices: Vec<usize>, last: Option<usize>) -> Panicked {
+        choices.extend(last);
+        Panicked {
+            message,
+            choices,
+            is_mistake: true,
+        }
+    }
+}
+
+impl<S: Eq + Hash> Explored<S> {
+    fn new() -> Explored<S> {
+        Explored {
+            states: IndexSet::new(),
+            arrivals: Vec::new(),
+            transitions: 0,
+            cut_off: None,
+        }
+    }
+
+    /// A state by its number.
+    #[must_use]
+    pub fn state(&self, number: usize) -> &S {
+        &self.states[number]
+    }
+
+    /// How many distinct states were found.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.states.len()
+    }
+
+    /// Whether no state was found: the model has no initial state.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.states.is_empty()
+    }
+
+    /// The number of a state that was found.
+    #[must_use]
+    pub fn number(&self, state: &S) -> Option<usize> {
+        self.states.get_index_of(state)
+    }
+
+    /// The cost of the cheapest path to a state.
+    #[must_use]
+    pub fn cost(&self, number: usize) -> Cost {
+        self.arrivals[number].cost
+    }
+
+    /// The cheapest path to a state, as the index of the action taken in each state on the way.
+    #[must_use]
+    pub fn choices(&self, mut number: usize) -> Vec<usize> {
+        let mut choices = Vec::new();
+        while let Some((before, choice)) = self.arrivals[number].from {
+            choices.push(choice);
+            number = before;
+        }
+        choices.reverse();
+        choices
+    }
+
+    /// The state whose cheapest path is the best of all: the cheapest, and among equals the one whose
+    /// choices come first.
+    #[must_use]
+    pub fn best(&self, numbers: impl IntoIterator<Item = usize>) -> Option<usize> {
+        numbers.into_iter().min_by(|one, other| {
+            cancel::checkpoint();
+            let by_cost = self.cost(*one).cmp(&self.cost(*other));
+            by_cost.then_with(|| self.choices(*one).cmp(&self.choices(*other)))
+        })
+    }
+
+    /// Makes room for so many states more. `None` if there is no memory for them.
+    fn make_room(&mut self, states: usize) -> Option<()> {
+        self.states.try_reserve(states).ok()?;
+        self.arrivals.try_reserve(states).ok()
+    }
+
+    /// Notes a path to a state. The answer is the state's number if it is cheaper than all before.
+    fn reach(&mut self, state: S, cost: Cost, from: Option<(usize, usize)>) -> Option<usize> {
+        cancel::checkpoint();
+        let (number, is_new) = self.states.insert_full(state);
+        let arrival = Arrival { cost, from };
+        if is_new {
+            self.arrivals.push(arrival);
+            return Some(number);
+        }
+        let known = self.arrivals[number];
+        if cost < known.cost {
+            self.arrivals[number] = arrival;
+            return Some(number);
+        }
+        if cost == known.cost && self.comes_first(from, known.from) {
+            self.arrivals[number].from = from;
+        }
+        None
+    }
+
+    /// Whether the first of two paths of equal cost has the choices that come first.
+    fn comes_first(&self, one: Option<(usize, usize)>, other: Option<(usize, usize)>) -> bool {
+        match (one, other) {
+            (Some((one, choice)), Some((other, other_choice))) if one == other => {
+                choice < other_choice
+            }
+            (Some((one, _)), Some((other, _))) => self.choices(one) < self.choices(other),
+            _ => false,
+        }
+    }
+}
+
+/// Explores every state that can be reached, cheapest first. `stop` is asked after each state, with
+/// the number of states found, whether a limit has been reached.
+///
+/// # Errors
+/// If the model makes a mistake, or the checker panics; the path leads to the first in the order of the
+/// search.
+pub fn explore<S: StateSpace>(
+    space: &S,
+    stop: impl Fn(Progress) -> Option<Limit>,
+) -> Result<Explored<S::State>, Panicked> {
+    let mut found = Explored::new();
+    match cancel::catch(|| explore_into(&mut found, space, stop)) {
+        Ok(result) => result?,
+        Err(limit) => found.cut_off = Some(limit),
+    }
+    Ok(found)
+}
+
+fn explore_into<S: StateSpace>(
+    found: &mut Explored<S::State>,
+    space: &S,
+    stop: impl Fn(Progress) -> Option<Limit>,
+) -> Result<(), Panicked> {
+    let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
+    let mut explored: usize = 0;
+    let initial = guarded(|| space.initial(), Vec::new)?;
+    let reached = found.reach(initial, Cost::default(), None);
+    waiting.entry(Cost::default()).or_default().extend(reached);
+    while let Some((cost, numbers)) = waiting.pop_first() {
+        // Of the errors at one cost, the one whose choices come first is reported.
+        let mut errors = Vec::new();
+        for number in numbers {
+            if found.cost(number) != cost {
+                continue; // A cheaper path was found meanwhile, and the state explored from there.
+            }
+            explored += 1;
+            let before = found.states[number].clone();
+            let successors = guarded(|| space.transitions(&before), || found.choices(number))?;
+            let error = guarded(
+                || model_error(space, &before, &successors),
+                || found.choices(number),
+            )?;
+            if let Some((message, last)) = error {
+                errors.push(Panicked::mistake(message, found.choices(number), last));
+                continue;
+            }
+            if found.make_room(successors.len()).is_none() {
+                found.cut_off = Some(Limit::NoMemory);
+                break;
+            }
+            for (choice, (kind, state)) in successors.into_iter().flatten().enumerate() {
+                found.transitions += 1;
+                let cost = cost.after_so_many(kind.faults.into());
+                if let Some(number) = found.reach(state, cost, Some((number, choice))) {
+                    waiting.entry(cost).or_default().push_back(number);
+                }
+            }
+            found.cut_off = stop(Progress {
+                states: found.states.len(),
+                depth: cost.steps as usize,
+                waiting: found.states.len().saturating_sub(explored),
+            });
+            if found.cut_off.is_some() {
+                break;
+            }
+        }
+        if let Some(first) = errors.into_iter().min_by(|a, b| a.choices.cmp(&b.choices)) {
+            return Err(first);
+        }
+        if found.cut_off.is_some() {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// The model error in a state, with the choice of the failing transition. Stopped time has no such choice.
+fn model_error<S: StateSpace>(
+    space: &S,
+    state: &S::State,
+    transitions: &[Transition<S::State>],
+) -> Option<(String, Option<usize>)> {
+    let mut all = transitions.iter().enumerate();
+    let failed = all.find_map(|(choice, it)| Some((it.as_ref().err()?.clone(), Some(choice))));
+    failed.or_else(|| Some((space.stops_time(state, transitions)?, None)))
+}
+
+/// The choices of the cheapest path from one state to another; among paths of equal cost those whose
+/// choices come first. `successors` names each choice, whether it is a fault, and where it leads.
+pub fn cheapest_path<S: Eq + Hash + Clone>(
+    from: S,
+    to: &S,
+    mut successors: impl FnMut(&S) -> Vec<(usize, bool, S)>,
+) -> Option<Vec<usize>> {
+    let mut space = Explored::new();
+    let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
+    let start = space.reach(from, Cost::default(), None);
+    waiting.entry(Cost::default()).or_default().extend(start);
+    while let Some((cost, numbers)) = waiting.pop_first() {
+        for number in numbers {
+            if space.cost(number) != cost {
+                continue;
+            }
+            // All that is cheaper has been explored by now, so nothing better is to come.
+            if space.state(number) == to {
+                return Some(space.choices(number));
+            }
+            for (choice, is_fault, state) in successors(&space.states[number]) {
+                let cost = cost.after(is_fault);
+                if let Some(number) = space.reach(state, cost, Some((number, choice))) {
+                    waiting.entry(cost).or_default().push_back(number);
+                }
+            }
+        }
+    }
+    None
+}
+
+/// Turns a panic into an error.
+pub(super) fn guarded<T>(
+    run: impl FnOnce() -> T,
+    path: impl FnOnce() -> Vec<usize>,
+) -> Result<T, Panicked> {
+    catch_unwind(AssertUnwindSafe(run)).map_err(|payload| {
+        let payload = cancel::pass_through(payload);
+        let message = payload
+            .downcast_ref::<String>()
+            .cloned()
+            .or_else(|| payload.downcast_ref::<&str>().map(ToString::to_string))
+            .unwrap_or_else(|| "it did not say why".to_string());
+        Panicked {
+            message,
+            choices: path(),
+            is_mistake: false,
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use fencepost_language::program::ClassId;
+    use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
+    use fencepost_semantics::property::PropertySet;
+
+    /// Counts to `end` by ones, or by twos at the price of `fault` faults; may make a mistake on the way.
+    struct Count {
+        end: u32,
+        fault: u8,
+        mistake_at: Option<u32>,
+    }
+
+    impl StateSpace for Count {
+        type State = u32;
+
+        fn initial(&self) -> u32 {
+            0
+        }
+
+        fn transitions(&self, state: &u32) -> Vec<Transition<u32>> {
+            let ways = [(2, self.fault), (1, 0)].map(|(by, faults)| (state + by, faults));
+            let ways = ways.into_iter().filter(|(next, _)| *next <= self.end);
+            ways.map(|(next, faults)| {
+                if Some(next) == self.mistake_at {
+                    return Err(format!("no further than {state}"));
+                }
+                Ok((TransitionLabel { faults, marks: 0 }, next))
+            })
+            .collect()
+        }
+
+        fn violated(&self, _: &u32) -> PropertySet {
+            PropertySet::EMPTY
+        }
+
+        fn facts(&self, _: &u32) -> u64 {
+            0
+        }
+
+        fn loops(&self) -> Vec<AcceptanceCondition> {
+            Vec::new()
+        }
+
+        fn lagged(&self) -> Option<ClassId> {
+            None
+        }
+    }
+
+    fn no_limit(_: Progress) -> Option<Limit> {
+        None
+    }
+
+    fn most(states: usize) -> impl Fn(Progress) -> Option<Limit> {
+        move |extent| (extent.states > states).then_some(Limit::States(states))
+    }
+
+    fn count(end: u32, fault: u8) -> Count {
+        Count {
+            end,
+            fault,
+            mistake_at: None,
+        }
+    }
+
+    #[test]
+    fn fewer_faults_are_cheaper_than_fewer_steps() {
+        let space = explore(&count(4, 1), no_limit).unwrap();
+        assert_eq!((space.len(), space.transitions), (5, 7));
+        let four = space.number(&4).unwrap();
+        assert_eq!(
+            space.choices(four),
+            [1, 1, 1, 0],
+            "four steps without a fault"
+        );
+        assert_eq!(
+            space.cost(four),
+            Cost {
+                faults: 0,
+                steps: 4
+            }
+        );
+    }
+
+    #[test]
+    fn without_faults_the_fewest_steps_win_and_then_the_choices_that_come_first() {
+        let space = explore(&count(3, 0), no_limit).unwrap();
+        let three = space.number(&3).unwrap();
+        assert_eq!(
+            space.choices(three),
+            [0, 0],
+            "by two, then by one, the only way left"
+        );
+    }
+
+    #[test]
+    fn a_limit_cuts_off_and_says_so() {
+        assert!(explore(&count(9, 0), most(5)).unwrap().cut_off.is_some());
+        let all = explore(&count(9, 0), most(10)).unwrap();
+        assert!(all.cut_off.is_none(), "there are just ten");
+    }
+
+    #[test]
+    fn a_mistake_becomes_an_error_with_the_path_that_led_to_it() {
+        let model = Count {
+            mistake_at: Some(3),
+            ..count(9, 0)
+        };
+        let found = explore(&model, no_limit).unwrap_err();
+        assert_eq!(found.choices, [0, 1], "by two, then by one");
+        assert!(found.is_mistake);
+        assert_eq!(found.message, "no further than 2");
+    }
+}

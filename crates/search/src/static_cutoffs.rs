@@ -1,0 +1,45 @@
+//! The cutoffs that follow from the text of a program, before any search.
+
+use fencepost_language::program::{PauseRule, Program};
+use fencepost_language::waiting_writes::has_disturbed_write;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{Monitors, Property, PropertySet};
+
+/// Their reasons, as [`Outcome::bounds`](super::Outcome::bounds) holds them.
+pub(super) fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
+    let guards = [
+        (Cutoff::InstantRange, program.instants_overflow()),
+        (Cutoff::Snapshots, program.compares_snapshots()),
+        (Cutoff::PauseRules, order_matters(&program.adversary.pauses)),
+        (
+            Cutoff::WaitingWrite,
+            (0..)
+                .take(program.threads.len())
+                .any(|it| has_disturbed_write(program, it)),
+        ),
+        (Cutoff::Jobs, Property::has_untracked_jobs(program)),
+        (
+            Cutoff::Progress,
+            Monitors::new(program, asked).lacks_loops(),
+        ),
+    ];
+    let met = guards.into_iter().filter(|(_, is_met)| *is_met);
+    met.map(|(cutoff, _)| cutoff.reason().to_owned()).collect()
+}
+
+/// Whether taking each pause from the first rule that has one left can lose an execution.
+fn order_matters(rules: &[PauseRule]) -> bool {
+    let rules: Vec<&PauseRule> = rules.iter().filter(|it| it.count != Some(0)).collect();
+    let length = |rule: &PauseRule| rule.length.map_or(u32::MAX, u32::from);
+    rules.iter().enumerate().any(|(at, first)| {
+        rules[at + 1..].iter().any(|later| {
+            let dominates = match first.count {
+                None => length(first) >= length(later),
+                Some(_) => {
+                    first.length == later.length && first.of.iter().all(|it| later.of.contains(it))
+                }
+            };
+            !dominates && first.of.iter().any(|it| later.of.contains(it))
+        })
+    })
+}

@@ -1,0 +1,115 @@
+//! Variables that can begin with any value: a verdict holds for all ways to begin (docs/language.md, "Any
+//! beginning").
+
+use fencepost_compiler::lockstep::{all, lockstep, whole};
+use fencepost_loader::{Model, ModelFile};
+use fencepost_semantics::interpreter::{Event, Product};
+use fencepost_semantics::property::Property;
+
+use super::engines::agree;
+use crate::{Limits, Outcome, Reference};
+
+fn model(text: &str) -> Model {
+    let file = ModelFile::parse("beginning.toml", text);
+    let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
+    file.model(None, &[]).expect("it has no mistake")
+}
+
+/// What the interpreter finds, with which all engines agree.
+fn explored(text: &str) -> (Model, Outcome) {
+    let model = model(text);
+    lockstep(&model.program, all(), whole(), 100_000).expect("the compiled world does the same");
+    assert!(
+        agree(&model.program).expect("engines agree") > 0,
+        "too large"
+    );
+    let found = crate::explore(&Reference, &model, all(), &Limits::default());
+    (model, found.expect("no mistake"))
+}
+
+/// A door that one client asks for, again and again.
+fn asked_for(declared: &str, condition: &str) -> String {
+    format!(
+        "name = \"door\"\n[service.house]\ncode = '''\nstate\n  {declared}\noperation ask\n  refuse if {condition}\n'''\n\
+         [client.guest]\ncopies = 2\ncode = '''\nloop\n  wait any\n  ask: house.ask\n'''\n"
+    )
+}
+
+/// Nobody ever changes it, so there are as many worlds side by side as there are values, and the moment before.
+#[test]
+fn there_is_a_world_for_each_value() {
+    let ways = [
+        ("door: 0..2", "door is 1", vec!["0", "1", "2"]),
+        ("door: yes/no", "door", vec!["yes", "no"]),
+        ("door: shut or open", "door is open", vec!["shut", "open"]),
+    ];
+    for (declared, condition, values) in ways {
+        let (_, any) = explored(&asked_for(&format!("{declared} = any"), condition));
+        let each = values.iter().map(|value| {
+            let (_, one) = explored(&asked_for(&format!("{declared} = {value}"), condition));
+            (one.states, one.transitions)
+        });
+        let (states, transitions) = each.fold((0, 0), |all, one| (all.0 + one.0, all.1 + one.1));
+        assert_eq!(any.states, 1 + states, "{declared}");
+        assert_eq!(any.transitions, values.len() + transitions, "{declared}");
+    }
+}
+
+/// Of a table each member has a value of its own: four ways for two clients.
+#[test]
+fn each_member_of_a_table_begins_for_itself() {
+    let text = asked_for("door: yes/no per client = any", "door[caller]");
+    let model = model(&text);
+    let checked = Product::new(&model.program, all());
+    let first = checked.initial();
+    assert_eq!(checked.events(&first).len(), 4);
+    explored(&text);
+}
+
+/// Clients and servers that nothing tells apart still are alike.
+#[test]
+fn a_client_and_a_server_can_be_any() {
+    explored(&asked_for("door: client = any", "door is caller"));
+    let text = asked_for("door: server = any", "door is me");
+    let text = text.replace("[service.house]\n", "[service.house]\nservers = 3\n");
+    explored(&text.replace("house.ask", "house.ask at any server"));
+}
+
+/// A lock file that is cleaned away before anybody wants the lock is in nobody's way, unless a restart brings
+/// it back.
+#[test]
+fn what_is_volatile_begins_anew_with_any_value() {
+    let lock = |state: &str| {
+        format!(
+            "name = \"file\"\n[service.lock]\ncode = '''\n{state}\n  file: yes/no = any\nstate\n  owner: grant\n\
+             operation clean\n  file = no\noperation take\n  refuse if file\n  refuse unless owner is nobody\n  owner = caller for 2\n'''\n\
+             [client.job]\ncopies = 1\ncode = '''\nloop\n  wait any\n  clean: lock.clean\n  take: want\n        retry lock.take\n\
+             \x20       hold\n  free: drop\n'''\n[adversary]\nlock.restart = 1\n"
+        )
+    };
+    let (_, kept) = explored(&lock("state"));
+    assert!(!kept.violations.contains_key(&Property::StuckLock));
+    let (model, lost) = explored(&lock("volatile state"));
+    let example = &lost.violations[&Property::StuckLock];
+    let checked = Product::new(&model.program, lost.asked);
+    let (mut node, mut restarts) = (checked.initial(), 0);
+    for choice in &example.choices {
+        let event = checked.events(&node).swap_remove(*choice);
+        restarts += usize::from(matches!(event, Event::Restart { .. }));
+        node = checked.step(&node, &event).unwrap();
+    }
+    assert_eq!(restarts, 1);
+}
+
+/// The sample of the page: a lock file that nobody deletes is in everybody's way, and nothing is done.
+#[test]
+fn a_lock_file_that_is_left_over_sticks() {
+    let page = include_str!("../../../../docs/language.md");
+    let (_, sample) = page
+        .split_once("name    = \"left-over\"")
+        .expect("it is there");
+    let (sample, _) = sample.split_once("[[variant]]").expect("its end");
+    let (_, found) = explored(&format!("name = \"left-over\"{sample}"));
+    let violated: Vec<Property> = found.violations.keys().copied().collect();
+    assert_eq!(violated, [Property::StuckLock, Property::WorkDone]);
+}

@@ -1,0 +1,147 @@
+//! The search that walks sets of states, held against a plain walk over the same rules.
+
+use std::sync::Arc;
+
+use fencepost_compiler::{Compiled, Options};
+use fencepost_language::program::Program;
+use fencepost_semantics::naive::walk;
+use fencepost_semantics::next_state::NextState;
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_test_support::random_program::each;
+use fencepost_test_support::rng::seeds;
+
+use crate::parallel::{ParallelSearch, Reductions};
+use crate::{Limits, symbolic};
+
+/// Programs with more states are left out.
+const MOST: usize = 3_000;
+
+fn compiled(program: &Arc<Program>, asked: PropertySet) -> Result<Compiled, String> {
+    let options = Options {
+        derives_promises: false,
+        ..Options::default()
+    };
+    Compiled::new(program, asked, options)
+}
+
+fn of(is_it: impl Fn(Property) -> bool) -> PropertySet {
+    let all = Property::ALL.into_iter();
+    all.filter(|property| is_it(*property)).collect()
+}
+
+/// Compares state and transition counts with a naive walk, and liveness verdicts with the explicit engine.
+/// Returns 0 for programs that are too large or that decision diagrams cannot represent.
+fn agrees(program: &Arc<Program>) -> Result<usize, String> {
+    let rules = compiled(program, of(Property::is_about_loops))?;
+    let walked = walk(&rules, MOST).ok().filter(|walked| walked.is_complete);
+    let found = symbolic::explore(&rules, &Limits::default());
+    let (Some(walked), Some(found)) = (walked, found) else {
+        return Ok(0);
+    };
+    if (found.states, found.transitions) != (walked.states, walked.transitions) {
+        return Err(format!(
+            "{} states and {} transitions instead of {walked:?}",
+            found.states, found.transitions
+        ));
+    }
+    let swift = ParallelSearch {
+        threads: 1,
+        reductions: Reductions::NONE,
+    };
+    let rules: Arc<dyn NextState> = Arc::new(rules);
+    let told = swift.rule_out(&rules, &Limits::default());
+    let open = told.map_err(|failure| format!("{failure:?}"))?.open;
+    match open == found.open {
+        true => Ok(walked.states),
+        false => Err(format!("{:?} is open instead of {open:?}", found.open)),
+    }
+}
+
+#[test]
+fn sets_of_states_are_the_states_of_random_programs() {
+    let found = each(seeds(12, 150), agrees);
+    let compared = found.iter().filter(|states| **states > 1).count();
+    assert!(3 * compared > found.len(), "{compared} of {}", found.len());
+}
+
+#[test]
+fn what_random_programs_violate_is_noticed_in_sets_of_states() {
+    let found = each(seeds(12, 150), |program| {
+        let suits = symbolic::explore(&compiled(program, PropertySet::EMPTY)?, &Limits::default());
+        let rules = compiled(program, of(|property| !property.is_about_loops()))?;
+        let walked = walk(&rules, MOST).ok().filter(|walked| walked.is_complete);
+        let Some(walked) = walked.filter(|_| suits.is_some()) else {
+            return Ok(None);
+        };
+        let holds = symbolic::explore(&rules, &Limits::default()).is_some();
+        match holds == (walked.violated == 0) {
+            true => Ok(Some(holds)),
+            false => Err(format!("it says {holds}, and {walked:?}")),
+        }
+    });
+    let compared = found.iter().flatten().count();
+    assert!(3 * compared > found.len(), "{compared} of {}", found.len());
+    assert!(found.contains(&Some(true)) && found.contains(&Some(false)));
+}
+
+/// A worker that writes two ticks after its grant. The write is refused once the lease has expired.
+fn leased_writer(ttl: u16, pace: &str) -> Arc<Program> {
+    let text = format!(
+        "name = 'leased-writer'
+[service.lock]
+code = '''
+state
+  owner: grant
+  value: data
+
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for {ttl}
+
+operation read
+  read value
+
+operation write
+  refuse unless owner is caller
+  write value
+'''
+[client.worker]
+copies = 2
+{pace}
+code = '''
+loop
+  wait any
+  acquire: want
+           retry lock.acquire
+           hold
+  load:    lock.read
+  save:    lock.write
+           drop
+'''
+"
+    );
+    let file = fencepost_loader::ModelFile::parse("leased-writer.toml", &text).unwrap();
+    file.model(None, &[]).unwrap().program
+}
+
+#[test]
+fn decision_diagrams_decide_work_done() {
+    // The lease outlasts the two steps, ends before them, or is outlasted by a slow worker.
+    for (ttl, pace, holds) in [(4, "", true), (1, "", false), (4, "pace = 'any'", false)] {
+        let program = leased_writer(ttl, pace);
+        let rules = compiled(&program, of(|it| it == Property::WorkDone)).unwrap();
+        let found = symbolic::explore(&rules, &Limits::default()).unwrap();
+        assert_eq!(found.open.is_empty(), holds, "ttl {ttl} {pace}");
+        assert!(agrees(&program).unwrap() > 1);
+    }
+}
+
+/// Without fairness a slow worker could stop retrying while the lock is free.
+#[test]
+fn decision_diagrams_assume_that_slow_threads_are_scheduled_fairly() {
+    let program = leased_writer(4, "pace = 'any'");
+    let rules = compiled(&program, of(|it| it == Property::StuckLock)).unwrap();
+    assert!(!rules.loops().is_empty());
+    let found = symbolic::explore(&rules, &Limits::default()).unwrap();
+    assert!(found.open.is_empty());
+}

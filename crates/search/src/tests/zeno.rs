@@ -1,0 +1,88 @@
+//! Trap detection against the definition of stopped time, evaluated on the whole state graph.
+
+use std::sync::Arc;
+
+use fencepost_compiler::{Compiled, Options};
+use fencepost_language::program::Program;
+use fencepost_loader::ModelFile;
+use fencepost_semantics::naive;
+use fencepost_semantics::next_state::NextState;
+use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::space::{SlotSpace, StateSpace};
+use fencepost_test_support::random_program::each;
+use fencepost_test_support::rng::seeds;
+use indexmap::IndexSet;
+
+use crate::{Engine, Fast, Limits, Reference, Task, reference, symbolic};
+
+/// Whether some state has no fault-free path to a tick or a cut. `None` for large or failing programs.
+fn stops_time(rules: &dyn NextState) -> Option<bool> {
+    let mut states = IndexSet::from([SlotSpace { rules }.initial()]);
+    let (mut edges, mut passes) = (Vec::new(), Vec::new());
+    while let Some(state) = states.get_index(passes.len()).cloned() {
+        for (kind, next) in naive::transitions(rules, &state).ok()? {
+            let to = states.insert_full(next).0;
+            edges.extend((kind.faults == 0).then_some((passes.len(), to)));
+        }
+        passes.push(rules.can_tick(&state) || rules.is_cut(&state));
+        if states.len() > 500 || rules.doubts() != 0 {
+            return None;
+        }
+    }
+    while let Some((from, _)) = edges
+        .iter()
+        .find(|(from, to)| passes[*to] && !passes[*from])
+    {
+        passes[*from] = true;
+    }
+    Some(passes.contains(&false))
+}
+
+fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
+    let options = Options {
+        derives_promises: false,
+        ..Options::default()
+    };
+    let (asked, limits) = (PropertySet::EMPTY, Limits::default());
+    let rules = Compiled::new(program, asked, options)?;
+    let Some(expected) = stops_time(&rules) else {
+        return Ok(None);
+    };
+    let task = Task {
+        program: Arc::clone(program),
+        asked,
+    };
+    let plain = Reference.explore(&task, &limits).err();
+    let fast = Fast::default().explore(&task, &limits).err();
+    let laid = reference::walk(&SlotSpace { rules: &rules }, asked, &limits).err();
+    if plain.is_some() != expected || laid.is_some() != expected || fast != plain {
+        return Err(format!(
+            "expected {expected}: {plain:?}, {fast:?}, {laid:?}"
+        ));
+    }
+    if expected && symbolic::explore(&rules, &limits).is_some() {
+        return Err("decision diagrams miss that time stops".into());
+    }
+    Ok(Some(expected))
+}
+
+#[test]
+fn engines_report_stopped_time_exactly_when_it_is_reachable() {
+    assert!(each(seeds(30, 600), check).contains(&Some(false)));
+    let text = r#"name = "toggle"
+[service.lock]
+code = """
+state
+  owner: grant
+  flag: yes/no
+operation acquire
+  owner = caller for 3
+when left of owner is 1
+  flag = not flag
+"""
+[client.worker]
+code = "acquire: lock.acquire"
+"#;
+    let model = ModelFile::parse("toggle.toml", text).and_then(|file| file.model(None, &[]));
+    assert_eq!(check(&model.unwrap().program), Ok(Some(true)));
+}

@@ -1,0 +1,358 @@
+//! Calls: which servers are reached, and what their answers amount to.
+
+use fencepost_language::program::{
+    Call, CallTarget, CodeId, LossKind, Machine, ReplyMode, ServerId, ServiceId, ThreadId,
+};
+
+use super::operation::Outcome;
+use super::run::{Done, Frame, Run, Who};
+use super::signal::Signal;
+use super::state::{CallState, Reply, Value};
+use super::{Observation, Response};
+
+impl Run<'_> {
+    /// The arguments of a call.
+    pub(super) fn arguments(&mut self, frame: &mut Frame, call: &Call) -> Done<Vec<Value>> {
+        call.args.iter().map(|arg| self.eval(frame, arg)).collect()
+    }
+
+    /// The servers that a call asks, in order.
+    pub(super) fn whom(&mut self, frame: &mut Frame, call: &Call) -> Done<Vec<ServerId>> {
+        let all = 0..self.program().services[usize::from(call.service)].servers;
+        Ok(match &call.to {
+            CallTarget::All => all.collect(),
+            CallTarget::Others => {
+                let own = frame.who.server();
+                all.filter(|server| Some((call.service, *server)) != own)
+                    .collect()
+            }
+            CallTarget::AnyOne => {
+                let choice = self.choose(usize::from(all.end))?;
+                vec![u8::try_from(choice).unwrap_or(0)]
+            }
+            CallTarget::One(server) => match super::eval::server(&self.eval(frame, server)?) {
+                Some(server) => vec![server],
+                None => match self.eval(frame, server)? {
+                    Value::Number(number) => vec![u8::try_from(number).unwrap_or(0)],
+                    _ => return Err(self.error("a call of a server that is `none`")),
+                },
+            },
+            CallTarget::Those(local, condition) => {
+                let servers = all.map(Value::Server).collect();
+                let filter = (*local, Box::new(condition.clone()));
+                let those = self.those(frame, servers, Some(&filter))?;
+                those.iter().filter_map(super::eval::server).collect()
+            }
+        })
+    }
+
+    /// Executes a call at its servers, in order, as far as they are reached.
+    pub(super) fn at_servers(
+        &mut self,
+        (who, code): (Who, CodeId),
+        call: &Call,
+        args: &[Value],
+        servers: &[ServerId],
+        sent: bool,
+    ) -> Done<Vec<(ServerId, Outcome)>> {
+        let from = self.home_of(who, code);
+        let thread = super::update::thread_of(who);
+        let by_client = matches!(who, Who::Thread(_));
+        let reached = match by_client {
+            true => self.loss(
+                call.service,
+                call.operation,
+                servers.len(),
+                LossKind::Request,
+            )?,
+            false => vec![true; servers.len()],
+        };
+        let needs_answer = !(sent && self.program().only_reads(call));
+        if let Who::Thread(thread) = who
+            && needs_answer
+        {
+            for data in &self.program().callee(call).can_read {
+                self.signal(Signal::ReadBegins(thread, *data));
+            }
+        }
+        let mut outcomes = Vec::with_capacity(servers.len());
+        for (server, reached) in servers.iter().zip(reached) {
+            if !reached {
+                self.see_lost(thread, *server, false);
+                outcomes.push((*server, Outcome::Silence));
+                continue;
+            }
+            let outcome = match self.arrives(from, Machine::Server(call.service, *server)) {
+                true => self.operate(call.service, call.operation, *server, thread, args)?,
+                false => Outcome::Silence,
+            };
+            self.see_called(thread, call, *server, args, &outcome, sent);
+            outcomes.push((*server, outcome));
+        }
+        if by_client {
+            self.lose_answers(thread, call, &mut outcomes)?;
+        }
+        if sent && needs_answer {
+            self.end_reads(who, call, &[]);
+        }
+        Ok(outcomes)
+    }
+
+    /// Tells the properties which reads of a call on the instant network were answered.
+    fn end_reads(&mut self, who: Who, call: &Call, outcomes: &[(ServerId, Outcome)]) {
+        let (Who::Thread(thread), false) = (who, self.is_far(call)) else {
+            return;
+        };
+        for data in &self.program().callee(call).can_read {
+            let home = self.program().data[usize::from(*data)].server;
+            let is_answered = outcomes.iter().any(|(server, outcome)| {
+                home.is_none_or(|home| home == *server)
+                    && matches!(outcome, Outcome::Yes(_) | Outcome::No)
+            });
+            self.signal(Signal::ReadEnds(thread, *data, is_answered));
+        }
+    }
+
+    fn see_lost(&mut self, thread: Option<ThreadId>, server: ServerId, answer: bool) {
+        if let Some(thread) = thread {
+            self.see(Observation::Lost {
+                thread,
+                server,
+                answer,
+            });
+        }
+    }
+
+    fn see_called(
+        &mut self,
+        thread: Option<ThreadId>,
+        call: &Call,
+        server: ServerId,
+        args: &[Value],
+        outcome: &Outcome,
+        sent: bool,
+    ) {
+        let Some(thread) = thread else {
+            return;
+        };
+        let (answer, values) = told(outcome);
+        self.see(Observation::Called {
+            thread,
+            service: call.service,
+            operation: call.operation,
+            server,
+            args: args.iter().map(Value::shown).collect(),
+            answer,
+            values,
+            sent,
+        });
+    }
+
+    /// An operation that was begun by a message, or has waited, has come so far.
+    pub(super) fn see_answered(
+        &mut self,
+        thread: ThreadId,
+        service: ServiceId,
+        operation: u8,
+        server: ServerId,
+        outcome: &Outcome,
+    ) {
+        let (answer, values) = told(outcome);
+        if answer == Response::Later {
+            return;
+        }
+        self.see(Observation::Called {
+            thread,
+            service,
+            operation,
+            server,
+            args: super::Values::new(),
+            answer,
+            values,
+            sent: false,
+        });
+    }
+
+    /// Which answers arrive.
+    pub(super) fn lose_answers(
+        &mut self,
+        thread: Option<ThreadId>,
+        call: &Call,
+        outcomes: &mut [(ServerId, Outcome)],
+    ) -> Done<()> {
+        let given: Vec<usize> = (0..outcomes.len())
+            .filter(|at| matches!(outcomes[*at].1, Outcome::Yes(_) | Outcome::No))
+            .collect();
+        let heard = self.loss(call.service, call.operation, given.len(), LossKind::Answer)?;
+        for (at, heard) in given.into_iter().zip(heard) {
+            if !heard {
+                self.see_lost(thread, outcomes[at].0, true);
+                outcomes[at].1 = Outcome::Silence;
+            }
+        }
+        Ok(())
+    }
+
+    /// Which of so many servers are reached, or heard: all, or, where the adversary may lose something,
+    /// any of them but none. It is one fault, however many are lost.
+    pub(super) fn loss(
+        &mut self,
+        service: ServiceId,
+        operation: u8,
+        count: usize,
+        what: LossKind,
+    ) -> Done<Vec<bool>> {
+        let rules = &self.program().adversary.losses;
+        let applies = |number: &usize| {
+            let rule = &rules[*number];
+            rule.service == service
+                && rule.operation.is_none_or(|of| of == operation)
+                && rule.what == what
+                && (self.lost.contains(number) || self.state.losses_left[*number] != Some(0))
+        };
+        let Some(number) = (0..rules.len()).find(applies).filter(|_| count > 0) else {
+            return Ok(vec![true; count]);
+        };
+        let subsets = subsets(count);
+        let choice = self.choose(subsets.len())?;
+        if choice > 0 && !self.lost.contains(&number) {
+            self.lost.push(number);
+            self.faults += 1;
+            let left = &mut self.state.losses_left[number];
+            *left = left.map(|left| left - 1);
+        }
+        Ok((0..count)
+            .map(|at| subsets[choice] >> at & 1 == 1)
+            .collect())
+    }
+
+    /// What the answers of a call amount to goes where it belongs.
+    pub(super) fn answer(
+        &mut self,
+        frame: &mut Frame,
+        call: &Call,
+        outcomes: &[(ServerId, Outcome)],
+    ) -> Done<()> {
+        self.end_reads(frame.who, call, outcomes);
+        self.outdate_locals(frame);
+        let positive: Vec<&Vec<Value>> = outcomes
+            .iter()
+            .filter_map(|(_, outcome)| match outcome {
+                Outcome::Yes(values) => Some(values),
+                _ => None,
+            })
+            .collect();
+        let is_enough = positive.len() >= usize::from(call.enough);
+        for (at, place) in call.into.iter().enumerate() {
+            let all = positive
+                .iter()
+                .map(|values| values.get(at).cloned().unwrap_or(Value::None));
+            let all: Vec<Value> = all.collect();
+            let result = match call.answer {
+                ReplyMode::YesNo => Value::YesNo(is_enough),
+                ReplyMode::Count => Value::Number(i32::try_from(positive.len()).unwrap_or(0)),
+                ReplyMode::Each => self.each(call, at, outcomes),
+                _ if !is_enough => super::state::absent(self.program(), &place.ty),
+                ReplyMode::Value => all.into_iter().next().unwrap_or(Value::None),
+                ReplyMode::Highest => all.into_iter().max().unwrap_or(Value::None),
+                ReplyMode::Lowest => all
+                    .into_iter()
+                    .filter(|value| *value != Value::None)
+                    .min()
+                    .unwrap_or(Value::None),
+                ReplyMode::Same => match all.split_first() {
+                    Some((first, rest)) if rest.iter().all(|value| value == first) => first.clone(),
+                    _ => Value::None,
+                },
+            };
+            self.store(frame, place, result)?;
+        }
+        Ok(())
+    }
+
+    /// One value for each server.
+    fn each(&self, call: &Call, at: usize, outcomes: &[(ServerId, Outcome)]) -> Value {
+        let service = &self.program().services[usize::from(call.service)];
+        let is_plain = service.operations[usize::from(call.operation)]
+            .answers
+            .is_empty();
+        let nothing = if is_plain {
+            Value::YesNo(false)
+        } else {
+            Value::None
+        };
+        let mut values = vec![nothing; usize::from(service.servers)];
+        for (server, outcome) in outcomes {
+            if let Outcome::Yes(answer) = outcome {
+                values[usize::from(*server)] = match is_plain {
+                    true => Value::YesNo(true),
+                    false => answer.get(at).cloned().unwrap_or(Value::None),
+                };
+            }
+        }
+        Value::Table(values)
+    }
+}
+
+impl CallState {
+    /// A call of which some answers are still to come.
+    pub(super) fn of(outcomes: Vec<(ServerId, Outcome)>) -> CallState {
+        let reply = |outcome| match outcome {
+            Outcome::Yes(values) => Reply::Yes(values),
+            Outcome::No => Reply::No,
+            Outcome::Silence => Reply::Silence,
+            Outcome::Waits(pending) => Reply::Waits(pending),
+        };
+        let replies = outcomes
+            .into_iter()
+            .map(|(server, outcome)| (server, reply(outcome)));
+        CallState {
+            replies: replies.collect(),
+        }
+    }
+
+    /// The answers as they are; what still waits is left out of account.
+    pub(super) fn outcomes(&self) -> Vec<(ServerId, Outcome)> {
+        let outcome = |reply: &Reply| match reply {
+            Reply::Yes(values) => Outcome::Yes(values.clone()),
+            Reply::No => Outcome::No,
+            Reply::Silence => Outcome::Silence,
+            Reply::Waits(pending) => Outcome::Waits(pending.clone()),
+        };
+        self.replies
+            .iter()
+            .map(|(server, reply)| (*server, outcome(reply)))
+            .collect()
+    }
+
+    /// Whether the positive answers are enough, or no more can come.
+    pub(super) fn is_answered(&self, enough: u8) -> bool {
+        let positive = self
+            .replies
+            .iter()
+            .filter(|(_, reply)| matches!(reply, Reply::Yes(_)));
+        let waits = |(_, reply): &(ServerId, Reply)| matches!(reply, Reply::Waits(_));
+        positive.count() >= usize::from(enough) || !self.replies.iter().any(waits)
+    }
+}
+
+/// How an operation has ended, as an onlooker sees it.
+fn told(outcome: &Outcome) -> (Response, super::Values) {
+    match outcome {
+        Outcome::Yes(values) => (Response::Yes, values.iter().map(Value::shown).collect()),
+        Outcome::No => (Response::No, super::Values::new()),
+        Outcome::Silence => (Response::Silence, super::Values::new()),
+        Outcome::Waits(_) => (Response::Later, super::Values::new()),
+    }
+}
+
+/// The subsets of so many servers that a call can reach: all first, larger ones before smaller ones,
+/// never none of several. Of one server: reached, or not.
+fn subsets(count: usize) -> Vec<u32> {
+    if count == 1 {
+        return vec![1, 0];
+    }
+    let mut subsets: Vec<u32> = (1..1u32 << count.min(16)).collect();
+    subsets.sort_by_key(|subset| (std::cmp::Reverse(subset.count_ones()), *subset));
+    subsets
+}

@@ -1,0 +1,106 @@
+//! The interpreter's concrete mode: no renaming, no dead-variable reset, real counters, ids and versions, instants
+//! of any age, and a pause possible between any two steps.
+//!
+//! Its state space is infinite. [`Checked`](super::Product) is the finite abstraction of the same interpreter.
+
+use std::sync::Arc;
+
+use fencepost_language::program::{CodeId, Machine, PauseTarget, Pc, Program};
+
+use super::signal::Signal;
+use super::{Event, Interpreter, ModelError, Observation, State};
+
+/// A concrete execution, which is extended step by step.
+#[derive(Clone, Debug)]
+pub struct Execution {
+    world: Interpreter,
+    initial: State,
+    /// The steps so far.
+    pub steps: Vec<Step>,
+}
+
+/// One executed event.
+#[derive(Clone, Debug)]
+pub struct Step {
+    /// The event.
+    pub event: Event,
+    /// Its cost in faults.
+    pub faults: u32,
+    /// The observations it emitted.
+    pub seen: Vec<Observation>,
+    /// Each with the number of observations before it.
+    pub signals: Vec<(usize, Signal)>,
+    /// The instructions it executed.
+    pub lines: Vec<(CodeId, Pc)>,
+    /// The resulting state.
+    pub after: State,
+    latest_id: u16,
+}
+
+impl Execution {
+    /// The empty execution of a program.
+    pub fn new(program: &Program) -> Execution {
+        let world = Interpreter {
+            program: Arc::new(program.concrete()),
+            keeps_everything: true,
+        };
+        Execution {
+            initial: world.initial(),
+            world,
+            steps: Vec::new(),
+        }
+    }
+
+    /// The program as it is executed.
+    pub fn program(&self) -> &Program {
+        &self.world.program
+    }
+
+    fn state(&self) -> &State {
+        self.steps.last().map_or(&self.initial, |step| &step.after)
+    }
+
+    /// The events that are enabled at the end of the execution.
+    pub fn events(&self) -> Vec<Event> {
+        let (state, program) = (self.state(), self.program());
+        let mut events = self.world.events(state, &[]);
+        if !state.has_begun || state.has_to_arrive(program) {
+            return events;
+        }
+        let rules = program.adversary.pauses.iter().zip(&state.pauses_left);
+        for of in rules
+            .filter(|(_, left)| **left != Some(0))
+            .flat_map(|(rule, _)| &rule.of)
+        {
+            let node = match *of {
+                PauseTarget::Node(node) => node,
+                PauseTarget::Thread(thread) => program.node_of(thread),
+            };
+            let is_running =
+                state.is_up(Machine::Node(node)) && state.paused.iter().all(|it| it.of != *of);
+            if is_running && !events.contains(&Event::Pause(*of)) {
+                events.push(Event::Pause(*of));
+            }
+        }
+        events
+    }
+
+    /// Executes an enabled event.
+    pub fn push(&mut self, event: &Event) -> Result<(), ModelError> {
+        let mut seen = Vec::new();
+        let mut latest_id = self.steps.last().map_or(0, |step| step.latest_id);
+        let (stepped, signals) =
+            self.world
+                .execute(self.state(), event, &[], &mut latest_id, &mut seen)?;
+        self.steps.push(Step {
+            event: event.clone(),
+            faults: stepped.faults,
+            seen,
+            signals,
+            lines: stepped.taken.lines,
+            after: stepped.state,
+            latest_id,
+        });
+        Ok(())
+    }
+}

@@ -1,0 +1,277 @@
+//! Crashes and restarts.
+//!
+//! Whoever begins anew has lost what is volatile, and nothing else: a server its `volatile state`, a node
+//! the memory of all its clients, apart from their `durable state`. What was promised runs on, whether a
+//! server remembers it or not.
+
+use fencepost_language::program::{
+    ClientId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    Type, Variable,
+};
+
+use super::run::{Done, Frame, Run, Who};
+use super::state::{Reply, State, ThreadState, Value, initial, initials};
+use super::{ClearedBy, Observation};
+
+impl State {
+    /// Whether this runs. What never crashes always does.
+    #[must_use]
+    pub fn is_up(&self, machine: Machine) -> bool {
+        !self.down.contains(&machine)
+    }
+
+    /// The first rule by which this may crash once more, or restart at once.
+    pub(super) fn crash_rule(
+        &self,
+        program: &Program,
+        machine: Machine,
+        stays_down: bool,
+    ) -> Option<usize> {
+        let rules = program.adversary.crashes.iter().zip(&self.crashes_left);
+        let may = |(_, (rule, left)): &(usize, (&fencepost_language::program::CrashRule, _))| {
+            rule.stays_down == stays_down && rule.of.contains(&machine) && *left != &Some(0)
+        };
+        rules.enumerate().find(may).map(|(number, _)| number)
+    }
+}
+
+impl<'a> Run<'a> {
+    /// It is down from now on.
+    pub(super) fn crash(&mut self, machine: Machine) {
+        self.use_up(machine, true);
+        self.see(Observation::Crashed(machine));
+        self.die(machine);
+        let down = &mut self.state.down;
+        let at = down.binary_search(&machine).unwrap_or_else(|at| at);
+        down.insert(at, machine);
+    }
+
+    /// It stops and begins anew at once. Its threads have lost this tick.
+    pub(super) fn restart(&mut self, machine: Machine) -> Done<()> {
+        self.use_up(machine, false);
+        self.see(Observation::Restarted(machine));
+        self.die(machine);
+        self.begin_anew(machine, true)
+    }
+
+    /// It was down, and begins anew.
+    pub(super) fn recover(&mut self, machine: Machine) -> Done<()> {
+        self.state.down.retain(|other| *other != machine);
+        self.see(Observation::Restarted(machine));
+        self.begin_anew(machine, false)
+    }
+
+    fn use_up(&mut self, machine: Machine, stays_down: bool) {
+        if let Some(rule) = self.state.crash_rule(self.program(), machine, stays_down) {
+            let left = &mut self.state.crashes_left[rule];
+            *left = left.map(|left| left - 1);
+        }
+        self.faults += 1;
+    }
+
+    /// What is volatile is gone.
+    fn die(&mut self, machine: Machine) {
+        let program = self.program();
+        match machine {
+            Machine::Server(service, server) => {
+                self.lose_promises(service, server);
+                let variables = &program.services[usize::from(service)].state;
+                let held = &mut self.state.services[usize::from(service)].servers;
+                lose(program, variables, &mut held[usize::from(server)]);
+                self.silence(service, server);
+            }
+            Machine::Node(node) => {
+                let variables = &program.nodes[usize::from(node)].state;
+                let held = &mut self.state.nodes[usize::from(node)];
+                lose(program, variables, held);
+                self.inhabitants(node)
+                    .for_each(|client| self.lose_client(client));
+                let of_node = |of: PauseTarget| match of {
+                    PauseTarget::Node(other) => other == node,
+                    PauseTarget::Thread(thread) => {
+                        let client = program.threads[usize::from(thread)].client;
+                        program.clients[usize::from(client)].node == node
+                    }
+                };
+                self.state.paused.retain(|paused| !of_node(paused.of));
+            }
+        }
+    }
+
+    /// The clients that live on a node.
+    fn inhabitants(&self, node: u8) -> impl Iterator<Item = ClientId> + use<'a> {
+        let program = self.program();
+        let clients = (0..).take(program.clients.len());
+        clients.filter(move |client: &ClientId| program.clients[usize::from(*client)].node == node)
+    }
+
+    /// The server forgets whom it has promised what, if that is volatile.
+    fn lose_promises(&mut self, service: ServiceId, server: ServerId) {
+        let mut forgotten = Vec::new();
+        let variables = &self.program().services[usize::from(service)].state;
+        let held = &self.state.services[usize::from(service)].servers[usize::from(server)];
+        for (variable, held) in variables.iter().zip(held) {
+            if !variable.survives {
+                promised(&variable.ty, held, 0, &mut forgotten);
+            }
+        }
+        for (lock, client) in forgotten {
+            self.see(Observation::Cleared {
+                lock,
+                server,
+                client,
+                by: ClearedBy::Nobody,
+                thread: None,
+            });
+        }
+    }
+
+    /// At how many servers the field of a lock names a client.
+    pub(super) fn fields_naming(&self, lock: LockId, client: ClientId) -> usize {
+        let service = usize::from(self.program().locks[usize::from(lock)].service);
+        let (known, state) = (
+            &self.program().services[service],
+            &self.state.services[service],
+        );
+        let servers = state
+            .servers
+            .iter()
+            .flat_map(|held| known.state.iter().zip(held));
+        let mut named = Vec::new();
+        for (variable, held) in servers.chain(known.shared.iter().zip(&state.shared)) {
+            promised(&variable.ty, held, 0, &mut named);
+        }
+        named.into_iter().filter(|it| *it == (lock, client)).count()
+    }
+
+    /// Operations that wait at a server are never answered.
+    fn silence(&mut self, service: ServiceId, server: ServerId) {
+        let program = self.program();
+        for (thread, state) in program.threads.iter().zip(&mut self.state.threads) {
+            let lines = &program.codes[usize::from(thread.code)].lines;
+            let is_here = matches!(
+                lines.get(usize::from(state.pc)),
+                Some(Instruction::Call(call)) if call.service == service
+            );
+            let replies = state.call.iter_mut().flat_map(|call| &mut call.replies);
+            for (at, reply) in replies.filter(|_| is_here) {
+                if *at == server && matches!(reply, Reply::Waits(_)) {
+                    *reply = Reply::Silence;
+                }
+            }
+        }
+        self.leave_undone(service, server);
+    }
+
+    /// The process of a client ends: its memory, its beliefs, what it has read, what it was told.
+    fn lose_client(&mut self, client: ClientId) {
+        let program = self.program();
+        let it = &program.clients[usize::from(client)];
+        let state = &mut self.state.clients[usize::from(client)];
+        lose(
+            program,
+            &program.kinds[usize::from(it.kind)].state,
+            &mut state.state,
+        );
+        state.notices.fill(None);
+        state.holds.fill(None);
+        for thread in it.threads.clone() {
+            self.hang_up(thread);
+            let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+            let state = &mut self.state.threads[usize::from(thread)];
+            *state = ThreadState {
+                running: false,
+                pc: 0,
+                left: 0,
+                acted: state.acted,
+                locals: initials(program, &code.locals),
+                call: None,
+            };
+            for data in (0..).take(program.data.len()) {
+                self.see(Observation::Forgot(thread, data));
+            }
+        }
+        for lock in self.locks() {
+            self.see(Observation::Dropped(client, lock));
+        }
+        self.see(Observation::Rests(client));
+    }
+
+    /// It begins anew: `on restart` first, then everything as at the beginning.
+    fn begin_anew(&mut self, machine: Machine, acted: bool) -> Done<()> {
+        let program = self.program();
+        self.settle(&program.open_after_restart(machine))?;
+        match machine {
+            Machine::Server(service, server) => {
+                let code = self.program().services[usize::from(service)].on_restart;
+                let Some(code) = code else {
+                    return Ok(());
+                };
+                let who = Who::Server {
+                    service,
+                    server,
+                    thread: None,
+                };
+                let locals = &self.program().codes[usize::from(code)].locals;
+                let locals = initials(self.program(), locals);
+                let mut frame = Frame { code, locals, who };
+                self.go_on(&mut frame, None, 0, false).map(|_| ())
+            }
+            Machine::Node(node) => {
+                let clients: Vec<ClientId> = self.inhabitants(node).collect();
+                for client in clients {
+                    self.begin_client(client, acted)?;
+                }
+                Ok(())
+            }
+        }
+    }
+
+    fn begin_client(&mut self, client: ClientId, acted: bool) -> Done<()> {
+        let it = &self.program().clients[usize::from(client)];
+        for thread in it.threads.clone() {
+            let known = &self.program().threads[usize::from(thread)];
+            self.state.threads[usize::from(thread)] = ThreadState {
+                acted,
+                ..ThreadState::initial(self.program(), known)
+            };
+        }
+        let first: ThreadId = it.threads.start;
+        if let Some(code) = self.program().kinds[usize::from(it.kind)].on_restart {
+            let locals = initials(
+                self.program(),
+                &self.program().codes[usize::from(code)].locals,
+            );
+            self.handler_lines(code, locals, first)?;
+        }
+        self.forget(client);
+        Ok(())
+    }
+}
+
+/// Variables that do not survive are as at the beginning. Those that begin with any value do so when the
+/// machine is up again.
+fn lose(program: &Program, variables: &[Variable], held: &mut [Value]) {
+    let volatile = variables.iter().zip(held).filter(|(it, _)| !it.survives);
+    volatile.for_each(|(variable, held)| *held = initial(program, variable));
+}
+
+/// The locks that a variable has promised, and to whom. `offset` is that of the lock within the table that
+/// it stands in.
+fn promised(ty: &Type, held: &Value, offset: u8, found: &mut Vec<(LockId, ClientId)>) {
+    match (ty, held) {
+        (
+            Type::Grant(lock),
+            Value::Grant {
+                to: Some(client), ..
+            },
+        ) => found.push((lock + offset, *client)),
+        (Type::Table(_, of), Value::Table(parts)) => {
+            let each = u8::try_from(parts.len()).unwrap_or(u8::MAX);
+            for (at, part) in (0..each).zip(parts) {
+                promised(of, part, offset * each + at, found);
+            }
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,72 @@
+//! What nothing can read any more before it is set again is forgotten at once, so that a round leaves no
+//! trace. Which that is the language has worked out for every rest (`language::liveness`).
+
+use fencepost_language::program::{ClientId, DeadVariables, Program, ThreadId};
+
+use super::run::Run;
+use super::{Observation, State};
+
+impl Run<'_> {
+    /// A client forgets what no thread of it can read any more.
+    pub(super) fn forget(&mut self, client: ClientId) {
+        if self.keeps_everything {
+            return;
+        }
+        let program = self.program();
+        let threads = program.clients[usize::from(client)].threads.clone();
+        for thread in threads.clone() {
+            self.forget_locals(program, thread);
+        }
+        let places: Vec<(ThreadId, DeadVariables)> = threads
+            .map(|thread| (thread, forgets(program, self.state, thread)))
+            .collect();
+        let kind = program.clients[usize::from(client)].kind;
+        for (at, variable) in (0..).zip(&program.kinds[usize::from(kind)].state) {
+            if places.iter().all(|(_, place)| place.state.contains(&at))
+                && !program.outlasts_restarts(kind, at)
+            {
+                self.state.clients[usize::from(client)].state[usize::from(at)] =
+                    super::state::initial(program, variable);
+            }
+        }
+        for (thread, place) in &places {
+            for data in (0..).take(program.data.len()) {
+                if place.reads.contains(&data) {
+                    self.see(Observation::Forgot(*thread, data));
+                }
+            }
+        }
+        for lock in self.locks() {
+            if places.iter().all(|(_, place)| place.grants.contains(&lock)) {
+                self.see(Observation::Idle(client, lock));
+            }
+        }
+    }
+
+    fn forget_locals(&mut self, program: &Program, id: ThreadId) {
+        let thread = &mut self.state.threads[usize::from(id)];
+        let code = &program.codes[usize::from(program.threads[usize::from(id)].code)];
+        let rest = code
+            .rests
+            .iter()
+            .find(|rest| thread.running && rest.pc == thread.pc);
+        for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
+            let at = usize::from(*local);
+            thread.locals[at] = super::state::initial(program, &code.locals[at]);
+        }
+    }
+}
+
+/// What is dead where a thread is.
+fn forgets(program: &Program, state: &State, id: ThreadId) -> DeadVariables {
+    let thread = &state.threads[usize::from(id)];
+    if !thread.running {
+        return program.forget_when_stopped(id);
+    }
+    let rest = program
+        .thread_code(id)
+        .rests
+        .iter()
+        .find(|rest| rest.pc == thread.pc);
+    rest.map(|rest| rest.forget.clone()).unwrap_or_default()
+}

@@ -1,0 +1,828 @@
+//! When what can happen.
+
+use fencepost_language::program::{
+    ClientId, Instruction, Link, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+};
+
+use super::cutoff::Cutoffs;
+use super::event::{Choices, Event};
+use super::instance::{Instance, acts, faults};
+use super::run::{Done, Frame, ModelError, Run, Who};
+use super::signal::{Activity, Signal};
+use super::state::{BlockedOperation, Reply, State};
+use super::time::stopped_by;
+use super::{Interpreter, Observation, Successor};
+use crate::cancel;
+
+impl State {
+    /// Whether a thread has a step to take in this tick and has not taken it. Such a thread holds up
+    /// time: the tick ends when there is none left.
+    #[must_use]
+    pub fn is_due(&self, program: &Program, id: ThreadId) -> bool {
+        let client = program.threads[usize::from(id)].client;
+        let kind = program.clients[usize::from(client)].kind;
+        !program.kinds[usize::from(kind)].any_pace
+            && !self.is_free(program, id)
+            && self.can_act(program, id)
+    }
+
+    /// Whether a thread rests where it may stay as long as it likes.
+    fn is_free(&self, program: &Program, id: ThreadId) -> bool {
+        matches!(
+            self.line(program, id),
+            Some(Instruction::WaitAny | Instruction::Wait { most: None, .. })
+        )
+    }
+
+    fn line<'p>(&self, program: &'p Program, id: ThreadId) -> Option<&'p Instruction> {
+        let code = program.threads[usize::from(id)].code;
+        let pc = self.threads[usize::from(id)].pc;
+        program.codes[usize::from(code)].lines.get(usize::from(pc))
+    }
+
+    /// Whether a thread can take a step.
+    fn can_act(&self, program: &Program, id: ThreadId) -> bool {
+        let thread = &self.threads[usize::from(id)];
+        if !thread.running || thread.acted || self.pause_of(program, id).is_some() {
+            return false;
+        }
+        match self.line(program, id) {
+            Some(Instruction::WaitUntil(condition)) => {
+                thread.left == 0 && self.holds(program, id, condition)
+            }
+            Some(Instruction::Await { notice, within, .. }) => {
+                let client = program.threads[usize::from(id)].client;
+                let box_ = &self.clients[usize::from(client)].notices[usize::from(*notice)];
+                let is_there = box_.as_ref().is_some_and(|coming| coming.late.is_none());
+                is_there || (within.is_some() && thread.left == 0)
+            }
+            Some(Instruction::Call(call)) => match &thread.call {
+                Some(state) => state.is_answered(call.enough),
+                None if self.is_under_way(program, id, call) => {
+                    let is_over = call.within.is_some() && thread.left == 0;
+                    is_over || self.has_heard(program, id, call)
+                }
+                None => thread.left == 0,
+            },
+            _ => thread.left == 0,
+        }
+    }
+
+    /// Whether a thread has nothing that it could do if it were not slow: it rests where it may stay, is
+    /// paused, or waits for something else than time.
+    pub fn has_nothing_to_do(&self, program: &Program, id: ThreadId) -> bool {
+        let thread = &self.threads[usize::from(id)];
+        if !thread.running || self.is_free(program, id) || self.pause_of(program, id).is_some() {
+            return true;
+        }
+        match self.line(program, id) {
+            Some(Instruction::WaitUntil(condition)) => !self.holds(program, id, condition),
+            Some(Instruction::Await { notice, within, .. }) => {
+                let client = program.threads[usize::from(id)].client;
+                let box_ = &self.clients[usize::from(client)].notices[usize::from(*notice)];
+                let is_there = box_.as_ref().is_some_and(|coming| coming.late.is_none());
+                !is_there && within.is_none()
+            }
+            Some(Instruction::Call(call)) => match &thread.call {
+                Some(state) => !state.is_answered(call.enough),
+                None => call.within.is_none() && !self.has_heard(program, id, call),
+            },
+            _ => false,
+        }
+    }
+
+    /// What a thread is doing, as far as progress is concerned.
+    pub(super) fn activity(&self, program: &Program, id: ThreadId) -> Activity {
+        let (thread, code) = (&self.threads[usize::from(id)], program.thread_code(id));
+        let is_blocked = || match code.is_retry(thread.pc) {
+            true => !self.has_positive_answer(program, id),
+            false => {
+                matches!(self.line(program, id), Some(Instruction::Call(_)))
+                    && self.has_nothing_to_do(program, id)
+            }
+        };
+        if !thread.running {
+            Activity::Stopped
+        } else if self.pause_of(program, id).is_some() {
+            Activity::Paused
+        } else if is_blocked() {
+            Activity::Blocked
+        } else {
+            code.retry_before(thread.pc)
+                .map_or(Activity::Active, Activity::Retrying)
+        }
+    }
+
+    /// Whether a condition of a thread is so. One that is a mistake of the model is: the step that
+    /// follows says so.
+    fn holds(
+        &self,
+        program: &Program,
+        id: ThreadId,
+        condition: &fencepost_language::program::Expr,
+    ) -> bool {
+        let code = program.threads[usize::from(id)].code;
+        let locals = self.threads[usize::from(id)].locals.clone();
+        let frame = Frame {
+            code,
+            locals,
+            who: Who::Thread(id),
+        };
+        evaluated(program, self, frame, condition)
+    }
+
+    /// Whether an operation that waits can go on, and whether it has to.
+    fn can_proceed(&self, program: &Program, id: ThreadId, at: usize) -> Option<bool> {
+        let thread = &self.threads[usize::from(id)];
+        let Some(Instruction::Call(call)) = self.line(program, id) else {
+            return None;
+        };
+        let (server, reply) = thread.call.as_ref()?.replies.get(at)?;
+        let Reply::Waits(pending) = reply else {
+            return None;
+        };
+        self.can_go_on(program, call.service, call.operation, *server, id, pending)
+    }
+
+    /// Whether an operation that waits at a server on behalf of a thread can go on, and whether it has to.
+    pub(super) fn can_go_on(
+        &self,
+        program: &Program,
+        service: ServiceId,
+        operation: u8,
+        server: ServerId,
+        thread: ThreadId,
+        pending: &BlockedOperation,
+    ) -> Option<bool> {
+        if pending.left > 0 {
+            return None;
+        }
+        let known = &program.services[usize::from(service)];
+        let code = known.operations[usize::from(operation)].code;
+        match &program.codes[usize::from(code)].lines[usize::from(pending.pc)] {
+            Instruction::Wait { most, .. } => Some(most.is_some()),
+            Instruction::WaitUntil(condition) => {
+                let who = Who::Server {
+                    service,
+                    server,
+                    thread: Some(thread),
+                };
+                let frame = Frame {
+                    code,
+                    locals: pending.locals.clone(),
+                    who,
+                };
+                evaluated(program, self, frame, condition).then_some(true)
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether a client's handler has a notice to take.
+    fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
+        let node = program.clients[usize::from(client)].node;
+        let is_paused = self
+            .paused
+            .iter()
+            .any(|paused| paused.of == PauseTarget::Node(node));
+        let box_ = &self.clients[usize::from(client)].notices[usize::from(notice)];
+        !is_paused && box_.as_ref().is_some_and(|coming| coming.late.is_none())
+    }
+
+    /// Whether nobody has taken a step in this tick.
+    pub(super) fn nobody_has_acted(&self) -> bool {
+        self.threads.iter().all(|thread| !thread.acted)
+    }
+}
+
+fn evaluated(
+    program: &Program,
+    state: &State,
+    mut frame: Frame,
+    condition: &fencepost_language::program::Expr,
+) -> bool {
+    let mut state = state.clone();
+    let mut seen = Vec::new();
+    let mut run = Run::looking(program, &mut state, &mut seen, &[]);
+    run.is_so(&mut frame, condition).unwrap_or(true)
+}
+
+impl Interpreter {
+    /// Everything that can happen in this state, always in the same order.
+    ///
+    /// What is open at the beginning is settled before everything, and what servers do by themselves comes first
+    /// where it is due; then messages that have to arrive, and what can go wrong between two of them. Otherwise, client by client: pauses that end, the steps of its threads,
+    /// notices that it takes, operations of its calls that go on, messages that arrive, pauses that begin; then
+    /// notices that arrive late, acts of servers that may wait, declared faults, crashes and restarts, partitions, clocks
+    /// that jump; and the tick ends if nobody has a step left and nothing is due.
+    #[must_use]
+    pub fn events(&self, state: &State, highest: &[u16]) -> Vec<Event> {
+        self.guarded_events(state, highest, &Cutoffs::default()).0
+    }
+
+    /// The events of a state, and whether a bound or guard removed a fault-free one. Notes the guards that trip.
+    pub(super) fn guarded_events(
+        &self,
+        state: &State,
+        highest: &[u16],
+        cutoffs: &Cutoffs,
+    ) -> (Vec<Event>, bool) {
+        let mut list = List {
+            world: self,
+            cutoffs,
+            state,
+            highest,
+            events: Vec::new(),
+            is_cut: false,
+        };
+        if !state.has_begun {
+            list.with_choices(&Event::Begin {
+                choices: Choices::new(),
+            });
+            return (list.events, list.is_cut);
+        }
+        let due = list.due_acts();
+        if due.is_empty() && state.has_to_arrive(&self.program) {
+            (0..)
+                .take(self.program.clients.len())
+                .for_each(|client| list.letters(client));
+            list.faults();
+            list.crashes();
+            list.partitions();
+            list.jumps();
+        } else if due.is_empty() {
+            list.clients();
+            list.late_notices();
+            list.late_acts();
+            list.faults();
+            list.crashes();
+            list.partitions();
+            list.jumps();
+            if list.can_tick() {
+                list.events.push(Event::Tick);
+            }
+        } else {
+            for instance in due {
+                list.serve(&instance);
+            }
+        }
+        (list.events, list.is_cut)
+    }
+
+    /// Makes the event happen, and adds what was seen of it to `seen`. `highest` are the highest numbers
+    /// of the classes of counters, monitors included.
+    ///
+    /// # Errors
+    /// If the model does what is a mistake of the model.
+    pub fn apply(
+        &self,
+        state: &State,
+        event: &Event,
+        highest: &[u16],
+        seen: &mut Vec<Observation>,
+    ) -> Result<Successor, ModelError> {
+        Ok(self.execute(state, event, highest, &mut 0, seen)?.0)
+    }
+
+    /// As [`Interpreter::apply`], with the signals. New ids are above `latest_id`, which is updated.
+    pub(super) fn execute(
+        &self,
+        state: &State,
+        event: &Event,
+        highest: &[u16],
+        latest_id: &mut u16,
+        seen: &mut Vec<Observation>,
+    ) -> Result<(Successor, Vec<(usize, Signal)>), ModelError> {
+        let mut next = state.clone();
+        let (faults, lagged, taken, signals) = {
+            let script = event.choices().cloned().unwrap_or_default();
+            let mut run = Run::new(self, &mut next, seen, script, highest);
+            run.latest_id = *latest_id;
+            run.happen(event)?;
+            *latest_id = run.latest_id;
+            (run.faults, run.lagged, run.taken, run.signals)
+        };
+        let stepped = Successor {
+            state: next,
+            faults,
+            lagged,
+            taken,
+        };
+        Ok((stepped, signals))
+    }
+}
+
+impl Event {
+    /// What was chosen freely in it.
+    #[must_use]
+    pub fn choices(&self) -> Option<&Choices> {
+        match self {
+            Event::Act { choices, .. }
+            | Event::Proceed { choices, .. }
+            | Event::Deliver { choices, .. }
+            | Event::Handle { choices, .. }
+            | Event::Serve { choices, .. }
+            | Event::Fault { choices, .. }
+            | Event::Recover { choices, .. }
+            | Event::Restart { choices, .. }
+            | Event::Part { choices }
+            | Event::Begin { choices }
+            | Event::Jump { choices, .. } => Some(choices),
+            Event::Resume(_)
+            | Event::Pause(_)
+            | Event::Arrive { .. }
+            | Event::Crash(_)
+            | Event::Heal
+            | Event::Tick => None,
+        }
+    }
+
+    fn with(self, chosen: Choices) -> Event {
+        match self {
+            Event::Act { thread, .. } => Event::Act {
+                thread,
+                choices: chosen,
+            },
+            Event::Proceed { thread, server, .. } => Event::Proceed {
+                thread,
+                server,
+                choices: chosen,
+            },
+            Event::Deliver { letter, .. } => Event::Deliver {
+                letter,
+                choices: chosen,
+            },
+            Event::Handle {
+                client, handler, ..
+            } => Event::Handle {
+                client,
+                handler,
+                choices: chosen,
+            },
+            Event::Serve {
+                service,
+                server,
+                act,
+                bound,
+                ..
+            } => Event::Serve {
+                service,
+                server,
+                act,
+                bound,
+                choices: chosen,
+            },
+            Event::Fault {
+                service,
+                server,
+                fault,
+                bound,
+                ..
+            } => Event::Fault {
+                service,
+                server,
+                fault,
+                bound,
+                choices: chosen,
+            },
+            Event::Recover { machine, .. } => Event::Recover {
+                machine,
+                choices: chosen,
+            },
+            Event::Restart { machine, .. } => Event::Restart {
+                machine,
+                choices: chosen,
+            },
+            Event::Part { .. } => Event::Part { choices: chosen },
+            Event::Begin { .. } => Event::Begin { choices: chosen },
+            Event::Jump { rule, clock, .. } => Event::Jump {
+                rule,
+                clock,
+                choices: chosen,
+            },
+            other => other,
+        }
+    }
+}
+
+impl Run<'_> {
+    /// Makes the event happen.
+    pub(super) fn happen(&mut self, event: &Event) -> Done<()> {
+        match event {
+            Event::Resume(of) => self.resume(*of),
+            Event::Act { thread, .. } => self.act(*thread)?,
+            Event::Pause(of) => {
+                if let Some(rule) = pause_rule(self.program(), self.state, *of) {
+                    self.pause(*of, rule);
+                }
+            }
+            Event::Proceed { thread, server, .. } => self.proceed(*thread, *server)?,
+            Event::Deliver { letter, .. } => self.deliver(*letter)?,
+            Event::Handle {
+                client, handler, ..
+            } => self.handle(*client, *handler)?,
+            Event::Arrive { client, notice } => {
+                let notices = &mut self.state.clients[usize::from(*client)].notices;
+                if let Some(coming) = &mut notices[usize::from(*notice)] {
+                    coming.late = None;
+                }
+            }
+            Event::Serve {
+                service,
+                server,
+                act,
+                bound,
+                ..
+            } => {
+                let (service, server, number) = (*service, *server, *act);
+                let bound = bound.clone();
+                self.serve_by_itself(&Instance {
+                    service,
+                    server,
+                    number,
+                    bound,
+                })?;
+            }
+            Event::Fault {
+                service,
+                server,
+                fault,
+                bound,
+                ..
+            } => {
+                let (service, server, number) = (*service, *server, *fault);
+                let bound = bound.clone();
+                self.fault(&Instance {
+                    service,
+                    server,
+                    number,
+                    bound,
+                })?;
+            }
+            Event::Recover { machine, .. } => self.recover(*machine)?,
+            Event::Restart { machine, .. } => self.restart(*machine)?,
+            Event::Crash(machine) => self.crash(*machine),
+            Event::Part { .. } => self.part()?,
+            Event::Heal => self.heal(),
+            Event::Begin { .. } => self.settle_all()?,
+            Event::Jump { rule, clock, .. } => self.jump(*rule, *clock)?,
+            Event::Tick => self.tick()?,
+        }
+        self.follow_timers()?;
+        self.count_down()
+    }
+}
+
+/// The first rule by which this may be paused once more.
+fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize> {
+    let rules = program.adversary.pauses.iter().zip(&state.pauses_left);
+    rules
+        .into_iter()
+        .position(|(rule, left)| rule.of.contains(&of) && *left != Some(0))
+}
+
+/// The events of one state.
+struct List<'a> {
+    cutoffs: &'a Cutoffs,
+    world: &'a Interpreter,
+    state: &'a State,
+    highest: &'a [u16],
+    events: Vec<Event>,
+    is_cut: bool,
+}
+
+impl List<'_> {
+    fn program(&self) -> &Program {
+        &self.world.program
+    }
+
+    /// An event with each of the ways in which free choices can turn out in it. Ways in which a number is
+    /// raised above its bound do not exist.
+    fn with_choices(&mut self, event: &Event) {
+        let mut script = Some(Choices::new());
+        while let Some(next) = script {
+            cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
+            let mut state = self.state.clone();
+            let mut seen = Vec::new();
+            let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);
+            // A mistake of the model is an event like any other, until it happens.
+            let _ = run.happen(&event.clone().with(run.chooser.script.clone()));
+            run.cutoff.into_iter().for_each(|it| self.cutoffs.note(it));
+            if !run.is_beyond {
+                self.events
+                    .push(event.clone().with(run.chooser.chosen.clone()));
+            }
+            self.is_cut |= run.is_beyond && run.faults == 0;
+            script = run.chooser.next();
+        }
+    }
+
+    fn instances(&self, of: impl Fn(&Program, u8) -> Vec<Instance>) -> Vec<Instance> {
+        let services = (0..).take(self.program().services.len());
+        services
+            .flat_map(|service| of(self.program(), service))
+            .collect()
+    }
+
+    fn is_so(&self, check: impl Fn(&mut Run<'_>) -> Done<bool>) -> bool {
+        let mut state = self.state.clone();
+        let mut seen = Vec::new();
+        let mut run = Run::new(
+            self.world,
+            &mut state,
+            &mut seen,
+            Choices::new(),
+            self.highest,
+        );
+        check(&mut run).unwrap_or(true)
+    }
+
+    /// The acts that have to happen before anything else.
+    fn due_acts(&self) -> Vec<Instance> {
+        let all = self.instances(|program, service| acts(program, service).collect());
+        all.into_iter()
+            .filter(|instance| self.is_due(instance))
+            .collect()
+    }
+
+    fn is_due(&self, instance: &Instance) -> bool {
+        let service = &self.program().services[usize::from(instance.service)];
+        match service.acts[usize::from(instance.number)].within {
+            0 => self.is_so(|run| run.can_serve(instance)),
+            _ => self.countdown(instance) == Some(0),
+        }
+    }
+
+    fn countdown(&self, instance: &Instance) -> Option<u16> {
+        let place = acts(self.program(), instance.service).position(|other| other == *instance)?;
+        self.state.services[usize::from(instance.service)].countdowns[place]
+    }
+
+    fn clients(&mut self) {
+        let clients = (0..).take(self.program().clients.len());
+        for client in clients {
+            let threads = self.program().clients[usize::from(client)].threads.clone();
+            let pausable = self.pausable(client);
+            for of in &pausable {
+                let is_paused = self.state.paused.iter().any(|paused| paused.of == *of);
+                if is_paused && self.state.nobody_has_acted() {
+                    self.events.push(Event::Resume(*of));
+                }
+            }
+            for thread in threads.clone() {
+                if self.state.can_act(self.program(), thread) {
+                    self.with_choices(&Event::Act {
+                        thread,
+                        choices: Choices::new(),
+                    });
+                }
+            }
+            self.handlers(client);
+            for thread in threads {
+                self.proceed(thread);
+            }
+            self.letters(client);
+            for of in pausable {
+                if self.can_pause(of) {
+                    self.events.push(Event::Pause(of));
+                }
+            }
+        }
+    }
+
+    /// What of a client there are rules about: its node, if it is the first client of it, and its
+    /// threads.
+    fn pausable(&self, client: ClientId) -> Vec<PauseTarget> {
+        let program = self.program();
+        let it = &program.clients[usize::from(client)];
+        let first = program
+            .clients
+            .iter()
+            .position(|other| other.node == it.node);
+        let is_first = first == Some(usize::from(client));
+        let node = is_first.then_some(PauseTarget::Node(it.node));
+        let threads = it.threads.clone().map(PauseTarget::Thread);
+        let has_rule = |of: &PauseTarget| {
+            program
+                .adversary
+                .pauses
+                .iter()
+                .any(|rule| rule.of.contains(of))
+        };
+        node.into_iter().chain(threads).filter(has_rule).collect()
+    }
+
+    /// Whether a pause may begin here. One that begins anywhere else can be postponed to such a state.
+    fn can_pause(&self, of: PauseTarget) -> bool {
+        let (program, state) = (self.program(), self.state);
+        let is_paused = state.paused.iter().any(|paused| paused.of == of);
+        let Some(rule) = pause_rule(program, state, of).filter(|_| !is_paused) else {
+            return false;
+        };
+        let is_endless = program.adversary.pauses[rule].length.is_none();
+        let delays_thread = |id: ThreadId| {
+            let thread = &state.threads[usize::from(id)];
+            state.can_act(program, id) && !state.is_free(program, id)
+                || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
+        };
+        let delays_handler = |client: ClientId| {
+            let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+            kind.handlers
+                .iter()
+                .any(|it| state.can_handle(program, client, it.notice))
+        };
+        stopped_by(program, of).into_iter().any(delays_thread)
+            || matches!(of, PauseTarget::Node(node) if program.inhabitants(node).any(delays_handler))
+    }
+
+    fn handlers(&mut self, client: ClientId) {
+        let kind = self.program().clients[usize::from(client)].kind;
+        let handlers = self.program().kinds[usize::from(kind)].handlers.clone();
+        for (handler, it) in (0..).zip(&handlers) {
+            if self.state.can_handle(self.program(), client, it.notice) {
+                self.with_choices(&Event::Handle {
+                    client,
+                    handler,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    fn proceed(&mut self, thread: ThreadId) {
+        let Some(call) = &self.state.threads[usize::from(thread)].call else {
+            return;
+        };
+        let mut servers: Vec<(usize, ServerId)> = call
+            .replies
+            .iter()
+            .map(|(server, _)| *server)
+            .enumerate()
+            .collect();
+        servers.sort_by_key(|(_, server)| *server);
+        for (at, server) in servers {
+            if self.state.can_proceed(self.program(), thread, at).is_some() {
+                self.with_choices(&Event::Proceed {
+                    thread,
+                    server,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    /// The messages of a client that can arrive.
+    fn letters(&mut self, client: ClientId) {
+        let program = self.program();
+        let own = program.clients[usize::from(client)].threads.clone();
+        let links = program.network.links.iter();
+        let links = links.filter(|link| own.contains(&link.from.thread));
+        let letters: Vec<ThreadId> = links.flat_map(Link::letters).collect();
+        for letter in letters {
+            if self.state.can_deliver(self.program(), letter).is_some() {
+                self.with_choices(&Event::Deliver {
+                    letter,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    fn late_notices(&mut self) {
+        for (client, it) in (0..).zip(&self.state.clients) {
+            for (notice, coming) in (0..).zip(&it.notices) {
+                if coming.as_ref().is_some_and(|coming| coming.late.is_some()) {
+                    self.events.push(Event::Arrive { client, notice });
+                }
+            }
+        }
+    }
+
+    fn serve(&mut self, instance: &Instance) {
+        let event = Event::Serve {
+            service: instance.service,
+            server: instance.server,
+            act: instance.number,
+            bound: instance.bound.clone(),
+            choices: Choices::new(),
+        };
+        self.with_choices(&event);
+    }
+
+    fn late_acts(&mut self) {
+        let all = self.instances(|program, service| acts(program, service).collect());
+        for instance in all {
+            let service = &self.program().services[usize::from(instance.service)];
+            let within = service.acts[usize::from(instance.number)].within;
+            let left = self.countdown(&instance);
+            let may = left.is_some_and(|left| left == within || self.state.nobody_has_acted());
+            if may {
+                self.serve(&instance);
+            }
+        }
+    }
+
+    fn faults(&mut self) {
+        let all = self.instances(|program, service| faults(program, service).collect());
+        for instance in all {
+            let state = &self.state.services[usize::from(instance.service)];
+            let is_allowed = state.faults_left[usize::from(instance.number)] != Some(0);
+            if is_allowed && self.is_so(|run| run.can_fault(&instance)) {
+                let event = Event::Fault {
+                    service: instance.service,
+                    server: instance.server,
+                    fault: instance.number,
+                    bound: instance.bound.clone(),
+                    choices: Choices::new(),
+                };
+                self.with_choices(&event);
+            }
+        }
+    }
+
+    fn crashes(&mut self) {
+        for machine in self.program().adversary.machines() {
+            let may = |stays_down| {
+                let rule = self.state.crash_rule(self.program(), machine, stays_down);
+                self.state.is_up(machine) && rule.is_some()
+            };
+            let (may_restart, may_crash) = (may(false), may(true));
+            let choices = Choices::new;
+            if !self.state.is_up(machine) && self.state.nobody_has_acted() {
+                let choices = choices();
+                self.with_choices(&Event::Recover { machine, choices });
+            }
+            if may_restart {
+                let choices = choices();
+                self.with_choices(&Event::Restart { machine, choices });
+            }
+            if may_crash {
+                self.events.push(Event::Crash(machine));
+            }
+        }
+    }
+
+    fn partitions(&mut self) {
+        if self.state.partition.is_some() && self.state.nobody_has_acted() {
+            self.events.push(Event::Heal);
+        }
+        if self.state.can_part(self.program()) {
+            let choices = Choices::new();
+            self.with_choices(&Event::Part { choices });
+        }
+    }
+
+    /// Clocks jump at the beginning of a tick.
+    fn jumps(&mut self) {
+        if !self.state.nobody_has_acted() {
+            return;
+        }
+        let rules = self.world.program.adversary.clocks.jumps.iter();
+        for (rule, it) in (0..).zip(rules) {
+            if self.state.clocks.jumps_left[usize::from(rule)] == Some(0) {
+                continue;
+            }
+            for clock in &it.of {
+                self.with_choices(&Event::Jump {
+                    rule,
+                    clock: *clock,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    /// Whether the tick can end: nobody has a step left, and nothing is due.
+    fn can_tick(&self) -> bool {
+        let program = self.program();
+        let threads = (0..).take(program.threads.len());
+        let nobody_is_due = threads
+            .clone()
+            .all(|thread| !self.state.is_due(program, thread));
+        let nothing_proceeds = threads.clone().all(|thread: ThreadId| {
+            let call = self.state.threads[usize::from(thread)].call.as_ref();
+            let servers = call.map_or(0, |call| call.replies.len());
+            (0..servers).all(|at| self.state.can_proceed(program, thread, at) != Some(true))
+        });
+        let nobody_hears = (0..).zip(&program.clients).all(|(client, it)| {
+            let handlers = &program.kinds[usize::from(it.kind)].handlers;
+            handlers
+                .iter()
+                .all(|handler| !self.state.can_handle(program, client, handler.notice))
+        });
+        let mut notices = self.state.clients.iter().flat_map(|it| &it.notices);
+        let nothing_has_to_arrive = notices.all(|coming| {
+            let late = coming.as_ref().and_then(|coming| coming.late);
+            late != Some(0)
+        });
+        let links = program.network.links.iter();
+        let mut letters = links.flat_map(Link::letters);
+        let no_letter_is_due =
+            letters.all(|letter| self.state.can_deliver(program, letter) != Some(true));
+        nobody_is_due
+            && nothing_proceeds
+            && nobody_hears
+            && nothing_has_to_arrive
+            && no_letter_is_due
+    }
+}

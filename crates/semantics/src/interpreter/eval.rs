@@ -1,0 +1,486 @@
+//! Expressions, and the places of variables.
+
+use fencepost_language::program::{
+    Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, Type,
+    Variable,
+};
+
+use super::cutoff::Cutoff;
+use super::domain::size;
+use super::run::{Done, Frame, ModelError, Run, Who};
+use super::state::{Value, absent, from_value};
+
+/// The members of a domain, in order.
+pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
+    let position = |at: usize| u8::try_from(at).unwrap_or(u8::MAX);
+    (0..size(program, domain))
+        .map(|at| match domain {
+            Domain::Client => Value::Client(position(at)),
+            Domain::Server(_) => Value::Server(position(at)),
+            Domain::Number(low, _) => Value::Number(low + i32::from(position(at))),
+            Domain::Choice(_) => Value::Choice(position(at)),
+            Domain::YesNo => Value::YesNo(at == 1),
+        })
+        .collect()
+}
+
+/// The position of a value in its domain.
+fn position(domain: &Domain, value: &Value) -> Option<usize> {
+    match (domain, value) {
+        (Domain::Client, held) => holder(held).map(usize::from),
+        (Domain::Server(_), Value::Server(at)) | (Domain::Choice(_), Value::Choice(at)) => {
+            Some(usize::from(*at))
+        }
+        (Domain::Number(low, high), Value::Number(number)) if (low..=high).contains(&number) => {
+            usize::try_from(number - low).ok()
+        }
+        (Domain::YesNo, Value::YesNo(flag)) => Some(usize::from(*flag)),
+        _ => None,
+    }
+}
+
+impl Run<'_> {
+    /// What an expression amounts to.
+    pub(super) fn eval(&mut self, frame: &mut Frame, expr: &Expr) -> Done<Value> {
+        Ok(match expr {
+            Expr::Value(value) => from_value(self.program(), value, &untyped(value)),
+            Expr::Load(place) => self.load(frame, place)?,
+            Expr::Caller | Expr::MeClient => {
+                self.client_of(frame.who).map_or(Value::None, Value::Client)
+            }
+            Expr::MeServer => match frame.who {
+                Who::Server { server, .. } => Value::Server(server),
+                Who::Thread(_) => Value::None,
+            },
+            Expr::Now => Value::Instant(self.own_clock(frame.who)),
+            Expr::Not(inner) => Value::YesNo(!self.is_so(frame, inner)?),
+            Expr::And(one, other) => {
+                Value::YesNo(self.is_so(frame, one)? && self.is_so(frame, other)?)
+            }
+            Expr::Or(one, other) => {
+                Value::YesNo(self.is_so(frame, one)? || self.is_so(frame, other)?)
+            }
+            Expr::Is(one, other) => {
+                let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
+                Value::YesNo(is_same(&one, &other))
+            }
+            Expr::Less(one, other) => {
+                let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
+                Value::YesNo(self.less(&one, &other)?)
+            }
+            Expr::Plus(one, other) => {
+                let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
+                self.sum(&one, &other, 1)?
+            }
+            Expr::Minus(one, other) => {
+                let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
+                self.sum(&one, &other, -1)?
+            }
+            Expr::Choose(is_so, yes, no) => match self.is_so(frame, is_so)? {
+                true => self.eval(frame, yes)?,
+                false => self.eval(frame, no)?,
+            },
+            Expr::IsRunning(place) => {
+                let timer = self.load(frame, place)?;
+                Value::YesNo(matches!(timer, Value::Timer(left) if left > 0))
+            }
+            Expr::LeftOf(place) => left_of(&self.load(frame, place)?),
+            Expr::VersionOf(place) | Expr::SnapshotOf(place) => {
+                let data = self.data(frame, place)?;
+                Value::Snapshot {
+                    data,
+                    current: true,
+                }
+            }
+            Expr::IsStopped(number) => Value::YesNo(self.is_stopped(frame.who, *number)),
+            Expr::IsUp(of) => match (self.eval(frame, of)?, frame.who) {
+                (Value::Server(server), Who::Server { service, .. }) => {
+                    Value::YesNo(self.state.seems_up(self.program(), service, server))
+                }
+                _ => Value::YesNo(false), // Nobody is not up.
+            },
+            Expr::LengthOf(place) => match self.load(frame, place)? {
+                Value::List(members) => Value::Number(i32::try_from(members.len()).unwrap_or(0)),
+                _ => Value::Number(0),
+            },
+            Expr::In(value, place) => {
+                let value = self.eval(frame, value)?;
+                match self.load(frame, place)? {
+                    Value::List(members) => Value::YesNo(members.contains(&value)),
+                    _ => Value::YesNo(false),
+                }
+            }
+            Expr::First(place, condition) => {
+                let members = self.members_of(frame, place)?;
+                let that = self.those(frame, members, condition.as_ref())?;
+                that.into_iter().next().unwrap_or(Value::None)
+            }
+            Expr::Pick(place, condition) => {
+                let members = self.members_of(frame, place)?;
+                self.any_of(frame, members, condition.as_ref())?
+            }
+            Expr::AnyOf(domain, condition) => {
+                let members = members(self.program(), domain);
+                self.any_of(frame, members, condition.as_ref())?
+            }
+            Expr::FreshId => self.fresh_id(frame.who),
+            Expr::Record(fields) => {
+                let fields = fields.iter().map(|field| self.eval(frame, field));
+                Value::Record(fields.collect::<Done<_>>()?)
+            }
+        })
+    }
+
+    /// Whether it is so.
+    pub(super) fn is_so(&mut self, frame: &mut Frame, expr: &Expr) -> Done<bool> {
+        Ok(self.eval(frame, expr)? == Value::YesNo(true))
+    }
+
+    /// A number of ticks.
+    pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Done<u16> {
+        match self.eval(frame, expr)? {
+            Value::Number(ticks) => u16::try_from(ticks).map_err(|_| {
+                self.error(format!("a time of {ticks} ticks; it has to be 0 to 65535"))
+            }),
+            Value::Timer(left) => Ok(left),
+            _ => Err(self.error("a time that is no number of ticks")),
+        }
+    }
+
+    /// Whether the first comes before the second. To order `none` is a mistake of the model.
+    fn less(&self, one: &Value, other: &Value) -> Done<bool> {
+        match (one, other) {
+            (Value::Number(one), Value::Number(other)) => Ok(one < other),
+            (Value::Counter(one), Value::Counter(other)) => Ok(one < other),
+            (Value::Instant(one), Value::Instant(other)) => Ok(one < other),
+            (Value::Timer(one), Value::Timer(other)) => Ok(one < other),
+            (Value::None, _) | (_, Value::None) => Err(ModelError {
+                way_out: Some(
+                    "a call that is refused answers with `none`: `retry` repeats it, and `if x is none` \
+                     finds out",
+                ),
+                ..self.error("`none` is ordered: it is neither more nor less than anything")
+            }),
+            _ => Err(self.error("things are ordered that have no order")),
+        }
+    }
+
+    fn sum(&self, one: &Value, other: &Value, sign: i32) -> Done<Value> {
+        match (one, other) {
+            (Value::Number(one), Value::Number(other)) => Ok(Value::Number(one + sign * other)),
+            (Value::Instant(at), Value::Number(by)) => Ok(Value::Instant(at + sign * by)),
+            (Value::Number(by), Value::Instant(at)) => Ok(Value::Instant(at + by)),
+            (Value::Instant(one), Value::Instant(other)) => Ok(Value::Number(one - other)),
+            (Value::Timer(one), Value::Number(other)) => {
+                Ok(Value::Number(i32::from(*one) + sign * other))
+            }
+            _ => Err(self.error("a sum with `none`")),
+        }
+    }
+
+    fn is_stopped(&self, who: Who, number: u8) -> bool {
+        let Who::Thread(thread) = who else {
+            return true;
+        };
+        let client = self.program().threads[usize::from(thread)].client;
+        let first = self.program().clients[usize::from(client)].threads.start;
+        !self.state.threads[usize::from(first + number)].running
+    }
+
+    fn fresh_id(&mut self, who: Who) -> Value {
+        let pool = self.client_of(who).unwrap_or_else(|| self.pool_of_nobody());
+        // One that was made in this event may stand nowhere yet.
+        let highest = self
+            .highest_ids
+            .get(usize::from(pool))
+            .copied()
+            .unwrap_or(0)
+            .max(self.latest_id);
+        self.latest_id = highest + 1;
+        Value::Id {
+            pool,
+            number: self.latest_id,
+        }
+    }
+
+    /// The pool of ids that no client has made.
+    fn pool_of_nobody(&self) -> u8 {
+        u8::try_from(self.program().clients.len()).unwrap_or(u8::MAX)
+    }
+
+    fn members_of(&mut self, frame: &mut Frame, place: &Place) -> Done<Vec<Value>> {
+        match self.load(frame, place)? {
+            Value::List(members) => Ok(members),
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    /// The members for which the condition is so.
+    pub(super) fn those(
+        &mut self,
+        frame: &mut Frame,
+        members: Vec<Value>,
+        condition: Option<&(u16, Box<Expr>)>,
+    ) -> Done<Vec<Value>> {
+        let Some((local, condition)) = condition else {
+            return Ok(members);
+        };
+        let local = usize::from(*local);
+        let mut those = Vec::new();
+        for member in members {
+            frame.locals[local] = member.clone();
+            if self.is_so(frame, condition)? {
+                those.push(member);
+            }
+        }
+        let code = &self.program().codes[usize::from(frame.code)];
+        frame.locals[local] = super::state::initial(self.program(), &code.locals[local]);
+        Ok(those)
+    }
+
+    fn any_of(
+        &mut self,
+        frame: &mut Frame,
+        members: Vec<Value>,
+        condition: Option<&(u16, Box<Expr>)>,
+    ) -> Done<Value> {
+        let those = self.those(frame, members, condition)?;
+        if those.is_empty() {
+            return Ok(Value::None);
+        }
+        let choice = self.choose(those.len())?;
+        Ok(those[choice].clone())
+    }
+
+    /// What is kept at a place.
+    pub(super) fn load(&mut self, frame: &mut Frame, place: &Place) -> Done<Value> {
+        let path = self.path(frame, place)?;
+        let mut held = &self.base(frame, place.base)[..][0];
+        for step in &path {
+            held = match held {
+                Value::Table(parts) | Value::Record(parts) => &parts[*step],
+                _ => return Ok(absent(self.program(), &place.ty)),
+            };
+        }
+        Ok(held.clone())
+    }
+
+    /// Keeps something at a place, if its type allows it.
+    pub(super) fn store(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Done<()> {
+        let value = self.fitting(&place.ty, value)?;
+        let path = self.path(frame, place)?;
+        let mut held = self.base_mut(frame, place.base);
+        for step in &path {
+            held = match held {
+                Value::Table(parts) | Value::Record(parts) => &mut parts[*step],
+                _ => return Ok(()),
+            };
+        }
+        *held = value;
+        Ok(())
+    }
+
+    /// The value as the type keeps it. To leave a bound is a mistake of the model.
+    pub(super) fn fitting(&mut self, ty: &Type, value: Value) -> Done<Value> {
+        match (ty, &value) {
+            (Type::Number { low, high, .. }, Value::Number(number))
+                if !(low..=high).contains(&number) =>
+            {
+                Err(self.error(format!("{number} is outside the bounds {low}..{high}")))
+            }
+            (
+                Type::Number {
+                    optional: false,
+                    low,
+                    ..
+                },
+                Value::None,
+            ) => Err(self.error(format!(
+                "`none` is put where a number has to be, such as {low}"
+            ))),
+            // A lock that is kept as a client is who holds it now, and no clock runs on it.
+            (Type::Client, Value::Grant { to, .. }) => Ok(to.map_or(Value::None, Value::Client)),
+            (Type::Instant { past, ahead }, Value::Instant(at)) => {
+                if *at > i32::from(*ahead) {
+                    self.cut(Cutoff::InstantRange);
+                }
+                Ok(Value::Instant((*at).max(-i32::from(*past))))
+            }
+            (Type::Record(fields), Value::Record(values)) => {
+                let fitted = fields
+                    .iter()
+                    .zip(values)
+                    .map(|((_, ty), value)| self.fitting(ty, value.clone()));
+                Ok(Value::Record(fitted.collect::<Done<_>>()?))
+            }
+            (Type::Timer(most), Value::Timer(left)) if *left > self.longest(*most) => {
+                Err(self.error(format!("a timer of {left} ticks, where {most} is the most")))
+            }
+            _ => Ok(value),
+        }
+    }
+
+    /// The way from a variable to a part of it.
+    fn path(&mut self, frame: &mut Frame, place: &Place) -> Done<Vec<usize>> {
+        let mut path = Vec::with_capacity(place.path.len());
+        for step in &place.path {
+            path.push(match step {
+                PathStep::Field(field) => usize::from(*field),
+                PathStep::Index(index, domain) => {
+                    let index = self.eval(frame, index)?;
+                    position(domain, &index).ok_or_else(|| {
+                        self.error(match index {
+                            Value::None | Value::Grant { to: None, .. } => {
+                                "the index of a table is `none`".to_string()
+                            }
+                            _ => "the index of a table is outside its bounds".to_string(),
+                        })
+                    })?
+                }
+            });
+        }
+        Ok(path)
+    }
+
+    fn base<'b>(&'b self, frame: &'b Frame, base: Base) -> &'b [Value] {
+        let (variables, at) = match base {
+            Base::Local(local) => (&frame.locals, local),
+            Base::Server(field) => {
+                let (service, server) = server_of(frame.who);
+                (&self.state.services[service].servers[server], field)
+            }
+            Base::Shared(field) => (&self.state.services[server_of(frame.who).0].shared, field),
+            Base::Client(field) => {
+                let client = usize::from(self.client_of(frame.who).unwrap_or(0));
+                (&self.state.clients[client].state, field)
+            }
+            Base::Node(field) => (&self.state.nodes[self.node_of(frame.who)], field),
+        };
+        &variables[usize::from(at)..]
+    }
+
+    /// The declaration of what stands there.
+    pub(super) fn declared(&self, frame: &Frame, base: Base) -> Option<&Variable> {
+        let program = self.program();
+        let (variables, at) = match base {
+            Base::Local(local) => {
+                let (code, _) = self.taken.lines.last()?;
+                (&program.codes[usize::from(*code)].locals, local)
+            }
+            Base::Server(field) => (&program.services[server_of(frame.who).0].state, field),
+            Base::Shared(field) => (&program.services[server_of(frame.who).0].shared, field),
+            Base::Client(field) => {
+                let client = self.client_of(frame.who)?;
+                let kind = program.clients[usize::from(client)].kind;
+                (&program.kinds[usize::from(kind)].state, field)
+            }
+            Base::Node(field) => (&program.nodes[self.node_of(frame.who)].state, field),
+        };
+        variables.get(usize::from(at))
+    }
+
+    fn base_mut<'b>(&'b mut self, frame: &'b mut Frame, base: Base) -> &'b mut Value {
+        let (variables, at) = match base {
+            Base::Local(local) => (&mut frame.locals, local),
+            Base::Server(field) => {
+                let (service, server) = server_of(frame.who);
+                (&mut self.state.services[service].servers[server], field)
+            }
+            Base::Shared(field) => (
+                &mut self.state.services[server_of(frame.who).0].shared,
+                field,
+            ),
+            Base::Client(field) => {
+                let client = usize::from(self.client_of(frame.who).unwrap_or(0));
+                (&mut self.state.clients[client].state, field)
+            }
+            Base::Node(field) => {
+                let node = self.node_of(frame.who);
+                (&mut self.state.nodes[node], field)
+            }
+        };
+        &mut variables[usize::from(at)]
+    }
+
+    fn node_of(&self, who: Who) -> usize {
+        let client = usize::from(self.client_of(who).unwrap_or(0));
+        usize::from(self.program().clients[client].node)
+    }
+
+    /// Which protected value is meant.
+    pub(super) fn data(&mut self, frame: &mut Frame, place: &DataPlace) -> Done<DataId> {
+        let index = match &place.index {
+            None => 0,
+            Some(index) => match self.eval(frame, index)? {
+                Value::Number(number) => u8::try_from(number).unwrap_or(0),
+                Value::Client(at) | Value::Server(at) | Value::Choice(at) => at,
+                Value::YesNo(flag) => u8::from(flag),
+                _ => return Err(self.error("the index of a protected value is `none`")),
+            },
+        };
+        let server = match frame.who {
+            Who::Server { server, .. } if place.of_each_server => server,
+            _ => 0,
+        };
+        Ok(place.first + server * place.count + index)
+    }
+}
+
+fn server_of(who: Who) -> (usize, usize) {
+    match who {
+        Who::Server {
+            service, server, ..
+        } => (usize::from(service), usize::from(server)),
+        Who::Thread(_) => (0, 0),
+    }
+}
+
+/// Who is promised a lock, as a client.
+pub(super) fn holder(held: &Value) -> Option<ClientId> {
+    match held {
+        Value::Grant { to, .. } => *to,
+        Value::Client(client) => Some(*client),
+        _ => None,
+    }
+}
+
+/// Equality: a lock is who holds it, and `nobody` is `none`.
+fn is_same(one: &Value, other: &Value) -> bool {
+    let plain = |held: &Value| match held {
+        Value::Grant {
+            to: Some(client), ..
+        } => Value::Client(*client),
+        Value::Grant { to: None, .. } => Value::None,
+        other => other.clone(),
+    };
+    plain(one) == plain(other)
+}
+
+fn left_of(held: &Value) -> Value {
+    match held {
+        Value::Timer(left) => Value::Number(i32::from(*left)),
+        Value::Grant { to: None, .. } => Value::Number(0),
+        Value::Grant {
+            left: Some(left), ..
+        } => Value::Number(i32::from(*left)),
+        _ => Value::None,
+    }
+}
+
+/// The type that a constant has by itself.
+fn untyped(value: &fencepost_language::program::Literal) -> Type {
+    use fencepost_language::program::Literal;
+    match value {
+        Literal::Lowest => Type::Counter(0),
+        Literal::Empty => Type::Timer(0),
+        _ => Type::Id,
+    }
+}
+
+/// The server that a number names.
+pub(super) fn server(held: &Value) -> Option<ServerId> {
+    match held {
+        Value::Server(server) => Some(*server),
+        _ => None,
+    }
+}

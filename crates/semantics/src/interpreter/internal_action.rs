@@ -1,0 +1,118 @@
+//! What servers do by themselves, and declared faults.
+
+use fencepost_language::program::{Domain, Expr, Machine};
+
+use super::Observation;
+use super::eval::members;
+use super::instance::{Instance, acts};
+use super::run::{Done, Frame, Run, Who};
+use super::state::Value;
+
+impl Run<'_> {
+    fn frame(&self, instance: &Instance, code: u16, binders: &[Domain]) -> Frame {
+        let code_ = &self.program().codes[usize::from(code)];
+        let mut locals = super::state::initials(self.program(), &code_.locals);
+        for ((local, binder), position) in locals.iter_mut().zip(binders).zip(&instance.bound) {
+            let of = members(self.program(), binder);
+            *local = of
+                .get(usize::from(*position))
+                .cloned()
+                .unwrap_or(Value::None);
+        }
+        let (service, server) = (instance.service, instance.server);
+        Frame {
+            code,
+            locals,
+            who: Who::Server {
+                service,
+                server,
+                thread: None,
+            },
+        }
+    }
+
+    /// Whether the server is up; for an act or a fault of the whole service, whether any is.
+    fn is_up(&self, instance: &Instance, of_each_server: bool) -> bool {
+        let is_up = |server| self.state.is_up(Machine::Server(instance.service, server));
+        let servers = self.program().services[usize::from(instance.service)].servers;
+        match of_each_server {
+            true => is_up(instance.server),
+            false => (0..servers).any(is_up),
+        }
+    }
+
+    /// Whether the condition of an act is so. A server that is down does nothing.
+    pub(super) fn can_serve(&mut self, instance: &Instance) -> Done<bool> {
+        let service = &self.program().services[usize::from(instance.service)];
+        let act = &service.acts[usize::from(instance.number)];
+        if !self.is_up(instance, act.of_each_server) {
+            return Ok(false);
+        }
+        let mut frame = self.frame(instance, act.code, &act.binders);
+        self.is_so(&mut frame, &act.condition)
+    }
+
+    /// Whether the condition of a fault is so. Nothing happens to a server that is down.
+    pub(super) fn can_fault(&mut self, instance: &Instance) -> Done<bool> {
+        let service = &self.program().services[usize::from(instance.service)];
+        let fault = &service.faults[usize::from(instance.number)];
+        if !self.is_up(instance, fault.of_each_server) {
+            return Ok(false);
+        }
+        let mut frame = self.frame(instance, fault.code, &fault.binders);
+        let condition: Option<&Expr> = fault.condition.as_ref();
+        condition.map_or(Ok(true), |condition| self.is_so(&mut frame, condition))
+    }
+
+    /// A server acts by itself.
+    pub(super) fn serve_by_itself(&mut self, instance: &Instance) -> Done<()> {
+        let service = &self.program().services[usize::from(instance.service)];
+        let act = &service.acts[usize::from(instance.number)];
+        self.see(Observation::Acted {
+            service: instance.service,
+            server: instance.server,
+            act: instance.number,
+        });
+        let mut frame = self.frame(instance, act.code, &act.binders);
+        self.go_on(&mut frame, None, 0, false).map(|_| ())
+    }
+
+    /// A declared fault happens.
+    pub(super) fn fault(&mut self, instance: &Instance) -> Done<()> {
+        let service = &self.program().services[usize::from(instance.service)];
+        let fault = &service.faults[usize::from(instance.number)];
+        let state = &mut self.state.services[usize::from(instance.service)];
+        let left = &mut state.faults_left[usize::from(instance.number)];
+        *left = left.map(|left| left - 1);
+        self.faults += 1;
+        self.see(Observation::Faulted {
+            service: instance.service,
+            server: instance.server,
+            fault: instance.number,
+        });
+        let mut frame = self.frame(instance, fault.code, &fault.binders);
+        self.go_on(&mut frame, None, 0, false).map(|_| ())
+    }
+
+    /// Countdowns of acts that may be late run while their conditions are so.
+    pub(super) fn count_down(&mut self) -> Done<()> {
+        for service in 0..self.state.services.len() {
+            let id = u8::try_from(service).unwrap_or(u8::MAX);
+            let all: Vec<_> = acts(self.program(), id).collect();
+            for (at, instance) in all.iter().enumerate() {
+                let it = &self.program().services[service].acts[usize::from(instance.number)];
+                if it.within == 0 {
+                    continue;
+                }
+                let is_so = self.can_serve(instance)?;
+                let countdown = &mut self.state.services[service].countdowns[at];
+                *countdown = match (is_so, *countdown) {
+                    (false, _) => None,
+                    (true, None) => Some(it.within),
+                    (true, running) => running,
+                };
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,429 @@
+//! Counters and ids by rank: why clients that loop for ever need finitely many states.
+//!
+//! Counters are only ever compared, and a new number is higher than all of its class that exist. So
+//! nothing that can happen later changes if the numbers that exist are renamed to 1, 2, 3, … in their
+//! order; 0 stays below all. Ids are only equal or not, and are renamed pool by pool in the order in which
+//! they were made. A snapshot is only compared with what is current.
+//!
+//! Where a counter is raised that is behind another one of its class, a new number can equal an old one,
+//! and the renaming would change what can happen. That is noticed when it happens.
+
+use fencepost_language::program::{ClassId, DataId, Program, Type, Variable};
+
+use super::run::Frame;
+use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
+use crate::next_state::{IDS_PER_POOL, SlotType};
+
+impl State {
+    /// Shows everything that is held, with its type.
+    fn for_each(&mut self, program: &Program, visit: &mut impl FnMut(&Type, &mut Value)) {
+        fn all(
+            variables: &[Variable],
+            held: &mut [Value],
+            visit: &mut impl FnMut(&Type, &mut Value),
+        ) {
+            for (variable, held) in variables.iter().zip(held) {
+                parts(&variable.ty, held, visit);
+            }
+        }
+        for (service, state) in program.services.iter().zip(&mut self.services) {
+            for server in &mut state.servers {
+                all(&service.state, server, visit);
+            }
+            all(&service.shared, &mut state.shared, visit);
+        }
+        for (client, state) in program.clients.iter().zip(&mut self.clients) {
+            all(
+                &program.kinds[usize::from(client.kind)].state,
+                &mut state.state,
+                visit,
+            );
+            for (notice, coming) in program.notices.iter().zip(&mut state.notices) {
+                if let (Some(ty), Some(coming)) = (&notice.value, coming) {
+                    parts(ty, &mut coming.value, visit);
+                }
+            }
+        }
+        for (node, state) in program.nodes.iter().zip(&mut self.nodes) {
+            all(&node.state, state, visit);
+        }
+        for (thread, state) in program.threads.iter().zip(&mut self.threads) {
+            let code = &program.codes[usize::from(thread.code)];
+            all(&code.locals, &mut state.locals, visit);
+            let Some(fencepost_language::program::Instruction::Call(call)) =
+                code.lines.get(usize::from(state.pc))
+            else {
+                continue;
+            };
+            let service = &program.services[usize::from(call.service)];
+            let operation = &service.operations[usize::from(call.operation)];
+            let locals = &program.codes[usize::from(operation.code)].locals;
+            for (_, reply) in state.call.iter_mut().flat_map(|call| &mut call.replies) {
+                match reply {
+                    Reply::Waits(pending) => all(locals, &mut pending.locals, visit),
+                    Reply::Yes(values) => {
+                        for (ty, held) in operation.answers.iter().zip(values) {
+                            parts(ty, held, visit);
+                        }
+                    }
+                    Reply::No | Reply::Silence => {}
+                }
+            }
+        }
+        for (link, letters) in program.network.links.iter().zip(&mut self.letters) {
+            let operations = &program.services[usize::from(link.service)].operations;
+            for letter in letters {
+                let operation = &operations[usize::from(letter.operation)];
+                match &mut letter.way {
+                    DeliveryStage::Asks { locals, .. }
+                    | DeliveryStage::Works(BlockedOperation { locals, .. }) => {
+                        let code = &program.codes[usize::from(operation.code)];
+                        all(&code.locals, locals, visit);
+                    }
+                    DeliveryStage::Answers {
+                        values: Some(values),
+                        ..
+                    }
+                    | DeliveryStage::Answered(Some(values)) => {
+                        for (ty, held) in operation.answers.iter().zip(values) {
+                            parts(ty, held, visit);
+                        }
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    /// The highest number of each class.
+    pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
+        let mut highest = vec![0; program.classes.len()];
+        self.clone().for_each(program, &mut |ty, held| {
+            if let (Type::Counter(class), Value::Counter(number)) = (ty, held) {
+                let most = &mut highest[usize::from(*class)];
+                *most = (*most).max(*number);
+            }
+        });
+        highest
+    }
+
+    /// Renames counters and ids in this state and in what monitors remember of it, whose numbers mean
+    /// this.
+    pub fn rename(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
+        for (class, it) in (0..).zip(&program.classes) {
+            if it.ranks {
+                self.rename_class(program, class, memory, meanings);
+            }
+        }
+        self.rename_ids(program, memory, meanings);
+    }
+
+    fn rename_class(
+        &mut self,
+        program: &Program,
+        class: ClassId,
+        memory: &mut [u16],
+        meanings: &[SlotType],
+    ) {
+        let numbers = self.numbers(program, class, memory, meanings);
+        let rank = |number: u16| -> u16 {
+            let place = numbers.binary_search(&number).map_or(0, |place| place + 1);
+            u16::try_from(place).unwrap_or(u16::MAX)
+        };
+        self.for_each(program, &mut |ty, held| {
+            if let (Type::Counter(of), Value::Counter(number)) = (ty, held)
+                && *of == class
+            {
+                *number = rank(*number);
+            }
+        });
+        for (slot, meaning) in memory.iter_mut().zip(meanings) {
+            match meaning {
+                SlotType::Rank(of, offset) | SlotType::WeakRank(of, offset)
+                    if *of == class && *slot >= *offset =>
+                {
+                    let rank = rank(*slot - offset + 1);
+                    *slot = if rank == 0 { 0 } else { offset + rank - 1 };
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Forgets what is remembered only while its number stands somewhere, as the renaming would, and renames
+    /// nothing: for people, who want to see real numbers.
+    pub(super) fn forget_unknown(
+        &mut self,
+        program: &Program,
+        memory: &mut [u16],
+        meanings: &[SlotType],
+    ) {
+        let ids = self.ids(memory, meanings);
+        for (class, it) in (0..).zip(&program.classes) {
+            if !it.ranks {
+                continue;
+            }
+            let numbers = self.numbers(program, class, memory, meanings);
+            for (slot, meaning) in memory.iter_mut().zip(meanings) {
+                if let SlotType::WeakRank(of, offset) = meaning
+                    && *of == class
+                    && *slot >= *offset
+                    && !numbers.contains(&(*slot - offset + 1))
+                {
+                    *slot = 0;
+                }
+            }
+        }
+        for (slot, meaning) in memory.iter_mut().zip(meanings) {
+            if let SlotType::WeakId(offset) = meaning
+                && *slot > *offset
+                && !ids
+                    .iter()
+                    .any(|(pool, number)| pool * IDS_PER_POOL + number == *slot - offset)
+            {
+                *slot = 0;
+            }
+        }
+    }
+
+    /// The numbers of a class that stand somewhere, in their order; 0 is none.
+    fn numbers(
+        &mut self,
+        program: &Program,
+        class: ClassId,
+        memory: &[u16],
+        meanings: &[SlotType],
+    ) -> Vec<u16> {
+        let mut numbers: Vec<u16> = Vec::new();
+        self.for_each(program, &mut |ty, held| {
+            if let (Type::Counter(of), Value::Counter(number)) = (ty, held)
+                && *of == class
+            {
+                numbers.push(*number);
+            }
+        });
+        let remembered = memory
+            .iter()
+            .zip(meanings)
+            .filter_map(|(slot, meaning)| match meaning {
+                // The first that was raised is 1 here, and `offset` there.
+                SlotType::Rank(of, offset) if *of == class => {
+                    slot.checked_sub(*offset).map(|number| number + 1)
+                }
+                _ => None,
+            });
+        numbers.extend(remembered);
+        numbers.sort_unstable();
+        numbers.dedup();
+        numbers.retain(|number| *number > 0);
+        numbers
+    }
+
+    /// The live ids as pool and number, sorted.
+    fn ids(&self, memory: &[u16], meanings: &[SlotType]) -> Vec<(u16, u16)> {
+        let mut ids = Vec::new();
+        self.look_at_all(&mut |held| {
+            if let Value::Id { pool, number } = held {
+                ids.push((u16::from(*pool), *number));
+            }
+        });
+        let remembered = memory
+            .iter()
+            .zip(meanings)
+            .filter_map(|(slot, meaning)| match meaning {
+                SlotType::Id(offset) => slot.checked_sub(*offset).filter(|id| *id > 0),
+                _ => None,
+            });
+        ids.extend(remembered.map(|id| (id / IDS_PER_POOL, id % IDS_PER_POOL)));
+        ids.sort_unstable();
+        ids.dedup();
+        ids
+    }
+
+    fn rename_ids(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
+        let ids = self.ids(memory, meanings);
+        // The position of an id among those of its pool, from 1; 0 if it stands nowhere.
+        let rename = |pool: u16, number: u16| -> u16 {
+            let Ok(place) = ids.binary_search(&(pool, number)) else {
+                return 0;
+            };
+            let first = ids.partition_point(|other| other.0 < pool);
+            u16::try_from(place - first + 1).unwrap_or(u16::MAX)
+        };
+        self.for_each(program, &mut |_, held| {
+            if let Value::Id { pool, number } = held {
+                *number = rename(u16::from(*pool), *number);
+            }
+        });
+        for (slot, meaning) in memory.iter_mut().zip(meanings) {
+            match meaning {
+                SlotType::Id(offset) | SlotType::WeakId(offset) if *slot > *offset => {
+                    let (pool, number) = (
+                        (*slot - offset) / IDS_PER_POOL,
+                        (*slot - offset) % IDS_PER_POOL,
+                    );
+                    let renamed = rename(pool, number);
+                    *slot = if renamed == 0 {
+                        0
+                    } else {
+                        *slot - number + renamed
+                    };
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// Everything that a thing is made of, and itself.
+fn parts(ty: &Type, held: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
+    match (ty, &mut *held) {
+        (Type::Table(_, of), Value::Table(all)) => {
+            all.iter_mut().for_each(|part| parts(of, part, visit));
+        }
+        (Type::Record(fields), Value::Record(all)) => {
+            let each = fields.iter().zip(all);
+            each.for_each(|((_, of), part)| parts(of, part, visit));
+        }
+        (Type::Queue(of, _) | Type::Set(of, _), Value::List(all)) => {
+            all.iter_mut().for_each(|part| parts(of, part, visit));
+            // A set is sorted by what its members are called.
+            if matches!(ty, Type::Set(..)) {
+                all.sort_unstable();
+            }
+        }
+        _ => visit(ty, held),
+    }
+}
+
+impl State {
+    /// The highest id of each pool that has any.
+    pub(super) fn highest_ids(&self) -> Vec<u16> {
+        let mut highest = Vec::new();
+        self.look_at_all(&mut |held| {
+            if let Value::Id { pool, number } = held {
+                let pool = usize::from(*pool);
+                highest.resize(highest.len().max(pool + 1), 0);
+                highest[pool] = highest[pool].max(*number);
+            }
+        });
+        highest
+    }
+
+    /// Shrinks the wide gaps between past instants, where their order is kept.
+    pub(super) fn shrink_gaps(&mut self, program: &Program) {
+        let (mut instants, mut horizon) = (Vec::new(), None);
+        self.for_each(program, &mut |ty, held| {
+            if let (Type::Instant { past, ahead }, Value::Instant(at)) = (ty, held)
+                && past > ahead
+            {
+                instants.push(*at);
+                horizon = Some(i32::from(*ahead));
+            }
+        });
+        let Some(horizon) = horizon else { return };
+        let shrunk = fencepost_language::instants::shrink_gaps(instants.into_iter(), horizon);
+        self.for_each(program, &mut |_, held| {
+            if let Value::Instant(at) = held {
+                *at = shrunk[at];
+            }
+        });
+    }
+
+    /// Looks at everything that is held, whatever its type.
+    fn look_at_all(&self, look: &mut impl FnMut(&Value)) {
+        fn deep(held: &Value, look: &mut impl FnMut(&Value)) {
+            match held {
+                Value::List(all) | Value::Record(all) | Value::Table(all) => {
+                    all.iter().for_each(|part| deep(part, look));
+                }
+                simple => look(simple),
+            }
+        }
+        let services = self
+            .services
+            .iter()
+            .flat_map(|it| it.servers.iter().chain([&it.shared]));
+        let clients = self.clients.iter().map(|it| &it.state);
+        let threads = self.threads.iter().map(|it| &it.locals);
+        let calls = self.threads.iter().filter_map(|it| it.call.as_ref());
+        let replies = calls
+            .flat_map(|call| &call.replies)
+            .filter_map(|(_, reply)| match reply {
+                Reply::Yes(values) => Some(values),
+                Reply::Waits(pending) => Some(&pending.locals),
+                Reply::No | Reply::Silence => None,
+            });
+        let all = services
+            .chain(clients)
+            .chain(&self.nodes)
+            .chain(threads)
+            .chain(replies)
+            .chain(self.letters.iter().flatten().filter_map(|it| it.way.held()));
+        all.flatten().for_each(|held| deep(held, look));
+        let notices = self
+            .clients
+            .iter()
+            .flat_map(|it| it.notices.iter().flatten());
+        notices.for_each(|coming| deep(&coming.value, look));
+    }
+}
+
+/// Marks the snapshots and versions of a protected value within one variable as outdated.
+pub(super) fn outdate_in(held: &mut Value, data: DataId) {
+    match held {
+        Value::Snapshot { data: of, current } if *of == data => *current = false,
+        Value::List(all) | Value::Record(all) | Value::Table(all) => {
+            all.iter_mut().for_each(|part| outdate_in(part, data));
+        }
+        _ => {}
+    }
+}
+
+/// Every kept snapshot and version of a value is an old one now.
+pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
+    let services = state
+        .services
+        .iter_mut()
+        .flat_map(|it| it.servers.iter_mut().chain([&mut it.shared]));
+    services.flatten().for_each(|held| outdate_in(held, data));
+    for client in &mut state.clients {
+        client
+            .state
+            .iter_mut()
+            .for_each(|held| outdate_in(held, data));
+        let notices = client.notices.iter_mut().flatten();
+        notices.for_each(|coming| outdate_in(&mut coming.value, data));
+    }
+    state
+        .nodes
+        .iter_mut()
+        .flatten()
+        .for_each(|held| outdate_in(held, data));
+    for thread in &mut state.threads {
+        thread
+            .locals
+            .iter_mut()
+            .for_each(|held| outdate_in(held, data));
+        for (_, reply) in thread.call.iter_mut().flat_map(|call| &mut call.replies) {
+            match reply {
+                Reply::Yes(values) => values.iter_mut().for_each(|held| outdate_in(held, data)),
+                Reply::Waits(pending) => {
+                    pending
+                        .locals
+                        .iter_mut()
+                        .for_each(|held| outdate_in(held, data));
+                }
+                Reply::No | Reply::Silence => {}
+            }
+        }
+    }
+    for letter in state.letters.iter_mut().flatten() {
+        let held = letter.way.held_mut().into_iter().flatten();
+        held.for_each(|held| outdate_in(held, data));
+    }
+    frame
+        .locals
+        .iter_mut()
+        .for_each(|held| outdate_in(held, data));
+}

@@ -1,0 +1,281 @@
+//! Operations: what servers do when they are called, and what they do by themselves.
+
+use fencepost_language::program::{
+    Call, CodeId, DataId, Instruction, Pc, ServerId, ServiceId, ThreadId,
+};
+
+use super::Observation;
+use super::run::{Done, Frame, Run, Who};
+use super::state::{BlockedOperation, Value};
+
+/// How an operation ended at one server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    /// Positively, with these values.
+    Yes(Vec<Value>),
+    /// Negatively.
+    No,
+    /// With silence.
+    Silence,
+    /// It has not ended: it waits.
+    Waits(BlockedOperation),
+}
+
+/// What an operation has done so far.
+#[derive(Default)]
+struct Progress {
+    read: Vec<DataId>,
+    written: Vec<DataId>,
+    /// What the server sends once the operation has ended: the line, the call, its arguments, its servers.
+    sends: Vec<(Pc, Call, Vec<Value>, Vec<ServerId>)>,
+}
+
+/// How deep sends can be in one another.
+const MOST_SENDS: u32 = 64;
+
+impl Run<'_> {
+    /// Executes an operation of a server from its beginning.
+    pub(super) fn operate(
+        &mut self,
+        service: ServiceId,
+        operation: u8,
+        server: ServerId,
+        thread: Option<ThreadId>,
+        args: &[Value],
+    ) -> Done<Outcome> {
+        let it = &self.program().services[usize::from(service)].operations[usize::from(operation)];
+        let locals = self.begun(it.code, args)?;
+        let who = Who::Server {
+            service,
+            server,
+            thread,
+        };
+        let mut frame = Frame {
+            code: it.code,
+            locals,
+            who,
+        };
+        self.go_on(&mut frame, Some(operation), 0, false)
+    }
+
+    /// The variables of an operation when it begins with these arguments.
+    pub(super) fn begun(&mut self, code: CodeId, args: &[Value]) -> Done<Vec<Value>> {
+        let code = &self.program().codes[usize::from(code)];
+        let mut locals = super::state::initials(self.program(), &code.locals);
+        for (at, arg) in args.iter().enumerate() {
+            locals[at] = self.fitting(&code.locals[at].ty, arg.clone())?;
+        }
+        Ok(locals)
+    }
+
+    /// Executes the code of a server from a line on, until it ends or waits.
+    pub(super) fn go_on(
+        &mut self,
+        frame: &mut Frame,
+        operation: Option<u8>,
+        from: Pc,
+        leaving: bool,
+    ) -> Done<Outcome> {
+        let mut progress = Progress::default();
+        let outcome = self.lines(frame, from, leaving, &mut progress)?;
+        for given_back in std::mem::take(&mut self.given_back) {
+            self.see(given_back);
+        }
+        if let (
+            Some(operation),
+            Who::Server {
+                service,
+                server,
+                thread: Some(thread),
+            },
+        ) = (operation, frame.who)
+            && !matches!(outcome, Outcome::Waits(_))
+        {
+            self.refused(service, operation, server, thread, &progress);
+        }
+        for (pc, call, args, servers) in progress.sends {
+            self.note_line(frame.code, pc)?; // A mistake stands there.
+            self.send((frame.who, frame.code), &call, &args, &servers)?;
+        }
+        Ok(outcome)
+    }
+
+    fn send(
+        &mut self,
+        who: (Who, CodeId),
+        call: &Call,
+        args: &[Value],
+        servers: &[ServerId],
+    ) -> Done<()> {
+        if self.is_far(call) {
+            return self.post(who.0, call, args, servers, false);
+        }
+        if self.depth >= MOST_SENDS {
+            return Err(self.error("servers send to one another without end"));
+        }
+        self.depth += 1;
+        self.at_servers(who, call, args, servers, true)?;
+        self.depth -= 1;
+        Ok(())
+    }
+
+    fn lines(
+        &mut self,
+        frame: &mut Frame,
+        from: Pc,
+        mut leaving: bool,
+        progress: &mut Progress,
+    ) -> Done<Outcome> {
+        let lines = &self.program().codes[usize::from(frame.code)].lines;
+        let mut pc = from;
+        loop {
+            let Some(line) = lines.get(usize::from(pc)) else {
+                return Ok(Outcome::Yes(Vec::new()));
+            };
+            self.note_line(frame.code, pc)?;
+            let was_resting = std::mem::take(&mut leaving);
+            match line {
+                Instruction::Step => {}
+                Instruction::Jump(to) => {
+                    pc = *to;
+                    continue;
+                }
+                Instruction::Branch(condition, otherwise) => {
+                    pc = self.branch(frame, pc, condition, *otherwise)?;
+                    continue;
+                }
+                Instruction::Either(ways) => {
+                    pc = ways[self.choose(ways.len())?];
+                    continue;
+                }
+                Instruction::Refuse => return Ok(Outcome::No),
+                Instruction::NoAnswer => return Ok(Outcome::Silence),
+                Instruction::End => return Ok(Outcome::Yes(Vec::new())),
+                Instruction::Return(values) => {
+                    let values = values
+                        .iter()
+                        .map(|value| self.eval(frame, value).map(answered));
+                    return Ok(Outcome::Yes(values.collect::<Done<_>>()?));
+                }
+                Instruction::Send(call) => {
+                    let args = self.arguments(frame, call)?;
+                    let servers = self.whom(frame, call)?;
+                    progress.sends.push((pc, call.clone(), args, servers));
+                }
+                Instruction::Wait { .. } | Instruction::WaitUntil(_) if was_resting => {}
+                Instruction::Wait { least, most } => {
+                    let left = self.length(frame, least, most.as_ref())?;
+                    return Ok(Outcome::Waits(self.rest(frame, pc, left)));
+                }
+                Instruction::WaitUntil(_) => return Ok(Outcome::Waits(self.rest(frame, pc, 0))),
+                Instruction::Read(place) => {
+                    progress.read.push(self.data(frame, place)?);
+                    self.change(frame, pc, line)?;
+                }
+                Instruction::Write(place, _) => {
+                    progress.written.push(self.data(frame, place)?);
+                    self.change(frame, pc, line)?;
+                }
+                line => self.change(frame, pc, line)?,
+            }
+            pc += 1;
+        }
+    }
+
+    /// The operation waits at this line; it forgets what it needs no more.
+    fn rest(&self, frame: &Frame, pc: Pc, left: u16) -> BlockedOperation {
+        let code = &self.program().codes[usize::from(frame.code)];
+        let mut locals = frame.locals.clone();
+        if !self.keeps_everything {
+            let rest = code.rests.iter().find(|rest| rest.pc == pc);
+            for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
+                let at = usize::from(*local);
+                locals[at] = super::state::initial(self.program(), &code.locals[at]);
+            }
+        }
+        BlockedOperation { pc, left, locals }
+    }
+
+    /// Where it goes on after a branch.
+    pub(super) fn branch(
+        &mut self,
+        frame: &mut Frame,
+        pc: Pc,
+        condition: &fencepost_language::program::Expr,
+        otherwise: Pc,
+    ) -> Done<Pc> {
+        let is_so = self.is_so(frame, condition)?;
+        self.taken.branches.push((frame.code, pc, is_so));
+        if let Who::Thread(thread) = frame.who
+            && let Some(runs) = looks_at_timer(condition)
+        {
+            self.see(Observation::LookedAtTimer(thread, is_so == runs));
+        }
+        Ok(if is_so { pc + 1 } else { otherwise })
+    }
+
+    /// For how long: a free choice if there is one; the least if there is no end.
+    pub(super) fn length(
+        &mut self,
+        frame: &mut Frame,
+        least: &fencepost_language::program::Expr,
+        most: Option<&fencepost_language::program::Expr>,
+    ) -> Done<u16> {
+        let least = self.ticks(frame, least)?;
+        let Some(most) = most else {
+            return Ok(least);
+        };
+        let most = self.ticks(frame, most)?;
+        if most < least {
+            return Err(self.error("a wait whose most is less than its least"));
+        }
+        let choice = self.choose(usize::from(most - least) + 1)?;
+        Ok(least + u16::try_from(choice).unwrap_or(0))
+    }
+
+    /// What could have been read or written at this server, and was not.
+    fn refused(
+        &mut self,
+        service: ServiceId,
+        operation: u8,
+        server: ServerId,
+        thread: ThreadId,
+        progress: &Progress,
+    ) {
+        let it = &self.program().services[usize::from(service)].operations[usize::from(operation)];
+        let is_here = |data: &DataId| {
+            let of = self.program().data[usize::from(*data)].server;
+            of.is_none_or(|of| of == server)
+        };
+        let reads = it.can_read.iter().copied().filter(is_here);
+        let writes = it.can_write.iter().copied().filter(is_here);
+        let not_read: Vec<_> = reads.filter(|data| !progress.read.contains(data)).collect();
+        let not_written: Vec<_> = writes
+            .filter(|data| !progress.written.contains(data))
+            .collect();
+        for data in not_read {
+            self.see(Observation::ReadRefused(thread, data));
+        }
+        for data in not_written {
+            self.see(Observation::WriteRefused(thread, data));
+        }
+    }
+}
+
+/// Whether a condition only asks whether a timer runs: the answer that means that it does.
+fn looks_at_timer(condition: &fencepost_language::program::Expr) -> Option<bool> {
+    use fencepost_language::program::Expr;
+    match condition {
+        Expr::IsRunning(_) => Some(true),
+        Expr::Not(inner) => looks_at_timer(inner).map(|runs| !runs),
+        _ => None,
+    }
+}
+
+/// What an answer takes with it: of a lock who holds it now, and no clock that runs on.
+fn answered(value: Value) -> Value {
+    match value {
+        Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
+        value => value,
+    }
+}

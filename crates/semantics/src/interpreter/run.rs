@@ -1,0 +1,261 @@
+//! One event while it happens.
+
+use fencepost_language::ast::Span;
+use fencepost_language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId};
+
+use super::cutoff::Cutoff;
+use super::signal::Signal;
+use super::state::Value;
+use super::{Choices, Interpreter, Observation, State};
+
+/// What a model does that is an error of the model: to leave a bound, to order `none`, …
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ModelError {
+    /// What it does, in words.
+    pub message: String,
+    /// The code, and the line of it that does it.
+    pub at: Option<(CodeId, Pc)>,
+    /// What the author can do about it, where that is known.
+    pub way_out: Option<&'static str>,
+}
+
+impl ModelError {
+    /// Where the line stands in its code text.
+    #[must_use]
+    pub fn span(&self, program: &Program) -> Option<Span> {
+        let (code, pc) = self.at?;
+        program.codes[usize::from(code)]
+            .spans
+            .get(usize::from(pc))
+            .cloned()
+    }
+}
+
+impl std::fmt::Display for ModelError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for ModelError {}
+
+/// What was executed in an event, in order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ExecutedCode {
+    /// The lines.
+    pub lines: Vec<(CodeId, Pc)>,
+    /// Which way each branch went: whether its condition was so.
+    pub branches: Vec<(CodeId, Pc, bool)>,
+}
+
+/// What can go wrong with a run.
+pub(super) type Done<T> = Result<T, ModelError>;
+
+/// Replays free choices, and tells how many there were.
+#[derive(Debug, Default)]
+pub(super) struct Chooser {
+    /// What is to be chosen first; then always the first.
+    pub(super) script: Choices,
+    /// What was chosen.
+    pub(super) chosen: Choices,
+    /// Among how many.
+    pub(super) among: Choices,
+}
+
+impl Chooser {
+    /// Chooses one of so many. Where there is only one there is no choice.
+    fn choose(&mut self, among: usize) -> usize {
+        if among <= 1 {
+            return 0;
+        }
+        let choice = self.script.get(self.chosen.len()).copied().unwrap_or(0);
+        self.chosen.push(choice);
+        self.among.push(u8::try_from(among).unwrap_or(u8::MAX));
+        usize::from(choice)
+    }
+
+    /// The choices that come next, depth first; `None` after the last.
+    pub(super) fn next(&self) -> Option<Choices> {
+        let last = (0..self.chosen.len())
+            .rev()
+            .find(|at| self.chosen[*at] + 1 < self.among[*at])?;
+        let mut script: Choices = self.chosen[..=last].into();
+        script[last] += 1;
+        Some(script)
+    }
+}
+
+/// One event while it happens.
+pub(super) struct Run<'a> {
+    program: &'a Program,
+    /// Whether nothing is forgotten.
+    pub(super) keeps_everything: bool,
+    pub(super) state: &'a mut State,
+    pub(super) seen: &'a mut Vec<Observation>,
+    pub(super) chooser: Chooser,
+    /// The highest number of each class when the event began.
+    pub(super) highest: Vec<u16>,
+    pub(super) faults: u32,
+    pub(super) lagged: Option<ClassId>,
+    /// Whether a number was raised above its bound: then the event does not exist.
+    pub(super) is_beyond: bool,
+    pub(super) taken: ExecutedCode,
+    /// What the operation that is being executed has given back that was free.
+    pub(super) given_back: Vec<Observation>,
+    /// How many servers are sending to one another.
+    pub(super) depth: u32,
+    /// The rules about losses that this event has used.
+    pub(super) lost: Vec<usize>,
+    /// The number of the latest id that was made in this event.
+    pub(super) latest_id: u16,
+    /// The highest id of each pool when the event began.
+    pub(super) highest_ids: Vec<u16>,
+    /// The guard that has removed the event, if one has.
+    pub(super) cutoff: Option<Cutoff>,
+    /// Values that were written since the snapshots in the caller's locals were last marked outdated.
+    pub(super) written: Vec<fencepost_language::program::DataId>,
+    /// Signals, each with the number of observations before it.
+    pub(super) signals: Vec<(usize, Signal)>,
+}
+
+/// Code while it is executed: its locals, and who executes it.
+#[derive(Clone, Debug)]
+pub(super) struct Frame {
+    pub(super) code: CodeId,
+    pub(super) locals: Vec<Value>,
+    pub(super) who: Who,
+}
+
+/// Who executes code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Who {
+    /// A thread, or a handler of its client.
+    Thread(ThreadId),
+    /// A server, on behalf of a thread.
+    Server {
+        /// The service.
+        service: u8,
+        /// The server.
+        server: u8,
+        /// The thread whose call it is; `None` for what servers do by themselves.
+        thread: Option<ThreadId>,
+    },
+}
+
+impl<'a> Run<'a> {
+    pub(super) fn new(
+        world: &'a Interpreter,
+        state: &'a mut State,
+        seen: &'a mut Vec<Observation>,
+        script: Choices,
+        highest: &[u16],
+    ) -> Run<'a> {
+        let run = Run::looking(&world.program, state, seen, highest);
+        Run {
+            keeps_everything: world.keeps_everything,
+            highest_ids: run.state.highest_ids(),
+            chooser: Chooser {
+                script,
+                ..Chooser::default()
+            },
+            ..run
+        }
+    }
+
+    /// As [`Run::new`], for whoever only wants to know whether something is so.
+    pub(super) fn looking(
+        program: &'a Program,
+        state: &'a mut State,
+        seen: &'a mut Vec<Observation>,
+        highest: &[u16],
+    ) -> Run<'a> {
+        Run {
+            program,
+            keeps_everything: false,
+            state,
+            seen,
+            chooser: Chooser::default(),
+            highest: highest.to_vec(),
+            faults: 0,
+            lagged: None,
+            is_beyond: false,
+            taken: ExecutedCode::default(),
+            depth: 0,
+            lost: Vec::new(),
+            latest_id: 0,
+            highest_ids: Vec::new(),
+            cutoff: None,
+            written: Vec::new(),
+            signals: Vec::new(),
+            given_back: Vec::new(),
+        }
+    }
+
+    pub(super) fn program(&self) -> &'a Program {
+        self.program
+    }
+
+    /// A free choice of one among so many, there being at most 255.
+    pub(super) fn choose(&mut self, among: usize) -> Done<usize> {
+        if among > usize::from(u8::MAX) {
+            return Err(self.error(format!(
+                "a free choice among {among} is too much: at most 255"
+            )));
+        }
+        Ok(self.chooser.choose(among))
+    }
+
+    pub(super) fn see(&mut self, observation: Observation) {
+        self.seen.push(observation);
+    }
+
+    /// Removes the event from the search.
+    pub(super) fn cut(&mut self, cutoff: Cutoff) {
+        self.is_beyond = true;
+        self.cutoff.get_or_insert(cutoff);
+    }
+
+    pub(super) fn signal(&mut self, signal: Signal) {
+        self.signals.push((self.seen.len(), signal));
+    }
+
+    /// Notes the line that is executed.
+    pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Done<()> {
+        self.taken.lines.push((code, pc));
+        if self.taken.lines.len() > MOST_LINES {
+            return Err(self.error(format!(
+                "a step that does not end: more than {MOST_LINES} lines"
+            )));
+        }
+        Ok(())
+    }
+
+    /// What the model does wrong, at the line that is executed.
+    pub(super) fn error(&self, message: impl Into<String>) -> ModelError {
+        let at = self.taken.lines.last().copied();
+        let place = at.map(|(code, _)| &self.program().codes[usize::from(code)].name);
+        let message = message.into();
+        ModelError {
+            message: place.map_or(message.clone(), |place| format!("in `{place}`: {message}")),
+            at,
+            way_out: None,
+        }
+    }
+
+    /// The client that executes this code, or on whose behalf it is executed.
+    pub(super) fn client_of(&self, who: Who) -> Option<u8> {
+        let thread = match who {
+            Who::Thread(thread) => Some(thread),
+            Who::Server { thread, .. } => thread,
+        }?;
+        Some(self.program().client_of(thread))
+    }
+
+    /// The locks of the program.
+    pub(super) fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
+        (0..).take(self.program().locks.len())
+    }
+}
+
+/// A step of more lines than this does not end.
+const MOST_LINES: usize = 10_000;

@@ -1,0 +1,34 @@
+//! What properties need to know of an event beyond its [`Observation`](super::observation::Observation)s.
+//! Traces do not show signals.
+
+use fencepost_language::program::{DataId, ThreadId};
+
+use super::state::Value;
+
+/// A signal. Signals are interleaved with observations.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Signal {
+    /// On the instant network, a thread calls an operation that can read this value.
+    ReadBegins(ThreadId, DataId),
+    /// That call is over, and its answer has reached the thread or has not.
+    ReadEnds(ThreadId, DataId, bool),
+    /// The promise that is observed next is no renewal, and completes a quorum of fields that name its client.
+    NewGrant,
+    /// The full value of the job of the effect that is observed next.
+    Job(Value),
+}
+
+/// What a thread is doing, as far as progress is concerned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activity {
+    /// Not running.
+    Stopped,
+    /// Paused by the adversary.
+    Paused,
+    /// It waits for an answer without a timeout, or for a positive answer to a `retry`.
+    Blocked,
+    /// The `retry` at this line has failed and will be repeated.
+    Retrying(fencepost_language::program::Pc),
+    /// Running, and in none of the other states.
+    Active,
+}

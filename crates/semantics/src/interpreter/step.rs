@@ -1,0 +1,333 @@
+//! A thread's step: the lines from where it rests to where it rests next.
+
+use fencepost_language::program::{CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks};
+
+use super::Observation;
+use super::operation::Outcome;
+use super::run::{Done, Frame, Run, Who};
+use super::state::{CallState, Reply, Value};
+
+/// What a step does next.
+enum Next {
+    /// The line with this number.
+    Line(Pc),
+    /// The thread rests here, and waits for so many ticks.
+    Rest(Pc, Ticks),
+    /// The thread ends.
+    Stop,
+}
+
+/// What a step has done so far.
+#[derive(Default)]
+struct Progress {
+    /// Whether a line had an effect.
+    is_effective: bool,
+    /// Whether a label was passed.
+    has_passed: bool,
+}
+
+impl Run<'_> {
+    /// A thread takes its next step.
+    pub(super) fn act(&mut self, id: ThreadId) -> Done<()> {
+        let code = self.program().threads[usize::from(id)].code;
+        let thread = &mut self.state.threads[usize::from(id)];
+        thread.acted = true;
+        let mut pc = thread.pc;
+        let locals = std::mem::take(&mut thread.locals);
+        let mut frame = Frame {
+            code,
+            locals,
+            who: Who::Thread(id),
+        };
+        let mut progress = Progress::default();
+        let mut is_leaving = true;
+        loop {
+            self.note_line(code, pc)?;
+            let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
+            is_leaving = false;
+            self.outdate_locals(&mut frame);
+            if !self.state.threads[usize::from(id)].running {
+                break; // One of its own lines has stopped it.
+            }
+            match next {
+                Next::Line(next) => pc = next,
+                Next::Rest(pc, left) => {
+                    self.rest_at(id, frame, pc, left);
+                    break;
+                }
+                Next::Stop => {
+                    self.stop(id);
+                    break;
+                }
+            }
+        }
+        self.forget(self.program().threads[usize::from(id)].client);
+        Ok(())
+    }
+
+    fn line(
+        &mut self,
+        id: ThreadId,
+        frame: &mut Frame,
+        pc: Pc,
+        is_leaving: bool,
+        progress: &mut Progress,
+    ) -> Done<Next> {
+        let lines = &self.program().codes[usize::from(frame.code)].lines;
+        let Some(line) = lines.get(usize::from(pc)) else {
+            return Ok(Next::Stop);
+        };
+        Ok(match line {
+            Instruction::Step if progress.is_effective || progress.has_passed => Next::Rest(pc, 0),
+            Instruction::Step => {
+                progress.has_passed = true;
+                Next::Line(pc + 1)
+            }
+            Instruction::Jump(to) => Next::Line(*to),
+            Instruction::Branch(condition, otherwise) => {
+                Next::Line(self.branch(frame, pc, condition, *otherwise)?)
+            }
+            Instruction::Either(ways) => {
+                progress.is_effective |= ways.len() > 1;
+                Next::Line(ways[self.choose(ways.len())?])
+            }
+            Instruction::Wait { .. }
+            | Instruction::WaitUntil(_)
+            | Instruction::WaitAny
+            | Instruction::NextTick
+                if is_leaving =>
+            {
+                Next::Line(pc + 1)
+            }
+            Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
+                Next::Rest(pc, 0)
+            }
+            Instruction::Wait { least, most } => {
+                let left = self.length(frame, least, most.as_ref())?;
+                if left == 0 {
+                    return Err(self.error("a thread waits for 0 ticks; the next tick is `wait 1`"));
+                }
+                Next::Rest(pc, self.pace(id, left))
+            }
+            Instruction::Await {
+                notice,
+                into,
+                within,
+            } => {
+                let is_there = self.is_there(id, *notice);
+                if !is_there && !is_leaving {
+                    let left = within
+                        .as_ref()
+                        .map_or(Ok(0), |within| self.ticks(frame, within))?;
+                    return Ok(Next::Rest(pc, left));
+                }
+                let value = self.take_notice(id, *notice);
+                if let Some(place) = into {
+                    let absent = super::state::absent(self.program(), &place.ty);
+                    self.store(frame, place, value.unwrap_or(absent))?;
+                }
+                progress.is_effective = true;
+                Next::Line(pc + 1)
+            }
+            Instruction::Call(call)
+                if is_leaving && self.state.threads[usize::from(id)].call.is_some() =>
+            {
+                let state = self.state.threads[usize::from(id)].call.take();
+                let outcomes = state.map(|state| state.outcomes()).unwrap_or_default();
+                self.answer(frame, call, &outcomes)?;
+                Next::Line(pc + 1)
+            }
+            Instruction::Call(call)
+                if is_leaving && self.state.is_under_way(self.program(), id, call) =>
+            {
+                let outcomes = self.hear(id, call);
+                self.answer(frame, call, &outcomes)?;
+                Next::Line(pc + 1)
+            }
+            Instruction::Call(call) => {
+                let args = self.arguments(frame, call)?;
+                let servers = self.whom(frame, call)?;
+                if self.is_far(call) && !servers.is_empty() {
+                    let within = call.within.as_ref().map(|within| self.ticks(frame, within));
+                    self.post(Who::Thread(id), call, &args, &servers, true)?;
+                    return Ok(Next::Rest(pc, within.transpose()?.unwrap_or(0)));
+                }
+                let outcomes =
+                    self.at_servers((frame.who, frame.code), call, &args, &servers, false)?;
+                if outcomes
+                    .iter()
+                    .any(|(_, outcome)| matches!(outcome, Outcome::Waits(_)))
+                {
+                    self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
+                    return Ok(Next::Rest(pc, 0));
+                }
+                self.answer(frame, call, &outcomes)?;
+                progress.is_effective = true;
+                Next::Line(pc + 1)
+            }
+            Instruction::Send(call) => {
+                let args = self.arguments(frame, call)?;
+                let servers = self.whom(frame, call)?;
+                self.send_from(id, call, &args, &servers)?;
+                progress.is_effective = true;
+                Next::Line(pc + 1)
+            }
+            Instruction::Stop | Instruction::End => Next::Stop,
+            line => {
+                self.change(frame, pc, line)?;
+                progress.is_effective = true;
+                Next::Line(pc + 1)
+            }
+        })
+    }
+
+    /// The thread comes to rest.
+    fn rest_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
+        let code = &self.program().codes[usize::from(frame.code)];
+        let thread = &mut self.state.threads[usize::from(id)];
+        thread.pc = pc;
+        thread.left = left;
+        thread.locals = frame.locals;
+        let wants_nothing = matches!(code.lines.get(usize::from(pc)), Some(Instruction::WaitAny));
+        if wants_nothing && self.wants(id) {
+            let client = self.program().threads[usize::from(id)].client;
+            self.see(Observation::Rests(client));
+        }
+    }
+
+    /// Whether a notice is there for the thread's client.
+    fn is_there(&self, id: ThreadId, notice: u8) -> bool {
+        let client = self.program().threads[usize::from(id)].client;
+        let notices = &self.state.clients[usize::from(client)].notices;
+        notices[usize::from(notice)]
+            .as_ref()
+            .is_some_and(|coming| coming.late.is_none())
+    }
+
+    /// Takes a notice if it is there: its value.
+    fn take_notice(&mut self, id: ThreadId, notice: u8) -> Option<Value> {
+        if !self.is_there(id, notice) {
+            return None;
+        }
+        let client = self.program().threads[usize::from(id)].client;
+        let queue = self.program().notice_queue(client, notice);
+        let notices = &mut self.state.clients[usize::from(client)].notices;
+        let taken = notices[usize::from(notice)].take();
+        for pair in queue.places.windows(2) {
+            notices.swap(pair[0].into(), pair[1].into());
+        }
+        self.see(Observation::TookNotice(client, notice));
+        taken.map(|coming| coming.value)
+    }
+
+    /// A client's handler takes its notice: one step.
+    pub(super) fn handle(&mut self, client: u8, handler: u8) -> Done<()> {
+        let it = &self.program().clients[usize::from(client)];
+        let handler = &self.program().kinds[usize::from(it.kind)].handlers[usize::from(handler)];
+        let first = it.threads.start;
+        let value = self
+            .take_notice(first, handler.notice)
+            .unwrap_or(Value::None);
+        let code = &self.program().codes[usize::from(handler.code)];
+        let mut locals = super::state::initials(self.program(), &code.locals);
+        if handler.takes_value
+            && let Some(local) = locals.first_mut()
+        {
+            *local = value;
+        }
+        self.handler_lines(handler.code, locals, first)?;
+        self.forget(client);
+        Ok(())
+    }
+
+    /// Executes the lines of a handler, or of `on restart`, for the client of a thread.
+    pub(super) fn handler_lines(
+        &mut self,
+        number: CodeId,
+        locals: Vec<Value>,
+        thread: ThreadId,
+    ) -> Done<()> {
+        let code = &self.program().codes[usize::from(number)];
+        let mut frame = Frame {
+            code: number,
+            locals,
+            who: Who::Thread(thread),
+        };
+        let mut pc = 0;
+        while let Some(line) = code.lines.get(usize::from(pc)) {
+            self.note_line(number, pc)?;
+            self.outdate_locals(&mut frame);
+            pc = match line {
+                Instruction::Step => pc + 1,
+                Instruction::Jump(to) => *to,
+                Instruction::Branch(condition, otherwise) => {
+                    self.branch(&mut frame, pc, condition, *otherwise)?
+                }
+                Instruction::Either(ways) => ways[self.choose(ways.len())?],
+                Instruction::Send(call) => {
+                    let args = self.arguments(&mut frame, call)?;
+                    let servers = self.whom(&mut frame, call)?;
+                    self.send_from(thread, call, &args, &servers)?;
+                    pc + 1
+                }
+                Instruction::Call(call) => {
+                    let args = self.arguments(&mut frame, call)?;
+                    let servers = self.whom(&mut frame, call)?;
+                    let outcomes =
+                        self.at_servers((frame.who, frame.code), call, &args, &servers, false)?;
+                    self.answer(&mut frame, call, &outcomes)?;
+                    pc + 1
+                }
+                Instruction::Stop | Instruction::End => break,
+                line => {
+                    self.change(&mut frame, pc, line)?;
+                    pc + 1
+                }
+            };
+        }
+        Ok(())
+    }
+
+    /// An operation that waits at a server goes on.
+    pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Done<()> {
+        let thread = &self.state.threads[usize::from(id)];
+        let line_code = self.program().threads[usize::from(id)].code;
+        let line = &self.program().codes[usize::from(line_code)].lines[usize::from(thread.pc)];
+        let (Instruction::Call(call), Some(state)) = (line, &thread.call) else {
+            return Ok(());
+        };
+        let at = state.replies.iter().position(|(of, _)| *of == server);
+        let Some((at, Reply::Waits(pending))) = at.map(|at| (at, state.replies[at].1.clone()))
+        else {
+            return Ok(());
+        };
+        let service = &self.program().services[usize::from(call.service)];
+        let code = service.operations[usize::from(call.operation)].code;
+        let who = Who::Server {
+            service: call.service,
+            server,
+            thread: Some(id),
+        };
+        let mut frame = Frame {
+            code,
+            locals: pending.locals,
+            who,
+        };
+        let mut outcome = self.go_on(&mut frame, Some(call.operation), pending.pc, true)?;
+        self.see_answered(id, call.service, call.operation, server, &outcome);
+        let (from, to) = (
+            Machine::Server(call.service, server),
+            self.program().home(id),
+        );
+        if !matches!(outcome, Outcome::Waits(_)) && !self.state.reaches(self.program(), from, to) {
+            outcome = Outcome::Silence;
+        }
+        let mut outcomes = vec![(server, outcome)];
+        self.lose_answers(Some(id), call, &mut outcomes)?;
+        let reply = CallState::of(outcomes).replies.remove(0);
+        if let Some(state) = &mut self.state.threads[usize::from(id)].call {
+            state.replies[at] = reply;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,85 @@
+//! Where a thread stands, for whoever asks from outside.
+
+use fencepost_language::program::{Instruction, PauseTarget, Program, ThreadId, Ticks};
+
+use super::{ObservedValue, State, Value};
+
+/// Where a thread stands.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ThreadStatus {
+    /// It rests, and goes on when it likes.
+    Away,
+    /// It waits for its first step, for so many ticks more.
+    Coming(Ticks),
+    /// The step with this label is next.
+    Next(String),
+    /// It is stopped.
+    Done,
+}
+
+impl State {
+    /// Where a thread stands.
+    #[must_use]
+    pub fn stands(&self, program: &Program, id: ThreadId) -> ThreadStatus {
+        let thread = &self.threads[usize::from(id)];
+        let code = &program.codes[usize::from(program.threads[usize::from(id)].code)];
+        if !thread.running {
+            return ThreadStatus::Done;
+        }
+        let is_first = code.rests.first().is_some_and(|rest| rest.pc == thread.pc);
+        match code.lines.get(usize::from(thread.pc)) {
+            Some(Instruction::WaitAny) => ThreadStatus::Away,
+            Some(Instruction::Wait { .. }) if is_first && thread.left > 0 => {
+                ThreadStatus::Coming(thread.left)
+            }
+            _ => {
+                let rest = code.rests.iter().find(|rest| rest.pc == thread.pc);
+                ThreadStatus::Next(rest.and_then(|rest| rest.label.clone()).unwrap_or_default())
+            }
+        }
+    }
+
+    /// If a thread is paused, alone or with its node, for how many ticks more; `Some(None)` if only the
+    /// adversary knows.
+    #[must_use]
+    pub fn pause_of(&self, program: &Program, id: ThreadId) -> Option<Option<Ticks>> {
+        let client = program.threads[usize::from(id)].client;
+        let node = program.clients[usize::from(client)].node;
+        let stops =
+            |of: PauseTarget| of == PauseTarget::Thread(id) || of == PauseTarget::Node(node);
+        self.paused
+            .iter()
+            .find(|pause| stops(pause.of))
+            .map(|pause| pause.left)
+    }
+}
+
+impl Value {
+    /// As it is shown to people.
+    #[must_use]
+    pub fn shown(&self) -> ObservedValue {
+        match self {
+            Value::None => ObservedValue::None,
+            Value::YesNo(flag) => ObservedValue::YesNo(*flag),
+            Value::Number(number) => ObservedValue::Number(*number),
+            Value::Choice(word) => ObservedValue::Choice(*word),
+            Value::Client(client) => ObservedValue::Client(*client),
+            Value::Server(server) => ObservedValue::Server(*server),
+            Value::Id { pool, number } => ObservedValue::Id(u16::from(*pool) * ID_STEP + number),
+            Value::Counter(number) => ObservedValue::Counter(*number),
+            Value::Timer(left) => ObservedValue::Timer(*left),
+            Value::Instant(at) => ObservedValue::Number(*at),
+            Value::Snapshot { current, .. } => ObservedValue::Snapshot(*current),
+            Value::Grant {
+                to: Some(client), ..
+            } => ObservedValue::Client(*client),
+            Value::Grant { to: None, .. } => ObservedValue::None,
+            Value::List(_) | Value::Record(_) | Value::Table(_) | Value::Data => {
+                ObservedValue::Whole
+            }
+        }
+    }
+}
+
+/// The numbers of ids of different pools are so far apart.
+const ID_STEP: u16 = crate::next_state::IDS_PER_POOL;

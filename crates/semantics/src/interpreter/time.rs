@@ -1,0 +1,157 @@
+//! Time passes, and things are stopped in it.
+
+use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ThreadId, Ticks, Type};
+
+use super::Observation;
+use super::run::{Done, Run};
+use super::state::{PausedState, Value};
+
+/// The threads that stand still while this is paused.
+pub(super) fn stopped_by(program: &Program, of: PauseTarget) -> Vec<ThreadId> {
+    match of {
+        PauseTarget::Thread(thread) => vec![thread],
+        PauseTarget::Node(node) => program
+            .clients
+            .iter()
+            .filter(|client| client.node == node)
+            .flat_map(|client| client.threads.clone())
+            .collect(),
+    }
+}
+
+impl Run<'_> {
+    /// A pause begins: the threads that are due lose their step.
+    pub(super) fn pause(&mut self, of: PauseTarget, rule: usize) {
+        for thread in stopped_by(self.program(), of) {
+            if self.state.is_due(self.program(), thread) {
+                self.state.threads[usize::from(thread)].acted = true;
+            }
+        }
+        let it = &self.program().adversary.pauses[rule];
+        let left = &mut self.state.pauses_left[rule];
+        *left = left.map(|left| left - 1);
+        let paused = PausedState {
+            of,
+            left: it.length,
+        };
+        let at = self
+            .state
+            .paused
+            .binary_search(&paused)
+            .unwrap_or_else(|at| at);
+        self.state.paused.insert(at, paused);
+        self.faults += 1;
+        self.see(Observation::Paused(of));
+    }
+
+    /// A pause ends.
+    pub(super) fn resume(&mut self, of: PauseTarget) {
+        self.state.paused.retain(|paused| paused.of != of);
+        self.see(Observation::Resumed(of));
+    }
+
+    /// The tick ends: what was remaining is less, and everybody may act again.
+    pub(super) fn tick(&mut self) -> Done<()> {
+        self.see(Observation::Ticked);
+        self.tick_of_clocks();
+        self.state.shrink_gaps(self.program());
+        let boxes = self.state.clients.iter_mut().flat_map(|it| &mut it.notices);
+        for coming in boxes.flatten() {
+            coming.late = coming.late.map(|late| late.saturating_sub(1));
+        }
+        for thread in &mut self.state.threads {
+            thread.acted = false;
+        }
+        let letters = self.state.letters.iter_mut().flatten();
+        letters.for_each(|letter| letter.way.tick());
+        self.tick_of_pauses();
+        self.tick_of_partition();
+        Ok(())
+    }
+
+    fn tick_of_pauses(&mut self) {
+        let mut resumed = Vec::new();
+        for paused in &mut self.state.paused {
+            match paused.left {
+                Some(1) => resumed.push(paused.of),
+                Some(left) => paused.left = Some(left - 1),
+                None => {}
+            }
+        }
+        for of in resumed {
+            self.resume(of);
+        }
+        self.state.paused.sort_unstable();
+    }
+}
+
+/// How much time has passed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Passed {
+    /// On the clock on which something runs; less than 0 if it was set back.
+    pub(super) own: i32,
+    /// In truth.
+    pub(super) real: i32,
+}
+
+impl Passed {
+    /// What is left of so many ticks. What is over stays over.
+    pub(super) fn off(self, left: Ticks) -> Ticks {
+        match left {
+            0 => 0,
+            left => u16::try_from((i32::from(left) - self.own).max(0)).unwrap_or(u16::MAX),
+        }
+    }
+}
+
+/// Time passes for what a variable holds; adds the locks that are over.
+pub(super) fn pass(
+    ty: &Type,
+    held: &mut Value,
+    passed: Passed,
+    expired: &mut Vec<(LockId, ClientId)>,
+) {
+    pass_in_table(ty, held, 0, passed, expired);
+}
+
+/// As [`pass`]; `offset` is that of the lock within the table that it stands in.
+fn pass_in_table(
+    ty: &Type,
+    held: &mut Value,
+    offset: u8,
+    passed: Passed,
+    expired: &mut Vec<(LockId, ClientId)>,
+) {
+    match (ty, held) {
+        (Type::Grant(lock), Value::Grant { to, left }) => {
+            if let (Some(client), Some(before)) = (*to, *left) {
+                *left = Some(passed.off(before));
+                if *left == Some(0) {
+                    (*to, *left) = (None, None);
+                    expired.push((lock + offset, client));
+                }
+            }
+        }
+        (Type::Timer(_), Value::Timer(left)) => *left = passed.off(*left),
+        (Type::Instant { past, .. }, Value::Instant(at)) => {
+            *at = (*at - passed.real).max(-i32::from(*past));
+        }
+        (Type::Table(_, of), Value::Table(parts)) => {
+            let each = u8::try_from(parts.len()).unwrap_or(u8::MAX);
+            for (at, part) in (0..each).zip(parts) {
+                pass_in_table(of, part, offset * each + at, passed, expired);
+            }
+        }
+        (Type::Record(fields), Value::Record(parts)) => {
+            for ((_, of), part) in fields.iter().zip(parts) {
+                pass_in_table(of, part, 0, passed, expired);
+            }
+        }
+        (Type::Queue(of, _) | Type::Set(of, _), Value::List(members)) => {
+            for member in members {
+                pass_in_table(of, member, 0, passed, expired);
+            }
+        }
+        _ => {}
+    }
+}

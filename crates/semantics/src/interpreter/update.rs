@@ -1,0 +1,568 @@
+//! What lines change: variables, locks, protected values, beliefs.
+
+use fencepost_language::program::{
+    Base, Basis, ClassId, CodeId, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot,
+    ThreadId, Type,
+};
+
+use super::cutoff::Cutoff;
+use super::eval::holder;
+use super::run::{Done, Frame, ModelError, Run, Who};
+use super::signal::Signal;
+use super::state::{PendingNotification, TimedBelief, Value};
+use super::{ClearedBy, Observation, Provenance};
+
+impl Run<'_> {
+    /// A line that changes something and goes on with the next.
+    pub(super) fn change(&mut self, frame: &mut Frame, pc: Pc, line: &Instruction) -> Done<()> {
+        match line {
+            Instruction::Set(place, value) => {
+                let value = self.eval(frame, value)?;
+                self.set(frame, place, value)?;
+            }
+            Instruction::Grant {
+                place,
+                to,
+                length,
+                promised,
+                joins,
+            } => {
+                self.grant(frame, place, to, length.as_ref(), promised.as_ref(), *joins)?;
+            }
+            Instruction::Clear(place) => self.clear(frame, place, None)?,
+            Instruction::Revoke(place) => self.clear(frame, place, Some(ClearedBy::Contract))?,
+            Instruction::Raise(place) => self.raise(frame, place)?,
+            Instruction::StartTimer(place, length) => {
+                let length = self.ticks(frame, length)?;
+                self.store(frame, place, Value::Timer(length))?;
+            }
+            Instruction::Push(place, value) => self.push(frame, place, value)?,
+            Instruction::Remove(place, value) => {
+                let value = self.eval(frame, value)?;
+                if let Value::List(mut members) = self.load(frame, place)? {
+                    // Of several that are equal the first.
+                    if let Some(at) = members.iter().position(|member| *member == value) {
+                        members.remove(at);
+                    }
+                    self.store(frame, place, Value::List(members))?;
+                }
+            }
+            Instruction::Read(place) => {
+                let data = self.data(frame, place)?;
+                if let Some(thread) = thread_of(frame.who) {
+                    self.see(Observation::Read(thread, data));
+                }
+            }
+            Instruction::Write(place, basis) => self.write(frame, place, basis)?,
+            Instruction::Notify {
+                client,
+                notice,
+                value,
+                within,
+            } => {
+                self.notify(frame, client, *notice, value.as_ref(), *within)?;
+            }
+            Instruction::Want(lock) => {
+                if let Some(client) = self.client_of(frame.who) {
+                    self.see(Observation::Wanted(client, *lock));
+                }
+            }
+            Instruction::Hold { lock, while_, with } => {
+                self.hold(frame, pc, *lock, while_.as_ref(), with.as_ref())?;
+            }
+            Instruction::Drop(lock) => {
+                if let Some(client) = self.client_of(frame.who) {
+                    self.state.clients[usize::from(client)].holds[usize::from(*lock)] = None;
+                    self.see(Observation::Dropped(client, *lock));
+                }
+            }
+            Instruction::Serve(snapshot) => self.serve(frame, snapshot)?,
+            Instruction::Effect(effect, job) => {
+                let job = match job {
+                    Some(job) => self.eval(frame, job)?,
+                    None => Value::None,
+                };
+                self.signal(Signal::Job(job.clone()));
+                let job = job.shown();
+                self.see(Observation::Effect {
+                    thread: thread_of(frame.who).unwrap_or(0),
+                    effect: *effect,
+                    job,
+                });
+            }
+            Instruction::StartThread(number) => self.start_thread(frame.who, *number)?,
+            Instruction::StopThread(number) => {
+                if let Some(thread) = self.sibling(frame.who, *number) {
+                    self.stop(thread);
+                }
+            }
+            // The others are no changes; whoever executes lines has looked at them before.
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// An assignment. To a lock it is a grant without end, or gives it back.
+    fn set(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Done<()> {
+        if !matches!(place.ty, Type::Grant(_)) {
+            return self.store(frame, place, value);
+        }
+        match holder(&value) {
+            Some(client) => self.promise(frame, place, client, None, None),
+            None => self.clear(frame, place, None),
+        }
+    }
+
+    fn grant(
+        &mut self,
+        frame: &mut Frame,
+        place: &Place,
+        to: &Expr,
+        length: Option<&Expr>,
+        promised: Option<&Expr>,
+        joins: bool,
+    ) -> Done<()> {
+        let to = holder(&self.eval(frame, to)?);
+        let length = length.map(|length| self.ticks(frame, length)).transpose()?;
+        let promised = promised
+            .map(|promised| self.ticks(frame, promised))
+            .transpose()?;
+        match to {
+            None => self.clear(frame, place, None),
+            Some(client) if joins => {
+                self.store(
+                    frame,
+                    place,
+                    Value::Grant {
+                        to: Some(client),
+                        left: length,
+                    },
+                )?;
+                let (lock, server) = self.lock(frame, place)?;
+                self.see(Observation::Joined {
+                    lock,
+                    server,
+                    client,
+                });
+                Ok(())
+            }
+            Some(client) => self.promise(frame, place, client, length, promised),
+        }
+    }
+
+    /// Promises a lock to a client. A promise of no ticks is none.
+    fn promise(
+        &mut self,
+        frame: &mut Frame,
+        place: &Place,
+        client: u8,
+        length: Option<u16>,
+        promised: Option<u16>,
+    ) -> Done<()> {
+        let (lock, server) = self.lock(frame, place)?;
+        if length == Some(0) {
+            return self.clear(frame, place, Some(ClearedBy::Nobody));
+        }
+        let named = self.fields_naming(lock, client);
+        self.store(
+            frame,
+            place,
+            Value::Grant {
+                to: Some(client),
+                left: length,
+            },
+        )?;
+        let quorum = usize::from(self.program().locks[usize::from(lock)].quorum.max(1));
+        if named < quorum && self.fields_naming(lock, client) == quorum {
+            self.signal(Signal::NewGrant);
+        }
+        let lease = promised.or(length);
+        self.see(Observation::Granted {
+            lock,
+            server,
+            client,
+            lease,
+            thread: thread_of(frame.who),
+        });
+        Ok(())
+    }
+
+    /// Clears a lock's field: because of the caller's call, if nothing else is said.
+    fn clear(&mut self, frame: &mut Frame, place: &Place, by: Option<ClearedBy>) -> Done<()> {
+        let (lock, server) = self.lock(frame, place)?;
+        let before = holder(&self.load(frame, place)?);
+        self.store(
+            frame,
+            place,
+            Value::Grant {
+                to: None,
+                left: None,
+            },
+        )?;
+        if let Some(client) = before {
+            let by = by.unwrap_or_else(|| {
+                self.client_of(frame.who)
+                    .map_or(ClearedBy::Nobody, ClearedBy::Client)
+            });
+            self.see(Observation::Cleared {
+                lock,
+                server,
+                client,
+                by,
+                thread: thread_of(frame.who),
+            });
+        } else if let (None, Some(thread)) = (by, thread_of(frame.who)) {
+            // It gives its promise back all the same, when the operation has ended.
+            self.given_back.push(Observation::GivenBack {
+                lock,
+                server,
+                client: self.program().client_of(thread),
+                thread,
+            });
+        }
+        Ok(())
+    }
+
+    /// Which lock a field is, and whose.
+    pub(super) fn lock(&mut self, frame: &mut Frame, place: &Place) -> Done<(LockId, u8)> {
+        let Type::Grant(first) = place.ty else {
+            return Err(self.error("a promise of something that is no lock"));
+        };
+        let mut at = 0;
+        for step in &place.path {
+            if let fencepost_language::program::PathStep::Index(index, domain) = step {
+                let size = super::domain::size(self.program(), domain);
+                let index = self.eval(frame, index)?;
+                let members = super::eval::members(self.program(), domain);
+                let position = members.iter().position(|member| *member == index);
+                at = at * size + position.unwrap_or(0);
+            }
+        }
+        let lock = first + u8::try_from(at).unwrap_or(0);
+        let server = match frame.who {
+            Who::Server { server, .. } if !self.program().locks[usize::from(lock)].shared => server,
+            _ => 0,
+        };
+        Ok((lock, server))
+    }
+
+    /// A number above all of its class.
+    fn raise(&mut self, frame: &mut Frame, place: &Place) -> Done<()> {
+        let Type::Counter(class) = place.ty else {
+            return Err(self.error("`raise` of something that is no counter"));
+        };
+        let before = match self.load(frame, place)? {
+            Value::Counter(number) => number,
+            _ => 0,
+        };
+        let number = self.raised(class, before);
+        self.store(frame, place, Value::Counter(number))
+    }
+
+    /// The number that a counter has after this one.
+    fn raised(&mut self, class: ClassId, before: u16) -> u16 {
+        let it = &self.program().classes[usize::from(class)];
+        let next = before.saturating_add(1);
+        if !it.ranks {
+            if next > it.bound {
+                self.cut(Cutoff::CounterBound);
+            }
+            return next;
+        }
+        if before < self.highest[usize::from(class)] {
+            self.lagged = Some(class);
+        }
+        next
+    }
+
+    fn push(&mut self, frame: &mut Frame, place: &Place, value: &Expr) -> Done<()> {
+        let value = self.eval(frame, value)?;
+        let Value::List(mut members) = self.load(frame, place)? else {
+            return Ok(());
+        };
+        let most = match &place.ty {
+            Type::Queue(of, most) => {
+                members.push(self.fitting(of, value)?);
+                *most
+            }
+            Type::Set(of, most) => {
+                let value = self.fitting(of, value)?;
+                if let Err(at) = members.binary_search(&value) {
+                    members.insert(at, value);
+                }
+                *most
+            }
+            _ => return Ok(()),
+        };
+        if members.len() > usize::from(most) {
+            let name = self.declared(frame, place.base).map(|it| &it.name);
+            let name = name.map_or("this".to_string(), |name| format!("`{name}`"));
+            return Err(ModelError {
+                way_out: Some("if there can be more, raise the `at most` of its declaration"),
+                ..self.error(format!("{name} holds {most} at most, and this is one more"))
+            });
+        }
+        self.store(frame, place, Value::List(members))
+    }
+
+    fn write(
+        &mut self,
+        frame: &mut Frame,
+        place: &fencepost_language::program::DataPlace,
+        basis: &Basis,
+    ) -> Done<()> {
+        let data = self.data(frame, place)?;
+        let from = match basis {
+            Basis::LastRead => Provenance::LastRead,
+            Basis::Blind => Provenance::Nothing,
+            Basis::Copy(copy) => kept(&self.eval(frame, copy)?),
+        };
+        super::normalise::outdate(self.state, frame, data);
+        self.written.push(data);
+        if let Some(thread) = thread_of(frame.who) {
+            self.see(Observation::Wrote { thread, data, from });
+        }
+        Ok(())
+    }
+
+    /// Marks the snapshots in a caller's locals as outdated, if its call has written their value.
+    pub(super) fn outdate_locals(&mut self, frame: &mut Frame) {
+        for data in self.written.drain(..) {
+            frame
+                .locals
+                .iter_mut()
+                .for_each(|held| super::normalise::outdate_in(held, data));
+        }
+    }
+
+    fn serve(&mut self, frame: &mut Frame, snapshot: &Snapshot) -> Done<()> {
+        let (data, from) = match snapshot {
+            Snapshot::LastRead(data) => (*data, Provenance::LastRead),
+            Snapshot::Copy(copy) => match self.eval(frame, copy)? {
+                Value::Snapshot { data, current } => (data, Provenance::Kept(current)),
+                _ => return Err(self.error("`serve` of a snapshot that is `none`")),
+            },
+        };
+        if let Some(thread) = thread_of(frame.who) {
+            self.see(Observation::Served(thread, data, from));
+        }
+        Ok(())
+    }
+
+    fn notify(
+        &mut self,
+        frame: &mut Frame,
+        client: &Expr,
+        notice: u8,
+        value: Option<&Expr>,
+        within: u16,
+    ) -> Done<()> {
+        let client = holder(&self.eval(frame, client)?);
+        let value = match value {
+            Some(value) => self.eval(frame, value)?,
+            None => Value::YesNo(true),
+        };
+        // Nobody hears it while the client's node is down, or cut off from who says it.
+        let from = self.home_of(frame.who, frame.code);
+        let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
+        if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
+            let late = (within > 0).then_some(within);
+            let queue = self.program().notice_queue(client, notice);
+            let super::ClientState {
+                state,
+                notices: waiting,
+                ..
+            } = &mut self.state.clients[usize::from(client)];
+            let is_void = |it: &PendingNotification| {
+                queue
+                    .session
+                    .is_some_and(|id| it.value != Value::None && it.value != state[usize::from(id)])
+            };
+            let free = queue
+                .places
+                .iter()
+                .find(|at| waiting[usize::from(**at)].as_ref().is_none_or(is_void));
+            match free.or(queue.places.last().filter(|_| queue.merges)) {
+                Some(at) => waiting[usize::from(*at)] = Some(PendingNotification { value, late }),
+                None => self.cut(Cutoff::NoticeQueue),
+            }
+            self.see(Observation::Notified(client, notice));
+        }
+        Ok(())
+    }
+
+    fn hold(
+        &mut self,
+        frame: &mut Frame,
+        pc: Pc,
+        lock: LockId,
+        while_: Option<&Place>,
+        with: Option<&Expr>,
+    ) -> Done<()> {
+        let Some(client) = self.client_of(frame.who) else {
+            return Ok(());
+        };
+        let token = match with {
+            Some(token) => match self.eval(frame, token)? {
+                Value::Counter(number) => Some(number),
+                Value::Number(number) => u16::try_from(number).ok(),
+                _ => None,
+            },
+            None => None,
+        };
+        let mut held = None;
+        if let (Some(timer), Some(thread)) = (while_, thread_of(frame.who)) {
+            let timer = self.load(frame, timer)?;
+            let runs = matches!(timer, Value::Timer(left) if left > 0);
+            let (thread, at) = self.first_named(client, thread, (frame.code, pc));
+            held = Some(TimedBelief { thread, at, runs });
+        }
+        let now = held.as_ref().is_none_or(|held| held.runs);
+        self.state.clients[usize::from(client)].holds[usize::from(lock)] = held;
+        self.see(Observation::Held {
+            client,
+            lock,
+            token,
+            now,
+        });
+        Ok(())
+    }
+
+    /// A thread of the own client, by its number there.
+    fn sibling(&self, who: Who, number: u8) -> Option<ThreadId> {
+        let client = self.client_of(who)?;
+        Some(self.program().clients[usize::from(client)].threads.start + number)
+    }
+
+    fn start_thread(&mut self, who: Who, number: u8) -> Done<()> {
+        let Some(id) = self.sibling(who, number) else {
+            return Ok(());
+        };
+        let code = &self.program().codes[usize::from(self.program().threads[usize::from(id)].code)];
+        let thread = &mut self.state.threads[usize::from(id)];
+        if thread.running {
+            return Err(self.error("a thread is started that runs"));
+        }
+        thread.running = true;
+        thread.acted = true;
+        thread.pc = super::state::followed(&code.lines, 0);
+        thread.left = code.waits_first();
+        self.see(Observation::Started(id));
+        Ok(())
+    }
+
+    /// Stops a thread, if it runs. It knows nothing any more.
+    pub(super) fn stop(&mut self, id: ThreadId) {
+        let program = self.program();
+        let code = program.threads[usize::from(id)].code;
+        let locals = &program.codes[usize::from(code)].locals;
+        let thread = &mut self.state.threads[usize::from(id)];
+        if !thread.running {
+            return;
+        }
+        thread.running = false;
+        (thread.pc, thread.left, thread.call) = (0, 0, None);
+        thread.locals = super::state::initials(program, locals);
+        self.give_up_all(id);
+        self.see(Observation::Stopped(id));
+        if self.wants(id) {
+            let client = self.program().threads[usize::from(id)].client;
+            self.see(Observation::Rests(client));
+        }
+    }
+
+    /// Whether the thread's code opens attempts.
+    pub(super) fn wants(&self, id: ThreadId) -> bool {
+        let code = self.program().threads[usize::from(id)].code;
+        let lines = &self.program().codes[usize::from(code)].lines;
+        lines
+            .iter()
+            .any(|line| matches!(line, Instruction::Want(_)))
+    }
+
+    /// Beliefs that depend on a timer follow it.
+    pub(super) fn follow_timers(&mut self) -> Done<()> {
+        for client in 0..self.state.clients.len() {
+            for lock in self.locks() {
+                let Some(held) = self.state.clients[client].holds[usize::from(lock)] else {
+                    continue;
+                };
+                let runs = self.timer_runs(held)?;
+                if runs != held.runs {
+                    let now = TimedBelief { runs, ..held };
+                    self.state.clients[client].holds[usize::from(lock)] = Some(now);
+                    let client = u8::try_from(client).unwrap_or(u8::MAX);
+                    self.see(Observation::Believes {
+                        client,
+                        lock,
+                        now: runs,
+                    });
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The first line of the client that holds while the same timer runs as this one: it makes no difference
+    /// which of them began a belief. A timer that a thread has for itself is named in its code alone.
+    fn first_named(&self, client: u8, thread: u8, at: (CodeId, Pc)) -> (ThreadId, (CodeId, Pc)) {
+        let timer_of = |(code, pc): (CodeId, Pc)| match &self.program().codes[usize::from(code)]
+            .lines[usize::from(pc)]
+        {
+            Instruction::Hold { while_, .. } => while_.as_ref(),
+            _ => None,
+        };
+        let timer = timer_of(at);
+        let is_own =
+            timer.is_none_or(|it| matches!(it.base, Base::Local(_)) || !it.path.is_empty());
+        let client = &self.program().clients[usize::from(client)];
+        let kind = &self.program().kinds[usize::from(client.kind)];
+        let threads = kind.threads.iter().map(|thread| thread.code);
+        let handlers = kind.handlers.iter().map(|handler| handler.code);
+        let codes = threads
+            .chain(handlers)
+            .filter(|code| !is_own || *code == at.0);
+        let first = codes.into_iter().find_map(|code| {
+            let lines = 0..self.program().codes[usize::from(code)].lines.len();
+            let mut lines = lines.filter_map(|pc| Some((code, Pc::try_from(pc).ok()?)));
+            lines.find(|other| timer_of(*other) == timer)
+        });
+        let thread = if is_own { thread } else { client.threads.start };
+        (thread, first.unwrap_or(at))
+    }
+
+    fn timer_runs(&mut self, held: TimedBelief) -> Done<bool> {
+        let (code, pc) = held.at;
+        let line = &self.program().codes[usize::from(code)].lines[usize::from(pc)];
+        let Instruction::Hold {
+            while_: Some(timer),
+            ..
+        } = line
+        else {
+            return Ok(true);
+        };
+        let locals = self.state.threads[usize::from(held.thread)].locals.clone();
+        let mut frame = Frame {
+            code,
+            locals,
+            who: Who::Thread(held.thread),
+        };
+        Ok(matches!(self.load(&mut frame, timer)?, Value::Timer(left) if left > 0))
+    }
+}
+
+/// What a kept snapshot says of a write.
+fn kept(copy: &Value) -> Provenance {
+    match copy {
+        Value::Snapshot { current, .. } => Provenance::Kept(*current),
+        _ => Provenance::Nothing,
+    }
+}
+
+/// The thread that executes this, or on whose behalf it is executed.
+pub(super) fn thread_of(who: Who) -> Option<ThreadId> {
+    match who {
+        Who::Thread(thread) => Some(thread),
+        Who::Server { thread, .. } => thread,
+    }
+}

@@ -1,0 +1,125 @@
+//! Stopped time in the interpreter: which programs can cycle within a tick, and where they do.
+
+use fencepost_language::program::{CodeId, Instruction, Pc, Program};
+use indexmap::IndexSet;
+
+use super::cutoff::Cutoffs;
+use super::event::Event;
+use super::product::{Product, ProductState};
+use super::run::ModelError;
+use crate::cancel;
+use crate::trap::{MESSAGE, Traps};
+
+const WAY_OUT: &str =
+    "make one of the repeated steps end the cycle, or let the cycle wait for at least one tick";
+
+/// Whether a program can have a fault-free cycle without a tick.
+///
+/// A thread takes one step per tick and a message travels for at least one. That leaves `when` acts, handlers
+/// that can cause another notice, and operations that wait in a loop.
+pub fn may_stop_time(program: &Program) -> bool {
+    let lines = |code: CodeId| program.codes[usize::from(code)].lines.iter();
+    let sends = |line: &Instruction| {
+        matches!(
+            line,
+            Instruction::Call(_) | Instruction::Send(_) | Instruction::Notify { .. }
+        )
+    };
+    let jumps_back = |(pc, line): (usize, &Instruction)| match line {
+        Instruction::Jump(to) | Instruction::Branch(_, to) => usize::from(*to) <= pc,
+        Instruction::Either(ways) => ways.iter().any(|to| usize::from(*to) <= pc),
+        _ => false,
+    };
+    let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
+    let mut operations = program.services.iter().flat_map(|it| &it.operations);
+    program.services.iter().any(|it| !it.acts.is_empty())
+        || handlers.any(|it| lines(it.code).any(sends))
+        || operations.any(|it| it.waits && lines(it.code).enumerate().any(jumps_back))
+}
+
+/// Whether an event rules out that its source state is in a trap.
+pub fn is_progress(event: &Event) -> bool {
+    matches!(event, Event::Tick | Event::Act { .. })
+}
+
+/// A cycle that time cannot get out of.
+#[derive(Debug)]
+pub struct StoppedTime {
+    /// The error, placed at the first line that the cycle executes.
+    pub error: ModelError,
+    /// The choices from the trapped state up to the first repeated state.
+    pub choices: Vec<usize>,
+    /// The position in `choices` at which the cycle starts.
+    pub loop_from: usize,
+}
+
+/// A fault-free transition within a tick.
+struct Step {
+    choice: usize,
+    line: Option<(CodeId, Pc)>,
+    node: ProductState,
+}
+
+impl Product {
+    /// Whether a node is in a trap, as [`crate::trap`] defines it.
+    pub fn is_trapped(&self, node: &ProductState, traps: &Traps<ProductState>) -> bool {
+        let successors = |node: &ProductState| {
+            let steps = self.zero_time_steps(node)?;
+            Some(steps.into_iter().map(|step| step.node).collect())
+        };
+        traps.find(node, successors).is_some()
+    }
+
+    /// Describes the trap that results from always taking the first fault-free transition from a node.
+    pub fn stopped_time(&self, node: &ProductState) -> Option<StoppedTime> {
+        let mut visited = IndexSet::from([node.clone()]);
+        let (mut choices, mut lines) = (Vec::new(), Vec::new());
+        let loop_from = loop {
+            let step = self.zero_time_steps(visited.last()?)?.into_iter().next()?;
+            choices.push(step.choice);
+            lines.push(step.line);
+            if let (repeated, false) = visited.insert_full(step.node) {
+                break repeated;
+            }
+        };
+        let at = *lines[loop_from..].iter().flatten().next()?;
+        let name = &self.world.program.codes[usize::from(at.0)].name;
+        let error = ModelError {
+            message: format!("in `{name}`: {MESSAGE}"),
+            at: Some(at),
+            way_out: Some(WAY_OUT),
+        };
+        let is_trapped = self.is_trapped(&visited[loop_from], &Traps::default());
+        is_trapped.then_some(StoppedTime {
+            error,
+            choices,
+            loop_from,
+        })
+    }
+
+    /// The fault-free transitions of a node; `None` if it cannot be in a trap.
+    fn zero_time_steps(&self, node: &ProductState) -> Option<Vec<Step>> {
+        let (events, is_cut) =
+            self.world
+                .guarded_events(&node.state, &self.highest(node), &Cutoffs::default());
+        if is_cut || events.iter().any(is_progress) {
+            return None;
+        }
+        let mut steps = Vec::new();
+        for (choice, event) in events.iter().enumerate() {
+            cancel::checkpoint_growing(choice, size_of::<Step>());
+            let told = self
+                .told(node, event)
+                .ok()
+                .filter(|it| it.lagged.is_none())?;
+            if told.faults == 0 {
+                steps.push(Step {
+                    choice,
+                    line: told.lines.first().copied(),
+                    node: told.node,
+                });
+            }
+        }
+        Some(steps)
+    }
+}

@@ -1,0 +1,269 @@
+//! Where a property can be asked at all.
+
+use fencepost_language::program::{
+    Basis, ClientId, DataId, Instruction, LockId, PauseTarget, Program,
+};
+
+use super::count::count;
+use super::facts::MOST_FACTS;
+use super::jobs::Jobs;
+use super::token_order::tokens;
+use super::uses::Uses;
+use super::{Property, control_flow, late_calls, marks};
+
+impl Property {
+    /// Why it says nothing about this program, or `None` if it does.
+    ///
+    /// A property that nothing in the program could violate is not "proved"; it is not asked. That is
+    /// worked out from the text of the code: where it is not plain, the property is asked.
+    #[must_use]
+    pub fn not_asked(self, program: &Program) -> Option<String> {
+        let asked = Questions {
+            program,
+            uses: Uses::of(program),
+        };
+        match self {
+            Property::GrantOverlap | Property::DoubleGrant => asked.no_grant(),
+            Property::TokenOrder => asked.no_grant().or_else(|| asked.no_token()),
+            Property::ForeignRelease => asked.no_grant().or_else(|| asked.no_foreign_release()),
+            Property::BeliefOverlap => asked.no_hold(),
+            Property::BeliefWithoutEnd => asked.no_hold(),
+            Property::StaleOverwrite | Property::UnlockedWrite => {
+                asked.no_write().or_else(|| asked.no_guarded_write())
+            }
+            Property::LostUpdate => asked.no_write().or_else(|| asked.only_blind_writes()),
+            Property::StaleRead => asked.no_serve(),
+            Property::DuplicateEffect => asked.no_effect(),
+            Property::FalseRejection => asked
+                .no_write()
+                .or_else(|| asked.no_guarded_write())
+                .or_else(|| asked.no_refused_write()),
+            Property::StuckLock => asked.no_want().or_else(|| asked.nobody_asks_for_ever()),
+            Property::WorkDone => asked
+                .no_want()
+                .or_else(|| asked.no_write())
+                .or_else(|| asked.nobody_asks_for_ever()),
+        }
+    }
+
+    /// Whether a model file of format 2 needs an expectation for this property.
+    ///
+    /// The answer for a given program must never change: when `not_asked` starts to admit more
+    /// programs, or a property is added, keep the previous condition here.
+    pub fn was_asked_in_format_2(self, program: &Program) -> bool {
+        let asked = Questions {
+            program,
+            uses: Uses::of(program),
+        };
+        self.not_asked(program).is_none()
+            && match self {
+                Property::BeliefWithoutEnd => !asked.exceeded_format_2(),
+                Property::StuckLock => asked.attempt_can_stay_open() && !asked.exceeded_format_2(),
+                Property::WorkDone => asked.can_want_again(),
+                Property::DuplicateEffect => asked
+                    .jobs()
+                    .all(|it| !it.others && it.numbers.is_none_or(|(low, high)| high - low < 64)),
+                _ => true,
+            }
+    }
+
+    /// Whether an effect has jobs that the monitor of `duplicate-effect` cannot tell apart.
+    pub fn has_untracked_jobs(program: &Program) -> bool {
+        Questions {
+            program,
+            uses: Uses::of(program),
+        }
+        .jobs()
+        .any(|it| it.others)
+    }
+}
+
+/// What there can be reasons for.
+struct Questions<'a> {
+    program: &'a Program,
+    uses: Uses<'a>,
+}
+
+/// The reason, if it is one.
+fn because(is_so: bool, reason: &str) -> Option<String> {
+    is_so.then(|| reason.to_owned())
+}
+
+impl Questions<'_> {
+    fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
+        0..count(self.program.locks.len())
+    }
+
+    fn has_line(&self, is_kind: impl Fn(&Instruction) -> bool) -> bool {
+        self.uses.lines().any(is_kind)
+    }
+
+    fn no_grant(&self) -> Option<String> {
+        because(self.program.locks.is_empty(), "no service has a lock").or_else(|| {
+            let is_granted = self.locks().any(|lock| self.uses.is_granted(lock));
+            because(!is_granted, "no server ever promises a lock to anybody")
+        })
+    }
+
+    fn no_hold(&self) -> Option<String> {
+        let holds = self.has_line(|line| matches!(line, Instruction::Hold { .. }));
+        because(!holds, "no client's program has a `hold`")
+    }
+
+    fn no_token(&self) -> Option<String> {
+        self.no_hold().or_else(|| {
+            let is_shown = self.locks().any(|lock| {
+                self.uses.is_granted(lock) && tokens(&self.uses, lock).next().is_some()
+            });
+            because(!is_shown, "no `hold` shows a token (`hold with …`)")
+        })
+    }
+
+    fn no_foreign_release(&self) -> Option<String> {
+        let clears = |line: &Instruction| {
+            Uses::cleared(line).filter(|place| !self.uses.locks_of(place).is_empty())
+        };
+        let clearing: Vec<_> = self
+            .uses
+            .operations()
+            .filter(|code| code.lines.iter().any(|line| clears(line).is_some()))
+            .collect();
+        because(clearing.is_empty(), "no operation clears a lock").or_else(|| {
+            let is_foreign = clearing
+                .iter()
+                .any(|code| control_flow::can_clear_others(code, clears));
+            let is_late = || {
+                let mut locks = self.locks();
+                locks.any(|lock| late_calls::are_there(self.program, &self.uses, lock))
+            };
+            because(
+                !is_foreign && !is_late(),
+                "every operation that clears a lock looks first whether its caller has it",
+            )
+        })
+    }
+
+    fn no_write(&self) -> Option<String> {
+        because(self.program.data.is_empty(), "no service keeps data").or_else(|| {
+            let writes = self.has_line(|line| matches!(line, Instruction::Write(..)));
+            because(!writes, "no client's program has a `write`")
+        })
+    }
+
+    fn no_guarded_write(&self) -> Option<String> {
+        let has_guard = |data: DataId| {
+            let guard = self.program.data[usize::from(data)].guard;
+            guard.is_some_and(|lock| self.uses.is_granted(lock))
+        };
+        let is_guarded = self.has_line(|line| match line {
+            Instruction::Write(place, _) => self.uses.data_of(place).any(has_guard),
+            _ => false,
+        });
+        self.no_grant()
+            .or_else(|| because(!is_guarded, "no lock guards what is written"))
+    }
+
+    fn only_blind_writes(&self) -> Option<String> {
+        let computes = self.has_line(|line| {
+            matches!(
+                line,
+                Instruction::Write(_, Basis::LastRead | Basis::Copy(_))
+            )
+        });
+        because(
+            !computes,
+            "every `write` is `blind`: none is computed from what was read",
+        )
+    }
+
+    fn no_refused_write(&self) -> Option<String> {
+        because(
+            !self.uses.can_refuse_writes(),
+            "no operation that can write ever refuses",
+        )
+    }
+
+    fn no_serve(&self) -> Option<String> {
+        let serves = self.has_line(|line| matches!(line, Instruction::Serve(_)));
+        because(!serves, "no client's program has a `serve`")
+    }
+
+    fn jobs(&self) -> impl Iterator<Item = Jobs> {
+        (0..count(self.program.effects.len())).filter_map(|effect| Jobs::of(&self.uses, effect))
+    }
+
+    fn no_effect(&self) -> Option<String> {
+        because(
+            self.jobs().next().is_none(),
+            "no client's program has an `effect`",
+        )
+    }
+
+    fn nobody_asks_for_ever(&self) -> Option<String> {
+        // An attempt also stays open if its thread is paused alone, and a `retry` asks without one.
+        let pauses_threads = self.program.adversary.pauses.iter().any(|rule| {
+            rule.length.is_none()
+                && rule.of.iter().any(
+                    |of| matches!(of, PauseTarget::Thread(it) if self.program.siblings(*it).len() > 1),
+                )
+        });
+        let retries = self
+            .locks()
+            .any(|lock| !self.program.retries_of(lock).is_empty());
+        because(
+            !(self.attempt_can_stay_open() || self.can_want_again() || pauses_threads || retries),
+            "every client's attempts are bounded, so none asks for ever",
+        )
+    }
+
+    fn no_want(&self) -> Option<String> {
+        let wants = self.has_line(|line| matches!(line, Instruction::Want(_)));
+        because(!wants, "no client's program has a `want`")
+    }
+
+    /// An attempt is over at the next `hold`, `drop`, `wait any` or end of the code, so it is enough to
+    /// look at the ways up to there.
+    fn attempt_can_stay_open(&self) -> bool {
+        self.uses.client_codes().into_iter().any(|(code, _)| {
+            self.locks().any(|lock| {
+                let is_want = |line: &Instruction| *line == Instruction::Want(lock);
+                let is_over = |line: &Instruction| match line {
+                    Instruction::Hold { lock: other, .. } | Instruction::Drop(other) => {
+                        *other == lock
+                    }
+                    line => *line == Instruction::WaitAny,
+                };
+                control_flow::can_stay_after(self.program, code, is_want, is_over)
+            })
+        })
+    }
+
+    fn can_want_again(&self) -> bool {
+        let is_want = |line: &Instruction| matches!(line, Instruction::Want(_));
+        self.uses
+            .client_codes()
+            .into_iter()
+            .any(|(code, can_begin_again)| {
+                can_begin_again && code.lines.iter().any(is_want)
+                    || control_flow::can_come_again(code, is_want)
+            })
+    }
+
+    /// Whether there are more clients and locks than format 2 asked liveness properties of.
+    fn exceeded_format_2(&self) -> bool {
+        let clients = || 0..count(self.program.clients.len());
+        let pairs = |lock: LockId, can: &dyn Fn(ClientId, LockId) -> bool| {
+            clients().filter(|client| can(*client, lock)).count()
+        };
+        let wanted = |lock| pairs(lock, &|client, lock| self.uses.can_want(client, lock));
+        let held = |lock| pairs(lock, &|client, lock| self.uses.can_hold(client, lock));
+        let facts: usize = self
+            .locks()
+            .map(|lock| wanted(lock) + usize::from(wanted(lock) > 0) + held(lock))
+            .sum();
+        let has_mark = self
+            .locks()
+            .all(|lock| wanted(lock) == 0 || marks::granted(lock).is_some());
+        facts > MOST_FACTS || !has_mark
+    }
+}

@@ -1,0 +1,264 @@
+//! Where each property can be asked.
+
+use fencepost_language::program::{Base, Basis, Expr, Instruction, Type};
+
+use super::*;
+use crate::property::fixtures::{
+    LOCK, RELEASE, Small, call, careful_release, hold, number, place, value,
+};
+
+/// The properties that are not asked of a program, with the reason.
+fn not_asked(small: &Small) -> Vec<(&'static str, String)> {
+    let program = small.program();
+    let reason = |property: Property| Some((property.name(), property.not_asked(&program)?));
+    Property::ALL.into_iter().filter_map(reason).collect()
+}
+
+fn names(small: &Small) -> Vec<&'static str> {
+    not_asked(small).into_iter().map(|(name, _)| name).collect()
+}
+
+/// A program whose worker does without some lines.
+fn without(is_left_out: impl Fn(&Instruction) -> bool) -> Small {
+    let mut small = Small::default();
+    for line in small.worker.iter_mut().filter(|line| is_left_out(line)) {
+        *line = Instruction::Step;
+    }
+    small
+}
+
+#[test]
+fn everything_can_be_asked_of_a_program_that_has_everything() {
+    assert_eq!(not_asked(&Small::default()), []);
+}
+
+#[test]
+fn what_stands_nowhere_is_not_asked() {
+    assert_eq!(
+        names(&without(|line| matches!(line, Instruction::Effect(..)))),
+        ["duplicate-effect"]
+    );
+    assert_eq!(
+        names(&without(|line| matches!(line, Instruction::Serve(_)))),
+        ["stale-read"]
+    );
+    assert_eq!(
+        names(&without(|line| matches!(line, Instruction::Want(_)))),
+        ["stuck-lock", "work-done"]
+    );
+    assert_eq!(
+        names(&without(|line| matches!(line, Instruction::Hold { .. }))),
+        ["token-order", "belief-overlap", "belief-without-end"]
+    );
+}
+
+#[test]
+fn a_hold_without_a_token_leaves_the_order_of_tokens_not_asked() {
+    let mut small = Small::default();
+    let held = small
+        .worker
+        .iter()
+        .position(|line| *line == hold())
+        .unwrap();
+    small.worker[held] = Instruction::Hold {
+        lock: 0,
+        while_: None,
+        with: None,
+    };
+    let reason = "no `hold` shows a token (`hold with …`)";
+    assert_eq!(not_asked(&small), [("token-order", reason.to_owned())]);
+}
+
+#[test]
+fn code_that_nobody_calls_can_violate_nothing() {
+    let small = without(|line| matches!(line, Instruction::Call(call) if call.service != LOCK));
+    assert_eq!(
+        names(&small),
+        [
+            "stale-overwrite",
+            "lost-update",
+            "false-rejection",
+            "unlocked-write",
+            "work-done"
+        ]
+    );
+}
+
+#[test]
+fn without_a_grant_nobody_asks_for_promises() {
+    let small = Small {
+        acquire: vec![Instruction::Refuse],
+        ..Small::default()
+    };
+    assert_eq!(
+        names(&small),
+        [
+            "grant-overlap",
+            "double-grant",
+            "token-order",
+            "foreign-release",
+            "stale-overwrite",
+            "false-rejection",
+            "unlocked-write"
+        ]
+    );
+}
+
+#[test]
+fn a_release_that_looks_at_the_owner_releases_no_others() {
+    let small = |release: Vec<Instruction>| {
+        names(&Small {
+            release,
+            ..Small::default()
+        })
+    };
+    assert_eq!(small(careful_release()), ["foreign-release"]);
+    // What was seen does not last over a wait.
+    let mut slow = careful_release();
+    slow.insert(
+        1,
+        Instruction::Wait {
+            least: number(0),
+            most: None,
+        },
+    );
+    slow[0] = Instruction::Branch(crate::property::fixtures::owner_is(Expr::Caller), 3);
+    assert_eq!(small(slow), [""; 0]);
+    let never = without(|line| *line == call(LOCK, RELEASE, None));
+    assert_eq!(names(&never), ["foreign-release"]);
+}
+
+#[test]
+fn a_write_that_cannot_be_refused_is_not_refused_falsely() {
+    let write = vec![
+        Instruction::Write(value(), Basis::LastRead),
+        Instruction::End,
+    ];
+    let small = Small {
+        write,
+        ..Small::default()
+    };
+    assert_eq!(names(&small), ["false-rejection"]);
+}
+
+#[test]
+fn blind_writes_lose_no_update() {
+    let mut small = Small::default();
+    small.write[1] = Instruction::Write(value(), Basis::Blind);
+    assert_eq!(names(&small), ["lost-update"]);
+}
+
+/// A worker that asks as often as the lines say, and then stops.
+fn asking(lines: Vec<Instruction>) -> Vec<&'static str> {
+    let mut small = Small::default();
+    let rest = vec![
+        hold(),
+        Instruction::Serve(fencepost_language::program::Snapshot::LastRead(0)),
+    ];
+    let calls = small
+        .worker
+        .iter()
+        .filter(|line| matches!(line, Instruction::Call(_) | Instruction::Effect(..)))
+        .cloned();
+    let calls: Vec<_> = calls.collect();
+    small.worker = [lines, calls, rest, vec![Instruction::Stop]].concat();
+    names(&small)
+}
+
+#[test]
+fn who_asks_so_many_times_does_not_ask_for_ever() {
+    let tries = place(
+        Base::Local(0),
+        Type::Number {
+            low: 0,
+            high: 3,
+            optional: false,
+        },
+    );
+    let load = || Box::new(Expr::Load(tries.clone()));
+    let counted = Expr::Plus(load(), Box::new(number(1)));
+    let ask = |count: Expr| {
+        vec![
+            Instruction::Set(tries.clone(), number(0)),
+            Instruction::Branch(Expr::Less(load(), Box::new(number(3))), 6),
+            Instruction::Want(0),
+            Instruction::Set(tries.clone(), count),
+            Instruction::NextTick,
+            Instruction::Jump(1),
+        ]
+    };
+    assert_eq!(
+        asking(vec![Instruction::Want(0)]),
+        ["stuck-lock", "work-done"],
+        "once"
+    );
+    assert_eq!(
+        asking(ask(counted.clone())),
+        ["stuck-lock", "work-done"],
+        "three times"
+    );
+    assert_eq!(
+        asking(ask(number(0))),
+        [""; 0],
+        "what is set otherwise does not count"
+    );
+    let again = [
+        ask(counted),
+        vec![Instruction::WaitAny, Instruction::Jump(0)],
+    ]
+    .concat();
+    assert_eq!(asking(again), [""; 0], "three times, again and again");
+}
+
+#[test]
+fn waiting_for_something_can_take_for_ever() {
+    let wait = Instruction::WaitUntil(Expr::Value(fencepost_language::program::Literal::YesNo(
+        false,
+    )));
+    assert_eq!(asking(vec![Instruction::Want(0), wait.clone()]), [""; 0]);
+    assert_eq!(
+        asking(vec![wait, Instruction::Want(0)]),
+        ["stuck-lock", "work-done"],
+        "before it asks"
+    );
+}
+
+#[test]
+fn jobs_that_cannot_be_tracked_trip_a_guard() {
+    let mut small = Small::default();
+    assert!(!Property::has_untracked_jobs(&small.program()));
+    let record = place(Base::Local(0), Type::Record(Vec::new()));
+    small
+        .worker
+        .push(Instruction::Effect(0, Some(Expr::Load(record))));
+    assert!(not_asked(&small).is_empty());
+    assert!(Property::has_untracked_jobs(&small.program()));
+}
+
+#[test]
+fn too_many_clients_for_the_liveness_facts_trip_a_guard() {
+    let small = |count| Small {
+        clients: vec!["A"; count],
+        ..Small::default()
+    };
+    let lacks_loops = |count| {
+        Monitors::new(&small(count).program(), Property::ALL.into_iter().collect()).lacks_loops()
+    };
+    assert!(!lacks_loops(22));
+    assert!(lacks_loops(45));
+}
+
+#[test]
+fn names_lead_to_properties_and_the_old_ones_keep_their_sentences() {
+    for property in Property::ALL {
+        assert_eq!(Property::from_name(property.name()), Some(property));
+        if let Some(old) = crate::property::Property::from_name(property.name()) {
+            assert_eq!(
+                (property.promise(), property.violation()),
+                (old.promise(), old.violation())
+            );
+        }
+    }
+    let order: Vec<_> = Property::ALL.into_iter().collect();
+    assert!(order.is_sorted());
+}

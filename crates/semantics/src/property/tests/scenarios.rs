@@ -1,0 +1,591 @@
+//! Each monitor on a short story: what violates it, and the nearest thing that does not.
+
+use fencepost_language::program::{Base, Expr, Instruction, Type};
+
+use super::*;
+use crate::interpreter::observation::Observation::*;
+use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
+use crate::property::fixtures::{ACQUIRE, LOCK, RELEASE, Small, owner, place};
+
+/// What the story violates, with one server.
+fn violated(story: &[Observation]) -> Vec<&'static str> {
+    violated_in(&Small::default().program(), story)
+}
+
+fn cleared(client: ClientId, by: ClearedBy) -> Observation {
+    Cleared {
+        lock: 0,
+        server: 0,
+        client,
+        by,
+        thread: match by {
+            ClearedBy::Client(by) => Some(by),
+            ClearedBy::Contract | ClearedBy::Nobody => None,
+        },
+    }
+}
+
+#[test]
+fn leases_that_touch_do_not_overlap_and_those_that_share_a_tick_do() {
+    let overlap = |story: &[Observation]| violated(story).contains(&"grant-overlap");
+    assert!(!overlap(&[granted(A, 1), Ticked, granted(B, 5)]));
+    assert!(overlap(&[granted(A, 2), Ticked, granted(B, 5)]));
+    assert!(
+        !overlap(&[
+            granted(A, 2),
+            cleared(A, ClearedBy::Client(A)),
+            granted(B, 5)
+        ]),
+        "given back"
+    );
+    assert!(
+        !overlap(&[
+            granted(A, 2),
+            cleared(A, ClearedBy::Contract),
+            granted(B, 5)
+        ]),
+        "broken by contract"
+    );
+    assert!(
+        overlap(&[granted(A, 2), cleared(A, ClearedBy::Nobody), granted(B, 5)]),
+        "forgotten, and it runs on"
+    );
+    assert!(
+        !overlap(&[granted(A, 2), Ticked, granted(A, 5)]),
+        "its own is prolonged"
+    );
+    assert!(!overlap(&[granted(A, 0), granted(B, 5)]), "an empty one");
+}
+
+#[test]
+fn a_lease_given_back_after_the_server_forgot_it_is_given_back() {
+    let back = GivenBack {
+        lock: 0,
+        server: 0,
+        client: A,
+        thread: A,
+    };
+    assert_eq!(
+        violated(&[
+            granted(A, 5),
+            cleared(A, ClearedBy::Nobody),
+            back,
+            granted(B, 5)
+        ]),
+        [""; 0]
+    );
+}
+
+#[test]
+fn the_later_end_of_a_promise_counts() {
+    let overlap = |story: &[Observation]| violated(story).contains(&"grant-overlap");
+    assert!(overlap(&[
+        granted(A, 3),
+        granted(A, 1),
+        Ticked,
+        granted(B, 5)
+    ]));
+    assert!(overlap(&[
+        granted(A, 1),
+        granted(A, 3),
+        Ticked,
+        granted(B, 5)
+    ]));
+    assert!(!overlap(&[
+        granted(A, 1),
+        granted(A, 1),
+        Ticked,
+        granted(B, 5)
+    ]));
+}
+
+#[test]
+fn a_promise_without_end_outlives_all_others() {
+    let program = Small {
+        longest: vec![None],
+        ..Small::default()
+    }
+    .program();
+    let mut story = vec![granted_by(0, A, None), granted(A, 2)];
+    story.extend([Ticked, Ticked, Ticked, granted(B, 5)]);
+    assert!(violated_in(&program, &story).contains(&"grant-overlap"));
+}
+
+#[test]
+fn two_clients_with_a_live_quorum() {
+    let first = [granted(A, 2), held(A, 1), Ticked, Dropped(A, 0)];
+    let second = [granted(B, 2), held(B, 2)];
+    assert_eq!(
+        violated(&[&first[..], &second].concat()),
+        ["grant-overlap", "double-grant"]
+    );
+    assert_eq!(
+        violated(&[&first[..], &[Ticked], &second].concat()),
+        [""; 0]
+    );
+}
+
+#[test]
+fn a_quorum_needs_so_many_different_servers() {
+    let program = Small {
+        servers: 3,
+        quorum: 2,
+        ..Small::default()
+    }
+    .program();
+    let double = |story: &[Observation]| violated_in(&program, story).contains(&"double-grant");
+    let by = |server, client| granted_by(server, client, Some(5));
+    assert!(
+        !double(&[by(0, A), Ticked, by(0, A), by(1, B), by(2, B)]),
+        "one server twice is one server"
+    );
+    assert!(double(&[by(0, A), by(1, A), by(1, B), by(2, B)]));
+}
+
+#[test]
+fn a_replica_that_joins_a_promise_counts_and_ends_with_it() {
+    let joining = Instruction::Grant {
+        place: owner(),
+        to: Expr::Caller,
+        length: None,
+        promised: None,
+        joins: true,
+    };
+    let acquire = [vec![joining], crate::property::fixtures::acquire()].concat();
+    let program = Small {
+        servers: 2,
+        quorum: 2,
+        acquire,
+        ..Small::default()
+    }
+    .program();
+    let joined = |server, client| Joined {
+        lock: 0,
+        server,
+        client,
+    };
+    let mut watched = Watched::new(&program);
+    let grants = |judged: Vec<MonitorOutput>| {
+        judged
+            .iter()
+            .filter_map(|judged| judged.grant)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        grants(watched.watch(&[joined(1, A), granted(A, 3), Ticked, joined(1, A)])),
+        [(0, A)]
+    );
+    assert_eq!(watched.remembered("promise lock[1] to A: left"), 2);
+    watched.watch(&[cleared(A, ClearedBy::Client(A))]);
+    assert_eq!(watched.remembered("promise lock[1] to A"), 0);
+}
+
+#[test]
+fn tokens_have_to_rise() {
+    let next = |client, token| {
+        [
+            granted(client, 1),
+            held(client, token),
+            Ticked,
+            Dropped(client, 0),
+        ]
+    };
+    let order = |one, other| violated(&[next(A, one), next(B, other)].concat());
+    assert_eq!(order(1, 2), [""; 0]);
+    assert_eq!(order(2, 2), ["token-order"]);
+    assert_eq!(order(2, 1), ["token-order"]);
+}
+
+#[test]
+fn holding_again_under_one_grant_and_holding_late_is_no_later_grant() {
+    let order = |story: &[Observation]| violated(story).contains(&"token-order");
+    assert!(
+        !order(&[granted(A, 9), held(A, 1), granted(A, 9), held(A, 1)]),
+        "renewed"
+    );
+    assert!(
+        !order(&[granted(A, 1), Ticked, granted(B, 9), held(B, 2), held(A, 1)]),
+        "late"
+    );
+    assert!(
+        order(&[granted(A, 1), held(A, 1), Ticked, granted(A, 9), held(A, 1)]),
+        "granted anew"
+    );
+}
+
+#[test]
+fn another_clients_call_ends_a_live_grant() {
+    assert_eq!(
+        violated(&[granted(A, 9), cleared(A, ClearedBy::Client(B))]),
+        ["foreign-release"]
+    );
+    assert_eq!(
+        violated(&[granted(A, 9), cleared(A, ClearedBy::Client(A))]),
+        [""; 0]
+    );
+    assert_eq!(
+        violated(&[granted(A, 9), cleared(A, ClearedBy::Nobody)]),
+        [""; 0]
+    );
+    assert_eq!(
+        violated(&[granted(A, 9), cleared(A, ClearedBy::Contract)]),
+        [""; 0]
+    );
+    assert_eq!(
+        violated(&[granted(A, 1), Ticked, cleared(A, ClearedBy::Client(B))]),
+        [""; 0],
+        "not live"
+    );
+}
+
+#[test]
+fn a_late_call_ends_no_newer_grant_of_its_own_client() {
+    // Calls of the lock service travel, and A gives up waiting for their answers.
+    let mut program = Small::default().program();
+    let delay = fencepost_language::program::Delay::new(1, 3);
+    program.network.delays = vec![Some(delay), None];
+    give_up(&mut program);
+    program.make_links().expect("there are few messages");
+    program.network.links.truncate(1);
+    program.network.links[0].room = 2;
+    let first = program.network.links[0].first;
+    let sent = |number: u8, operation| Sent {
+        letter: first + number,
+        thread: A,
+        service: LOCK,
+        operation,
+        server: 0,
+        args: crate::interpreter::Values::new(),
+        awaited: true,
+    };
+    let by = |number: u8, seen: Observation| match seen {
+        Granted {
+            lock,
+            server,
+            client,
+            lease,
+            ..
+        } => {
+            let thread = Some(first + number);
+            Granted {
+                lock,
+                server,
+                client,
+                lease,
+                thread,
+            }
+        }
+        Cleared {
+            lock,
+            server,
+            client,
+            by,
+            ..
+        } => {
+            let thread = Some(first + number);
+            Cleared {
+                lock,
+                server,
+                client,
+                by,
+                thread,
+            }
+        }
+        seen => seen,
+    };
+    let (grant, release) = (granted(A, 2), cleared(A, ClearedBy::Client(A)));
+    let violated = |story: &[Observation]| violated_in(&program, story);
+    // The unlock is sent, the lease ends, and A has the lock anew when the unlock arrives.
+    let unlock_first = [sent(0, RELEASE), sent(1, ACQUIRE), by(1, grant.clone())];
+    let late = [&unlock_first[..], &[by(0, release.clone())]].concat();
+    assert_eq!(violated(&late), ["foreign-release"]);
+    let runs_on = [&late[..], &[granted(B, 2)]].concat();
+    assert_eq!(
+        violated(&runs_on),
+        ["grant-overlap", "double-grant", "foreign-release"]
+    );
+    // Who asks for the lock and then gives it back means just that, in whatever order it is answered.
+    let unlock_last = [
+        sent(0, ACQUIRE),
+        sent(1, RELEASE),
+        by(0, grant),
+        by(1, release),
+    ];
+    assert_eq!(
+        violated(&[&unlock_last[..], &[granted(B, 2)]].concat()),
+        [""; 0]
+    );
+}
+
+#[test]
+fn two_clients_act_as_holders() {
+    let believes = |client, now| Believes {
+        client,
+        lock: 0,
+        now,
+    };
+    let overlap = |story: &[Observation]| violated(story).contains(&"belief-overlap");
+    assert!(overlap(&[held(A, 1), held(B, 2)]));
+    assert!(!overlap(&[held(A, 1), held(A, 2)]));
+    assert!(!overlap(&[held(A, 1), Dropped(A, 0), held(B, 2)]));
+    assert!(!overlap(&[held(A, 1), believes(A, false), held(B, 2)]));
+    assert!(overlap(&[
+        held(A, 1),
+        believes(A, false),
+        held(B, 2),
+        believes(A, true)
+    ]));
+}
+
+// Study guide, 5.6.
+#[test]
+fn an_older_grants_write_after_a_newer_ones() {
+    let both = [granted(A, 1), Ticked, granted(B, 9)];
+    let story = |writes: &[Observation]| violated(&[&both[..], writes].concat());
+    assert_eq!(
+        story(&[wrote(B), wrote(A)]),
+        ["stale-overwrite", "unlocked-write"]
+    );
+    assert_eq!(story(&[wrote(A), wrote(B)]), ["unlocked-write"], "in order");
+    assert_eq!(
+        story(&[wrote(B), WriteRefused(A, 0)]),
+        [""; 0],
+        "a refused write lands on nothing"
+    );
+    let anew = [wrote(B), Dropped(A, 0), granted(A, 9), wrote(A)];
+    assert!(
+        !story(&anew).contains(&"stale-overwrite"),
+        "a new grant is not the old one"
+    );
+    let without = [wrote(B), Dropped(A, 0), wrote(A)];
+    assert!(
+        story(&without).contains(&"stale-overwrite"),
+        "`drop` does not end the grant"
+    );
+}
+
+#[test]
+fn each_value_has_writes_of_its_own() {
+    let program = Small {
+        data: vec![Some(0), Some(0)],
+        ..Small::default()
+    }
+    .program();
+    let writes = |thread, data| Wrote {
+        thread,
+        data,
+        from: Provenance::Nothing,
+    };
+    let stale = |last| {
+        let story = [granted(A, 1), Ticked, granted(B, 9), writes(B, 0), last];
+        violated_in(&program, &story).contains(&"stale-overwrite")
+    };
+    assert!(stale(writes(A, 0)));
+    assert!(!stale(writes(A, 1)));
+}
+
+#[test]
+fn a_write_computed_from_what_somebody_else_replaced() {
+    let lost = |story: &[Observation]| violated(story).contains(&"lost-update");
+    let reads = |thread| Read(thread, 0);
+    assert!(lost(&[reads(A), reads(B), wrote(B), wrote(A)]));
+    assert!(
+        !lost(&[reads(B), wrote(B), reads(A), wrote(A)]),
+        "read after the other's write"
+    );
+    assert!(
+        !lost(&[reads(A), wrote(A), wrote(A)]),
+        "its own write is what it goes on from"
+    );
+    assert!(
+        lost(&[reads(A), reads(B), wrote(A), wrote(B), wrote(A)]),
+        "but not over B's"
+    );
+    assert!(
+        !lost(&[reads(A), wrote(B), Forgot(A, 0), wrote(A)]),
+        "computed from no read"
+    );
+    let from = |thread, from| Wrote {
+        thread,
+        data: 0,
+        from,
+    };
+    assert!(
+        !lost(&[reads(A), reads(B), wrote(B), from(A, Provenance::Nothing)]),
+        "blind"
+    );
+    assert!(lost(&[from(A, Provenance::Kept(false))]));
+    assert!(!lost(&[from(A, Provenance::Kept(true)), wrote(A)]));
+}
+
+#[test]
+fn a_replaced_value_is_shown() {
+    let served = |from| Served(A, 0, from);
+    let stale = |story: &[Observation]| violated(story).contains(&"stale-read");
+    assert!(stale(&[Read(A, 0), wrote(B), served(Provenance::LastRead)]));
+    assert!(
+        !stale(&[Read(A, 0), served(Provenance::LastRead), wrote(B)]),
+        "it was current then"
+    );
+    assert!(!stale(&[
+        wrote(B),
+        Read(A, 0),
+        served(Provenance::LastRead)
+    ]));
+    assert!(stale(&[served(Provenance::Kept(false))]));
+    assert!(!stale(&[served(Provenance::Kept(true))]));
+}
+
+#[test]
+fn only_the_newest_live_holders_write_is_falsely_refused() {
+    let refused = WriteRefused(A, 0);
+    assert_eq!(
+        violated(&[granted(A, 9), refused.clone()]),
+        ["false-rejection"]
+    );
+    assert_eq!(
+        violated(&[granted(A, 1), Ticked, refused.clone()]),
+        [""; 0],
+        "expired"
+    );
+    assert_eq!(
+        violated(&[granted(A, 1), Ticked, granted(B, 9), refused.clone()]),
+        [""; 0],
+        "superseded"
+    );
+    let dropped = [
+        granted(A, 1),
+        Ticked,
+        granted(B, 9),
+        Dropped(B, 0),
+        granted(A, 9),
+        refused,
+    ];
+    assert_eq!(
+        violated(&dropped),
+        ["grant-overlap", "double-grant", "false-rejection"]
+    );
+}
+
+#[test]
+fn the_newest_grant_stays_the_newest_until_its_client_is_idle() {
+    let mut watched = Watched::new(&Small::default().program());
+    watched.watch(&[granted(A, 1), Ticked, granted(B, 9)]);
+    let order = |watched: &Watched| {
+        [
+            "A: order of its grant",
+            "B: order of its grant",
+            "newest grant stands",
+        ]
+        .map(|name| watched.remembered(name))
+    };
+    assert_eq!(order(&watched), [1, 2, 1]);
+    watched.watch(&[Dropped(B, 0)]);
+    assert_eq!(order(&watched), [1, 2, 1]);
+    watched.watch(&[Idle(B, 0)]);
+    assert_eq!(order(&watched), [1, 0, 0], "A was not granted last");
+    watched.watch(&[Idle(A, 0)]);
+    assert_eq!(order(&watched), [0, 0, 0]);
+}
+
+/// What the story violates where `pay` is for what is kept in such a variable.
+fn paying_for(ty: Type, jobs: &[ObservedValue]) -> Vec<MonitorOutput> {
+    let mut small = Small::default();
+    let job = Expr::Load(place(Base::Local(0), ty));
+    small.worker.push(Instruction::Effect(0, Some(job)));
+    let story: Vec<_> = jobs
+        .iter()
+        .map(|job| Effect {
+            thread: A,
+            effect: 0,
+            job: *job,
+        })
+        .collect();
+    Watched::new(&small.program()).watch(&story)
+}
+
+#[test]
+fn an_effect_happens_twice() {
+    let twice = |ty: Type, one, other| {
+        let once = paying_for(ty.clone(), &[one, other]);
+        assert!(
+            once.iter().all(|judged| judged.violated.is_empty()),
+            "{one:?}, {other:?}"
+        );
+        let twice = paying_for(ty, &[one, other, one]);
+        assert!(
+            twice[2].violated.contains(Property::DuplicateEffect),
+            "{one:?}, {other:?}"
+        );
+    };
+    let numbers = Type::Number {
+        low: 3,
+        high: 5,
+        optional: true,
+    };
+    twice(
+        numbers.clone(),
+        ObservedValue::Number(3),
+        ObservedValue::Number(5),
+    );
+    twice(numbers, ObservedValue::Number(4), ObservedValue::None);
+    let words = Type::Choice {
+        words: vec!["one".to_owned(), "other".to_owned()],
+        optional: false,
+    };
+    twice(words, ObservedValue::Choice(0), ObservedValue::Choice(1));
+    twice(
+        Type::YesNo,
+        ObservedValue::YesNo(true),
+        ObservedValue::YesNo(false),
+    );
+    twice(
+        Type::Client,
+        ObservedValue::Client(A),
+        ObservedValue::Client(B),
+    );
+    twice(
+        Type::Server(0),
+        ObservedValue::Server(0),
+        ObservedValue::None,
+    );
+    twice(Type::Id, ObservedValue::Id(17), ObservedValue::Id(1));
+    twice(
+        Type::Counter(0),
+        ObservedValue::Counter(2),
+        ObservedValue::Counter(1),
+    );
+    twice(
+        Type::Counter(0),
+        ObservedValue::Counter(0),
+        ObservedValue::Counter(1),
+    );
+}
+
+#[test]
+fn ids_are_forgotten_by_whoever_renames_and_nine_are_too_many() {
+    let ids: Vec<_> = (1..=9).map(ObservedValue::Id).collect();
+    let full: Vec<_> = paying_for(Type::Id, &ids)
+        .iter()
+        .map(|judged| judged.is_full)
+        .collect();
+    assert_eq!(full, [vec![false; 8], vec![true]].concat());
+
+    let mut small = Small::default();
+    small
+        .worker
+        .push(Instruction::Effect(0, Some(Expr::FreshId)));
+    let mut watched = Watched::new(&small.program());
+    let paid = |id| Effect {
+        thread: A,
+        effect: 0,
+        job: ObservedValue::Id(id),
+    };
+    watched.watch(&[paid(3), paid(1), paid(2)]);
+    let list = watched.monitors.lists()[0].clone();
+    let list = usize::from(list.start)..usize::from(list.end);
+    assert_eq!(watched.memory[list.clone()], [0, 0, 0, 0, 0, 1, 2, 3]);
+    watched.memory[list.end - 1] = 0;
+    watched.monitors.sort(&mut watched.memory);
+    assert_eq!(watched.memory[list], [0, 0, 0, 0, 0, 0, 1, 2]);
+}

@@ -1,0 +1,355 @@
+//! What can be asked of a trace.
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{
+    ClientId, DataId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+};
+use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::property::Property;
+
+use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace};
+
+/// Leases that differ only in their server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct LeaseGroup {
+    pub lock: LockId,
+    pub client: ClientId,
+    pub token: Option<u16>,
+    pub start: u64,
+    pub end: Option<u64>,
+    pub promised: Option<u64>,
+    pub ended: Option<LeaseEnd>,
+    pub is_copy: bool,
+    /// Sorted.
+    pub servers: Vec<ServerId>,
+}
+
+impl Step {
+    /// The tick in which what was seen of this step happens: for the end of a tick the next one.
+    #[must_use]
+    pub fn seen_at(&self) -> u64 {
+        self.tick + u64::from(self.event == Event::Tick)
+    }
+
+    /// The thread that takes a step of its own.
+    #[must_use]
+    pub fn thread(&self) -> Option<ThreadId> {
+        match self.event {
+            Event::Act { thread, .. } | Event::Proceed { thread, .. } => Some(thread),
+            _ => None,
+        }
+    }
+
+    /// Who acts, pauses or resumes.
+    #[must_use]
+    pub fn client(&self, program: &Program) -> Option<ClientId> {
+        let of_thread = |thread: ThreadId| program.client_of(thread);
+        match self.event {
+            Event::Act { thread, .. } | Event::Proceed { thread, .. } => Some(of_thread(thread)),
+            Event::Deliver { letter, .. } => Some(of_thread(letter)),
+            Event::Pause(PauseTarget::Thread(thread))
+            | Event::Resume(PauseTarget::Thread(thread)) => Some(of_thread(thread)),
+            Event::Pause(PauseTarget::Node(node)) | Event::Resume(PauseTarget::Node(node)) => (0..)
+                .zip(&program.clients)
+                .find(|(_, it)| it.node == node)
+                .map(|(id, _)| id),
+            Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
+            Event::Crash(machine)
+            | Event::Restart { machine, .. }
+            | Event::Recover { machine, .. } => {
+                super::crash::clients_of(program, machine).first().copied()
+            }
+            Event::Jump { clock, .. } => {
+                let clock = &program.adversary.clocks.all[usize::from(clock)];
+                let clients = (0..).zip(&program.clients);
+                let mut here = clients.filter(|(_, it)| clock.of == ClockOwner::Node(it.node));
+                here.next().map(|(id, _)| id)
+            }
+            Event::Serve { .. }
+            | Event::Fault { .. }
+            | Event::Part { .. }
+            | Event::Heal
+            | Event::Begin { .. }
+            | Event::Tick => None,
+        }
+    }
+
+    /// Whether a client takes a step in it.
+    #[must_use]
+    pub fn is_step_of(&self, program: &Program, client: ClientId) -> bool {
+        matches!(self.event, Event::Act { .. } | Event::Handle { .. })
+            && self.client(program) == Some(client)
+    }
+}
+
+impl Trace {
+    /// The program whose execution it is.
+    #[must_use]
+    pub fn program(&self) -> &Program {
+        &self.model.world.program
+    }
+
+    /// All clients, by number.
+    pub(super) fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
+        (0..).take(self.program().clients.len())
+    }
+
+    /// How things are when the step at this position happens.
+    #[must_use]
+    pub fn before(&self, position: usize) -> &Frame {
+        match position.checked_sub(1) {
+            Some(previous) => &self.steps[previous].after,
+            None => &self.initial,
+        }
+    }
+
+    /// The value before the step at this position.
+    #[must_use]
+    pub fn value_before(&self, position: usize, data: DataId) -> &[ClientId] {
+        &self.before(position).values[usize::from(data)]
+    }
+
+    /// What the thread has in memory before the step at this position.
+    #[must_use]
+    pub fn memory_before(
+        &self,
+        position: usize,
+        thread: ThreadId,
+        data: DataId,
+    ) -> Option<&DataValue> {
+        self.before(position).memory[usize::from(thread)][usize::from(data)].as_ref()
+    }
+
+    /// What the thread writes, or would have written, if it writes in the step at this position.
+    #[must_use]
+    pub fn written(&self, position: usize, thread: ThreadId, data: DataId) -> DataValue {
+        let client = self.program().client_of(thread);
+        super::replay::appended(self.memory_before(position, thread, data), client)
+    }
+
+    /// The position of the first step that violates the property.
+    #[must_use]
+    pub fn violation(&self, property: Property) -> Option<usize> {
+        self.steps
+            .iter()
+            .position(|step| step.violated.contains(property))
+    }
+
+    /// The clients that do something, or all if none does.
+    pub(super) fn active_clients(&self) -> Vec<ClientId> {
+        let acts = |client: &ClientId| {
+            let mut steps = self.steps.iter();
+            steps.any(|step| step.client(self.program()) == Some(*client))
+        };
+        let clients: Vec<_> = self.client_ids().filter(acts).collect();
+        if clients.is_empty() {
+            self.client_ids().collect()
+        } else {
+            clients
+        }
+    }
+
+    /// The tick in which the trace stops.
+    #[must_use]
+    pub fn last_tick(&self) -> u64 {
+        self.steps.last().map_or(0, Step::seen_at)
+    }
+
+    /// The clients that hold the lock at this tick, by what the servers say once everybody has acted.
+    /// In an honest world there is one at most.
+    #[must_use]
+    pub fn holders_at(&self, lock: LockId, tick: u64) -> Vec<ClientId> {
+        let seen = self.steps.iter().rposition(|step| step.seen_at() <= tick);
+        let after = seen.map_or(0, |position| position + 1);
+        holders(self.program(), self.before(after), lock)
+    }
+
+    /// Whether no two leases of one server overlap.
+    #[must_use]
+    pub fn leases_are_disjoint(&self) -> bool {
+        self.overlapping_leases().is_none()
+    }
+
+    /// Two leases of one server that overlap, the earlier grant first. A copy is no grant.
+    #[must_use]
+    pub fn overlapping_leases(&self) -> Option<(&LeaseInterval, &LeaseInterval)> {
+        let with_later = self
+            .leases
+            .iter()
+            .enumerate()
+            .map(|(place, lease)| (lease, &self.leases[place + 1..]));
+        with_later
+            .flat_map(|(lease, later)| later.iter().map(move |other| (lease, other)))
+            .find(|(lease, other)| !other.is_copy && lease.overlaps(other))
+    }
+
+    /// The leases, those that differ only in their server put together, in the order of the grants.
+    pub(super) fn lease_groups(&self) -> Vec<LeaseGroup> {
+        let mut groups: Vec<LeaseGroup> = Vec::new();
+        for lease in &self.leases {
+            let alike = groups.iter_mut().rev().find(|group| {
+                (group.lock, group.client, group.token) == (lease.lock, lease.client, lease.token)
+                    && (group.start, group.end, group.promised)
+                        == (lease.start, lease.end, lease.promised)
+                    && (group.ended, group.is_copy) == (lease.ended, lease.is_copy)
+                    && group.servers.last() < Some(&lease.server)
+            });
+            match alike {
+                Some(group) => group.servers.push(lease.server),
+                None => groups.push(LeaseGroup {
+                    lock: lease.lock,
+                    client: lease.client,
+                    token: lease.token,
+                    start: lease.start,
+                    end: lease.end,
+                    promised: lease.promised,
+                    ended: lease.ended,
+                    is_copy: lease.is_copy,
+                    servers: vec![lease.server],
+                }),
+            }
+        }
+        groups
+    }
+
+    /// Every grant of a lock, in order.
+    pub fn grants(&self) -> impl Iterator<Item = &Grant> {
+        self.steps.iter().flat_map(|step| &step.began)
+    }
+
+    /// The grant under which the client acts in the step at this position: its latest of any lock,
+    /// unless it has given that up.
+    pub(super) fn grant_of(&self, client: ClientId, position: usize) -> Option<&Grant> {
+        let grant = self
+            .grants()
+            .take_while(|grant| grant.step <= position)
+            .filter(|grant| grant.client == client)
+            .last()?;
+        let given_up = |seen: &Observation| *seen == Observation::Dropped(client, grant.lock);
+        let over = self.steps[grant.step..position]
+            .iter()
+            .any(|step| step.seen.iter().any(given_up));
+        (!over).then_some(grant)
+    }
+
+    /// Where a thread did what has its effect in the step at this position: there, or, if it is a message,
+    /// where that was sent.
+    pub(super) fn sent_at(&self, position: usize, thread: ThreadId) -> usize {
+        if usize::from(thread) < self.program().threads.len() {
+            return position;
+        }
+        let mut letter = thread;
+        for (at, step) in self.steps[..position].iter().enumerate().rev() {
+            for seen in step.seen.iter().rev() {
+                match seen {
+                    Observation::Sent {
+                        letter: sent,
+                        thread: by,
+                        ..
+                    } if *sent == letter => {
+                        if usize::from(*by) < self.program().threads.len() {
+                            return at;
+                        }
+                        letter = *by; // A server has handed it on.
+                    }
+                    Observation::Renumbered { from, to }
+                    | Observation::Doubled {
+                        letter: from,
+                        copy: to,
+                    } if *to == letter => letter = *from,
+                    _ => {}
+                }
+            }
+        }
+        position
+    }
+
+    /// Whether the message that arrives in the step at this position has done so before.
+    pub(super) fn comes_again(&self, position: usize, letter: ThreadId) -> bool {
+        let network = &self.program().network;
+        let Some(link) = network.link_of(letter) else {
+            return false;
+        };
+        let number = usize::from(letter - network.links[link].first);
+        let letters = &self.before(position).node.state.letters[link];
+        letters.get(number).is_some_and(|letter| letter.is_copy)
+    }
+
+    /// The grant under which a thread acts, or under which a message was sent, in the step at this position.
+    pub(super) fn grant_behind(&self, thread: ThreadId, position: usize) -> Option<&Grant> {
+        self.grant_of(self.client_of(thread), self.sent_at(position, thread))
+    }
+
+    /// The leases that make up a grant.
+    pub(super) fn leases_of(&self, grant: &Grant) -> Vec<&LeaseInterval> {
+        let makes_it_up = |lease: &&LeaseInterval| {
+            (lease.lock, lease.client) == (grant.lock, grant.client)
+                && lease.start <= grant.tick
+                && grant
+                    .servers
+                    .iter()
+                    .any(|(server, _)| *server == lease.server)
+        };
+        let mut leases: Vec<&LeaseInterval> = Vec::new();
+        for lease in self.leases.iter().filter(makes_it_up) {
+            match leases.iter_mut().find(|other| other.server == lease.server) {
+                Some(earlier) => *earlier = lease,
+                None => leases.push(lease),
+            }
+        }
+        leases
+    }
+
+    /// The leases, each with the position of the step in which it was granted.
+    pub(super) fn leases_with_steps(&self) -> impl Iterator<Item = (usize, &LeaseInterval)> {
+        self.leases.iter().map(|lease| {
+            let grants = |seen: &Observation| {
+                matches!(seen, Observation::Granted { lock, server, client, .. }
+                    | Observation::Joined { lock, server, client }
+                    if (*lock, *server, *client) == (lease.lock, lease.server, lease.client))
+            };
+            let step = self
+                .steps
+                .iter()
+                .position(|step| step.seen_at() == lease.start && step.seen.iter().any(grants));
+            (step.unwrap_or(0), lease)
+        })
+    }
+
+    /// The accepted writes, in order: where, by which thread, and of what.
+    pub(super) fn accepted_writes(&self) -> impl Iterator<Item = (usize, ThreadId, DataId)> {
+        self.steps.iter().enumerate().flat_map(|(position, step)| {
+            step.seen.iter().filter_map(move |seen| match seen {
+                Observation::Wrote { thread, data, .. } => Some((position, *thread, *data)),
+                _ => None,
+            })
+        })
+    }
+
+    /// Whose thread it is.
+    pub(super) fn client_of(&self, thread: ThreadId) -> ClientId {
+        self.program().client_of(thread)
+    }
+}
+
+/// The clients that hold the lock by what the servers say now: enough of them, or more than one
+/// client if the service is defective.
+pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<ClientId> {
+    let quorum = usize::from(program.locks[usize::from(lock)].quorum);
+    let named = |client: ClientId| {
+        let fields = now.holders[usize::from(lock)].iter();
+        fields.filter(|holder| **holder == Some(client)).count()
+    };
+    (0..)
+        .take(program.clients.len())
+        .filter(|client| named(*client) >= quorum)
+        .collect()
+}
+
+/// The locks that a service promises.
+pub(super) fn locks_of(program: &Program, service: ServiceId) -> impl Iterator<Item = LockId> {
+    (0..)
+        .zip(&program.locks)
+        .filter(move |(_, lock)| lock.service == service)
+        .map(|(id, _)| id)
+}

@@ -1,0 +1,164 @@
+//! The state after each step as tables for a person, with absolute times and with what has changed.
+
+use fencepost_language::program::{ClientId, Machine, ServiceId};
+use serde::Serialize;
+
+use super::phrase::{self, capital};
+use super::{Frame, Trace, variables};
+
+/// One moment: the state of everything.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct StateTables {
+    /// The tick in which it is.
+    pub tick: u64,
+    /// The services, in the order of the model, with the rows of their servers: those that are alike in
+    /// one.
+    pub services: Vec<Table>,
+    /// The clients: what each does, its token, its memory, and what else it knows.
+    pub clients: Vec<Row>,
+}
+
+/// The rows of one service, and what stands in its columns.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Table {
+    /// The service.
+    pub name: String,
+    /// The titles of the columns behind the first.
+    pub titles: Vec<String>,
+    /// The rows.
+    pub rows: Vec<Row>,
+}
+
+/// A row of a table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Row {
+    /// Whose row it is.
+    pub name: String,
+    /// What stands in its cells.
+    pub cells: Vec<String>,
+    /// Which of them were different before the step, by position.
+    pub changed: Vec<usize>,
+}
+
+impl Trace {
+    /// The situations of the trace: the one before anything has happened, and that after each step.
+    pub fn situations(&self) -> Vec<StateTables> {
+        let mut before = (0, &self.initial);
+        let mut situations = vec![self.situation(before, before)];
+        for step in &self.steps {
+            let now = (step.seen_at(), &step.after);
+            situations.push(self.situation(before, now));
+            before = now;
+        }
+        situations
+    }
+
+    fn situation(&self, before: (u64, &Frame), now: (u64, &Frame)) -> StateTables {
+        let services = (0..).take(self.program().services.len());
+        StateTables {
+            tick: now.0,
+            services: services
+                .map(|service| self.table(service, before, now))
+                .collect(),
+            clients: self
+                .client_ids()
+                .map(|id| self.client_row(id, before, now))
+                .collect(),
+        }
+    }
+
+    fn table(&self, service: ServiceId, before: (u64, &Frame), now: (u64, &Frame)) -> Table {
+        let columns = variables::columns(self, service);
+        let cells = |moment: (u64, &Frame), server: u8| -> Vec<String> {
+            variables::cells(self, moment.1, service, server, moment.0)
+        };
+        let servers = self.program().services[usize::from(service)].servers;
+        let is_up = |server: u8| now.1.node.state.is_up(Machine::Server(service, server));
+        let mut rows: Vec<(Vec<String>, Vec<u8>)> = Vec::new();
+        for server in 0..servers {
+            let own = cells(now, server);
+            let is_alike = |(other, alike): &&mut (Vec<String>, Vec<u8>)| {
+                *other == own && is_up(alike[0]) == is_up(server)
+            };
+            match rows.iter_mut().find(is_alike) {
+                Some((_, alike)) => alike.push(server),
+                None => rows.push((own, vec![server])),
+            }
+        }
+        let row = |(own, alike): (Vec<String>, Vec<u8>)| {
+            // Servers that are alike now need not have been so: one that was different is enough.
+            let were = alike.iter().map(|server| cells(before, *server));
+            let were = were.into_iter().find(|were| *were != own);
+            let mut name = capital(&variables::servers(self.program(), service, &alike));
+            if !is_up(alike[0]) {
+                name += ", down";
+            }
+            row(name, &were.unwrap_or_else(|| own.clone()), own)
+        };
+        Table {
+            name: phrase::service(self.program(), service),
+            titles: columns,
+            rows: rows.into_iter().map(row).collect(),
+        }
+    }
+
+    fn client_row(&self, id: ClientId, before: (u64, &Frame), now: (u64, &Frame)) -> Row {
+        let name = phrase::name(self.program(), id);
+        row(
+            name,
+            &self.client_cells(before, id),
+            self.client_cells(now, id),
+        )
+    }
+
+    fn client_cells(&self, (tick, now): (u64, &Frame), id: ClientId) -> Vec<String> {
+        let program = self.program();
+        let threads = program.clients[usize::from(id)].threads.clone();
+        let mut does = Vec::new();
+        let mut memory = Vec::new();
+        let mut more = Vec::new();
+        for thread in threads.clone() {
+            let standing = self.does(tick, now, thread);
+            does.push(match threads.len() {
+                1 => standing,
+                _ => format!(
+                    "{}: {standing}",
+                    phrase::plain(&program.threads[usize::from(thread)].name)
+                ),
+            });
+            let values = now.memory[usize::from(thread)].iter().flatten();
+            memory.extend(values.map(|value| self.show(value)));
+            more.extend(variables::of_thread(self, now, thread));
+        }
+        more.extend(variables::of_client(self, now, id));
+        let token = now.tokens[usize::from(id)].iter().find_map(|token| *token);
+        vec![
+            does.join("; "),
+            token.map_or("–".to_string(), |token| token.to_string()),
+            if memory.is_empty() {
+                "–".to_string()
+            } else {
+                memory.join(", ")
+            },
+            more.join(", "),
+        ]
+    }
+
+    fn does(&self, tick: u64, now: &Frame, thread: u8) -> String {
+        let standing = variables::standing(self.program(), now, thread);
+        match variables::pause_left(self.program(), now, thread) {
+            Some(Some(ticks)) => format!("PAUSED until {}; {standing}", tick + u64::from(ticks)),
+            Some(None) => format!("PAUSED; {standing}"),
+            None => standing,
+        }
+    }
+}
+
+fn row(name: String, before: &[String], cells: Vec<String>) -> Row {
+    let is_changed = |position: &usize| before.get(*position) != cells.get(*position);
+    Row {
+        name,
+        changed: (0..cells.len()).filter(is_changed).collect(),
+        cells,
+    }
+}

@@ -1,0 +1,178 @@
+//! A mistake that a model makes while it runs: what it is, where it stands, and how it comes to that.
+
+use fencepost_language::document::SpecError;
+use fencepost_loader::Model;
+use fencepost_search::{Cause, Failure};
+use fencepost_semantics::interpreter::{Event, ModelError, Product, StoppedTime};
+use fencepost_semantics::property::PropertySet;
+use fencepost_trace::{Trace, describe_event};
+
+/// A mistake that shows only on the way: a bound that is left, an order on `none`, …
+#[derive(Clone, Debug)]
+pub struct RuntimeError {
+    /// What is wrong, shown where it stands.
+    pub error: SpecError,
+    /// The cheapest path that leads there: an event each, the last one with the mistake.
+    pub path: Vec<String>,
+}
+
+impl RuntimeError {
+    /// The mistake of a model that ended a search; `None` if that was something else.
+    #[must_use]
+    pub fn of(failure: &Failure, model: &Model) -> Option<RuntimeError> {
+        if failure.cause != Cause::Model {
+            return None;
+        }
+        let checked = Product::new(&model.program, PropertySet::EMPTY);
+        let (error, path) = match follow(&checked, &failure.choices) {
+            End::Failed(event, error) => {
+                let mut path = describe(&checked, &failure.choices);
+                path.push(attempted(model, &event));
+                (shown(&error, model), path)
+            }
+            End::Stopped(stopped) => {
+                let mut path =
+                    describe(&checked, &[&failure.choices[..], &stopped.choices].concat());
+                path.push(match stopped.choices.len() - stopped.loop_from {
+                    1 => "the last step repeats forever".to_string(),
+                    steps => format!("the last {steps} steps repeat forever"),
+                });
+                (shown(&stopped.error, model), path)
+            }
+            End::Unexplained => (
+                SpecError::new(&*failure.message),
+                describe(&checked, &failure.choices),
+            ),
+        };
+        Some(RuntimeError { error, path })
+    }
+
+    /// The mistake in its place, and the path below it.
+    #[must_use]
+    pub fn render(&self, color: bool) -> String {
+        let path = self.path.iter().map(|event| format!("\n    {event}"));
+        format!(
+            "{}\n  the cheapest path that leads there:{}",
+            self.error.render(color),
+            path.collect::<String>()
+        )
+    }
+}
+
+/// What the interpreter finds at the end of a failure's path.
+enum End {
+    Failed(Event, ModelError),
+    Stopped(StoppedTime),
+    Unexplained,
+}
+
+fn follow(checked: &Product, choices: &[usize]) -> End {
+    // Errors quote real counter values, but a cycle only closes on renamed ones.
+    let (mut real, mut renamed) = (checked.initial(), checked.initial());
+    for choice in choices {
+        let Some(event) = checked.events(&real).into_iter().nth(*choice) else {
+            return End::Unexplained;
+        };
+        match (
+            checked.step_for_people(&real, &event, &mut Vec::new()),
+            checked.step(&real, &event),
+        ) {
+            (Ok(told), Ok(node)) => (real, renamed) = (told.node, node),
+            (Err(error), _) | (_, Err(error)) => return End::Failed(event, error),
+        }
+    }
+    checked
+        .stopped_time(&renamed)
+        .map_or(End::Unexplained, End::Stopped)
+}
+
+/// One line for each event of a path.
+fn describe(checked: &Product, choices: &[usize]) -> Vec<String> {
+    let trace = Trace::of_choices(checked, choices, None);
+    (0..trace.steps.len())
+        .map(|position| describe_event(&trace, position))
+        .collect()
+}
+
+fn shown(found: &ModelError, model: &Model) -> SpecError {
+    let source = found.at.and_then(|(code, _)| {
+        let code = &model.program.codes[usize::from(code)];
+        model.sources.get(usize::from(code.source))
+    });
+    let error = match (source, found.span(&model.program)) {
+        (Some(source), Some(span)) => SpecError::at(&source.place(&span), &*found.message, ""),
+        _ => SpecError::new(&*found.message),
+    };
+    error.help(found.way_out)
+}
+
+/// Whose event it is that does not come to its end.
+fn attempted(model: &Model, event: &Event) -> String {
+    let program = &model.program;
+    let who = match event {
+        Event::Act { thread, .. } => format!("the next step of {}", program.thread_name(*thread)),
+        Event::Proceed { thread, .. } => {
+            format!("what {} waits for goes on", program.thread_name(*thread))
+        }
+        Event::Deliver { letter, .. } => {
+            let sender = program.sender(*letter);
+            format!("a message of {} arrives", program.thread_name(sender))
+        }
+        Event::Handle { client, .. } | Event::Arrive { client, .. } => {
+            format!("{} takes a notice", model.client_name(*client))
+        }
+        Event::Serve { service, act, .. } => {
+            let service = &program.services[usize::from(*service)];
+            format!("{}: {}", service.name, service.acts[usize::from(*act)].name)
+        }
+        Event::Fault { service, fault, .. } => {
+            let service = &program.services[usize::from(*service)];
+            let fault = &service.faults[usize::from(*fault)];
+            format!("{}: fault {}", service.name, fault.name)
+        }
+        Event::Jump { clock, .. } => {
+            let clock = &program.adversary.clocks.all[usize::from(*clock)];
+            format!("the clock of {} jumps", clock.name)
+        }
+        Event::Begin { .. } => "the beginning".to_string(),
+        Event::Recover { .. } | Event::Restart { .. } => "what happens after a restart".to_string(),
+        Event::Tick
+        | Event::Pause(_)
+        | Event::Resume(_)
+        | Event::Crash(_)
+        | Event::Part { .. }
+        | Event::Heal => "the next tick".to_string(),
+    };
+    format!("{who}: this is the mistake")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::RuntimeError;
+    use fencepost_loader::ModelFile;
+    use fencepost_search::{Limits, Reference};
+    use fencepost_semantics::property::Property;
+
+    /// Whoever has more clients than before is told which queue has no room for them.
+    #[test]
+    fn a_queue_that_is_full_is_named() {
+        let text = "name = \"full\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+                    \x20 line: queue of client at most 2\noperation enter\n  refuse if caller in line\n\
+                    \x20 push caller to line\n  owner = first of line\n'''\n\
+                    [client.worker]\ncopies = 3\ncode = '''\nwait any\nenter: lock.enter\n       stop\n'''\n";
+        let file = ModelFile::parse("full.toml", text);
+        let file = file.unwrap_or_else(|found| panic!("{}", found[0]));
+        let model = file.model(None, &[]).expect("it can be searched");
+        let asked = [Property::GrantOverlap].into_iter().collect();
+        let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default());
+        let failure = found.expect_err("it makes a mistake");
+        let told = RuntimeError::of(&failure, &model).expect("it is the model's");
+        let told = told.render(false);
+        for words in [
+            "`line` holds 2 at most",
+            "raise the `at most` of its declaration",
+        ] {
+            assert!(told.contains(words), "{told}");
+        }
+    }
+}

@@ -1,0 +1,24 @@
+//! Mistakes in models and in what is asked of them, as the end of a verb.
+
+use fencepost::check::{PlanError, rendered};
+use fencepost::report::sanitise::Sanitised;
+use fencepost_loader::SpecError;
+
+use super::Stop;
+use super::output::wants_color_in_errors;
+
+pub(super) fn wrong(error: SpecError) -> Stop {
+    mistake(|color| error.render(color))
+}
+
+pub(super) fn all_wrong(errors: Vec<SpecError>) -> Stop {
+    mistake(|color| rendered(&errors, color))
+}
+
+pub(super) fn wrong_plan(error: PlanError) -> Stop {
+    mistake(|color| error.render(color))
+}
+
+fn mistake(told: impl Fn(bool) -> String) -> Stop {
+    Stop::Mistake(Sanitised::painted(wants_color_in_errors(), told))
+}

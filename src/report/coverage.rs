@@ -1,0 +1,59 @@
+//! What was never taken in a complete search.
+
+use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
+
+use crate::check::Run;
+
+/// What of the model was never taken, each in a line: its place, what it is, and that it never happened.
+pub(super) fn lines(run: &Run) -> Vec<String> {
+    let Some(coverage) = &run.outcome.coverage else {
+        return Vec::new();
+    };
+    let mut lines: Vec<String> = Vec::new();
+    let mut last = None;
+    for untaken in &coverage.never {
+        let (place, text) = written(run, untaken);
+        // A branch that goes one way says enough about the rest of its line.
+        if last.as_ref() == Some(&place) {
+            continue;
+        }
+        lines.push(format!("{place}{}", what(run, untaken, &text)));
+        last = Some(place);
+    }
+    lines
+}
+
+/// Where it stands, and the whole line of code there.
+fn written(run: &Run, untaken: &Uncovered) -> (String, String) {
+    let model = &run.job.model;
+    let code = &model.program.codes[usize::from(untaken.code)];
+    let Some(source) = model.sources.get(usize::from(code.source)) else {
+        return (format!("{}: ", code.name), String::new());
+    };
+    let span = code
+        .spans
+        .get(usize::from(untaken.pc))
+        .cloned()
+        .unwrap_or_default();
+    let (line, _) = source.line_and_column(&span);
+    let before = source.code().get(..span.start).unwrap_or_default();
+    let begin = before.rfind('\n').map_or(0, |at| at + 1);
+    let text = source
+        .code()
+        .get(begin..)
+        .and_then(|rest| rest.lines().next())
+        .unwrap_or_default();
+    let text = text.split('#').next().unwrap_or_default().trim();
+    (format!("{}:{line}: ", source.origin()), text.to_string())
+}
+
+fn what(run: &Run, untaken: &Uncovered, text: &str) -> String {
+    let code = &run.job.model.program.codes[usize::from(untaken.code)];
+    match untaken.what {
+        UncoveredKind::Code => format!("`{}` never happens", code.name),
+        UncoveredKind::Line => format!("`{text}` is never reached"),
+        UncoveredKind::NeverSo | UncoveredKind::AlwaysSo => {
+            format!("`{text}` always goes the same way")
+        }
+    }
+}

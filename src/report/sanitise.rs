@@ -1,0 +1,266 @@
+//! The one door to a terminal and to the log of a CI system: what goes there is [`Sanitised`], and whatever was
+//! in the text, nothing in it is obeyed.
+//!
+//! Model files, arguments, variables and the messages of a system say what they like. A terminal obeys control
+//! characters, and invisible ones turn the direction of a line. A runner of GitHub obeys a line that begins
+//! with `::name`, and one with `##[name]` anywhere in it; others obey `##vso[…]` and `##teamcity[…]`.
+
+use std::fmt::Write as _;
+
+use fencepost_language::document::text::is_harmful;
+
+/// What stands in the place of a character that would be obeyed.
+const REPLACED: char = '\u{fffd}';
+/// How the annotations begin that we write ourselves.
+const ANNOTATIONS: [&str; 2] = ["::error file=", "::warning file="];
+
+/// Text that can be shown anywhere.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sanitised(String);
+
+impl Sanitised {
+    /// Text without colour.
+    #[must_use]
+    pub fn plain(text: &str) -> Sanitised {
+        Sanitised(Filter::default().filtered(text))
+    }
+
+    /// Text that is told with colour or, if that is not wanted, without.
+    ///
+    /// A colour code is ours if the same text without colour has no escape character. If it has one, somebody
+    /// else has written it, and the text stays without colour.
+    #[must_use]
+    pub fn painted(is_wanted: bool, told: impl Fn(bool) -> String) -> Sanitised {
+        let plain = told(false);
+        if !is_wanted || plain.contains(ESCAPE) {
+            return Sanitised::plain(&plain);
+        }
+        Sanitised::ours(&told(true))
+    }
+
+    /// Text of which every word is ours, with the colours that it has.
+    #[must_use]
+    pub fn ours(text: &str) -> Sanitised {
+        let filter = Filter {
+            keeps_colour: true,
+            ..Filter::default()
+        };
+        Sanitised(filter.filtered(text))
+    }
+
+    /// JSON, which stays the same for a program: what would be obeyed is written as an escape.
+    #[must_use]
+    pub fn json(text: &str) -> Sanitised {
+        let filter = Filter {
+            instead: |c, shown| {
+                for unit in c.encode_utf16(&mut [0; 2]) {
+                    let _ = write!(shown, "\\u{unit:04x}");
+                }
+            },
+            ..Filter::default()
+        };
+        Sanitised(filter.filtered(text))
+    }
+
+    /// Annotations of GitHub Actions, one a line. Only a line that begins as ours do is a command.
+    #[must_use]
+    pub fn annotations(text: &str) -> Sanitised {
+        let shown = text.split_inclusive('\n').map(|line| {
+            let ours = ANNOTATIONS.iter().find(|begin| line.starts_with(*begin));
+            let (command, rest) = line.split_at(ours.map_or(0, |begin| begin.len()));
+            let filter = Filter {
+                is_inside: ours.is_some(),
+                ..Filter::default()
+            };
+            command.to_string() + &filter.filtered(rest)
+        });
+        Sanitised(shown.collect())
+    }
+
+    /// The text.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl<T: AsRef<str> + ?Sized> From<&T> for Sanitised {
+    fn from(text: &T) -> Sanitised {
+        Sanitised::plain(text.as_ref())
+    }
+}
+
+const ESCAPE: char = '\u{1b}';
+
+/// What is done to a text, character by character.
+struct Filter {
+    /// Whether the text begins in the middle of a line.
+    is_inside: bool,
+    /// Whether codes that only change the colour or the weight of letters may stay.
+    keeps_colour: bool,
+    /// Writes what stands in the place of a character.
+    instead: fn(char, &mut String),
+}
+
+impl Default for Filter {
+    fn default() -> Filter {
+        Filter {
+            is_inside: false,
+            keeps_colour: false,
+            instead: |_, shown| shown.push(REPLACED),
+        }
+    }
+}
+
+impl Filter {
+    fn filtered(&self, text: &str) -> String {
+        let mut shown = String::with_capacity(text.len());
+        let mut is_inside = self.is_inside;
+        let mut rest = text;
+        while let Some(c) = rest.chars().next() {
+            let colour = if self.keeps_colour { colour(rest) } else { "" };
+            if !colour.is_empty() {
+                shown.push_str(colour);
+                rest = &rest[colour.len()..];
+                continue;
+            }
+            let is_obeyed = is_control(rest)
+                || !is_inside && begins_command(rest)
+                || c == '[' && is_behind_hashes(&shown);
+            if is_obeyed {
+                (self.instead)(c, &mut shown);
+            } else {
+                shown.push(c);
+            }
+            is_inside = c != '\n' && (is_inside || is_obeyed || !c.is_whitespace());
+            rest = &rest[c.len_utf8()..];
+        }
+        shown
+    }
+}
+
+/// The code at the beginning of the text, if it does no more than to change how letters look.
+fn colour(text: &str) -> &str {
+    let Some(code) = text.strip_prefix("\u{1b}[") else {
+        return "";
+    };
+    let end = code.find(|c: char| !c.is_ascii_digit() && c != ';');
+    match end {
+        Some(end) if code[end..].starts_with('m') => &text[..end + 3],
+        _ => "",
+    }
+}
+
+/// Whether the text begins with a character that is no text. Ends of lines and tabs are.
+fn is_control(text: &str) -> bool {
+    !text.starts_with(['\n', '\t']) && !text.starts_with("\r\n") && text.starts_with(is_harmful)
+}
+
+/// Whether a runner takes a line that begins so for a command. Behind the colons of Promela is a space.
+fn begins_command(line: &str) -> bool {
+    line.strip_prefix("::")
+        .is_some_and(|name| !name.is_empty() && !name.starts_with([' ', '\n']))
+}
+
+/// Whether a bracket behind this text makes a command of it, as in `##[error]` and `##vso[…]`.
+fn is_behind_hashes(text: &str) -> bool {
+    text.trim_end_matches(|c: char| c.is_ascii_alphanumeric())
+        .ends_with("##")
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    /// Whether GitHub's runner would take the line for a command (`ActionCommand.cs` of actions/runner: the
+    /// second form first), or another one would.
+    fn is_obeyed(line: &str) -> bool {
+        let name = line.trim_start().strip_prefix("::");
+        let is_second = name.is_some_and(|name| name.starts_with(|c: char| !c.is_whitespace()));
+        let services = ["##[", "##vso[", "##teamcity["];
+        is_second || services.iter().any(|begin| line.contains(begin))
+    }
+
+    fn harmful(text: &str) -> Option<char> {
+        let is_text = |c: &char| matches!(c, '\n' | '\t');
+        text.replace("\r\n", "\n")
+            .chars()
+            .find(|c| !is_text(c) && is_harmful(*c))
+    }
+
+    /// Pieces out of which commands are made, in any order.
+    fn hostile() -> impl Strategy<Value = String> {
+        let piece = prop_oneof![
+            Just("::".to_string()),
+            Just(":".to_string()),
+            Just("#".to_string()),
+            Just("##[error]".to_string()),
+            Just("##vso[task.x]".to_string()),
+            Just("[".to_string()),
+            Just("\n".to_string()),
+            Just("\r".to_string()),
+            Just(" ".to_string()),
+            Just("\u{1b}[31m".to_string()),
+            Just("\u{1b}]0;x\u{7}".to_string()),
+            Just("\u{9b}2J".to_string()),
+            Just("\u{202e}".to_string()),
+            Just("::error file=x::y".to_string()),
+            "[a-z]{1,5}",
+            any::<char>().prop_map(String::from),
+        ];
+        prop::collection::vec(piece, 0..12).prop_map(|pieces| pieces.concat())
+    }
+
+    proptest! {
+        #[test]
+        fn nothing_in_plain_text_is_obeyed(text in hostile()) {
+            let shown = Sanitised::plain(&text).0;
+            prop_assert_eq!(harmful(&shown), None);
+            prop_assert!(!shown.split(['\n', '\r']).any(is_obeyed), "{:?}", shown);
+            prop_assert_eq!(shown.chars().count(), text.chars().count());
+            prop_assert_eq!(&Sanitised::plain(&shown).0, &shown);
+        }
+
+        /// `name` is what a file says; the colours around it are ours.
+        #[test]
+        fn colours_are_ours_or_there_are_none(name in hostile()) {
+            let told = |color| match color {
+                true => format!("\u{1b}[1mname\u{1b}[0m: {name}"),
+                false => format!("name: {name}"),
+            };
+            let shown = Sanitised::painted(true, told).0;
+            let rest = shown.replace("\u{1b}[1mname\u{1b}[0m", "name");
+            prop_assert_eq!(rest, Sanitised::plain(&told(false)).0);
+        }
+
+        #[test]
+        fn json_says_the_same_and_is_not_obeyed(text in hostile()) {
+            let json = serde_json::to_string_pretty(&[&text]).unwrap();
+            let shown = Sanitised::json(&json).0;
+            prop_assert_eq!(harmful(&shown), None);
+            prop_assert!(!shown.lines().any(is_obeyed), "{:?}", shown);
+            prop_assert_eq!(serde_json::from_str::<Vec<String>>(&shown).unwrap(), [text]);
+        }
+
+        #[test]
+        fn of_annotations_only_ours_are_commands(text in hostile()) {
+            let text = text.replace("::error file=", "::warning");
+            let shown = Sanitised::annotations(&format!("::error file=a::{text}\n")).0;
+            let ours = shown.strip_prefix("::error file=").unwrap();
+            prop_assert_eq!(harmful(ours), None);
+            prop_assert!(!ours.split(['\n', '\r']).any(is_obeyed), "{:?}", ours);
+        }
+    }
+
+    #[test]
+    fn what_is_obeyed_is_seen() {
+        let shown = |text: &str| Sanitised::plain(text).0;
+        assert_eq!(shown("a\u{1b}[2J\u{202e}b"), "a\u{fffd}[2J\u{fffd}b");
+        assert_eq!(shown("x\n  ::error::y"), "x\n  \u{fffd}:error::y");
+        assert_eq!(shown("a ##[error]b"), "a ##\u{fffd}error]b");
+        assert_eq!(shown("a ::b"), "a ::b", "not at the beginning of a line");
+        assert_eq!(shown("if\n:: x -> y"), "if\n:: x -> y", "Promela");
+    }
+}

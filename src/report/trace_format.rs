@@ -1,0 +1,125 @@
+//! The forms that a counterexample can be given.
+
+use fencepost_trace::{itf, json, mermaid, svg, timeline};
+
+use super::{Case, Invocation, finding, wrapped};
+
+/// A form of a counterexample.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TraceFormat {
+    /// A table in text, time running down, and the explanation.
+    Timeline,
+    /// A picture, time running to the right.
+    Svg,
+    /// A page with all counterexamples, to step through.
+    Html,
+    /// A sequence diagram of Mermaid.
+    Mermaid,
+    /// The Informal Trace Format of Apalache and Quint.
+    Itf,
+    /// Every step and the whole state after it, documented and versioned.
+    Json,
+}
+
+impl TraceFormat {
+    /// Every form, in the order in which help texts list them.
+    pub const ALL: [TraceFormat; 6] = [
+        TraceFormat::Timeline,
+        TraceFormat::Svg,
+        TraceFormat::Html,
+        TraceFormat::Mermaid,
+        TraceFormat::Itf,
+        TraceFormat::Json,
+    ];
+
+    /// The word for it on the command line.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            TraceFormat::Timeline => "timeline",
+            TraceFormat::Svg => "svg",
+            TraceFormat::Html => "html",
+            TraceFormat::Mermaid => "mermaid",
+            TraceFormat::Itf => "itf",
+            TraceFormat::Json => "json",
+        }
+    }
+
+    /// What the name of a file in this form ends with.
+    #[must_use]
+    pub fn extension(self) -> &'static str {
+        match self {
+            TraceFormat::Timeline => ".txt",
+            TraceFormat::Svg => ".svg",
+            TraceFormat::Html => ".html",
+            TraceFormat::Mermaid => ".mmd",
+            TraceFormat::Itf => ".itf.json",
+            TraceFormat::Json => ".json",
+        }
+    }
+
+    /// The form of this name.
+    #[must_use]
+    pub fn from_name(name: &str) -> Option<TraceFormat> {
+        TraceFormat::ALL
+            .into_iter()
+            .find(|form| form.name() == name)
+    }
+
+    /// The form that the name of a file asks for.
+    #[must_use]
+    pub fn of_file(name: &str) -> Option<TraceFormat> {
+        let name = name.to_ascii_lowercase();
+        let ends = |form: &TraceFormat| name.ends_with(form.extension());
+        // `.itf.json` is also `.json`, and the longer one is meant.
+        TraceFormat::ALL.into_iter().find(ends)
+    }
+}
+
+/// One counterexample in one form. The page is one of all of them: see [`super::html`].
+///
+/// # Errors
+/// If the JSON library refuses a value, which none of ours gives it reason to.
+pub(super) fn draw(
+    form: TraceFormat,
+    case: &Case<'_>,
+    invocation: &Invocation,
+) -> serde_json::Result<String> {
+    let trace = &case.trace;
+    Ok(match form {
+        TraceFormat::Timeline => text(case, invocation),
+        TraceFormat::Svg => svg::draw(trace),
+        TraceFormat::Html => String::new(),
+        TraceFormat::Mermaid => mermaid::draw(trace, case.row.property),
+        TraceFormat::Itf => itf::draw(trace, &case.about(invocation)),
+        TraceFormat::Json => json::draw(trace, &case.about(invocation))?,
+    })
+}
+
+fn text(case: &Case<'_>, invocation: &Invocation) -> String {
+    let drawing = timeline::draw(&case.trace, case.row.property, timeline::Style::default());
+    format!(
+        "{}\n\n{drawing}\n{}\n\nShow it again:  {}\n",
+        finding::title(case.run, case.row, &case.trace),
+        wrapped(&case.explanation(), "", ""),
+        invocation.check(&case.run.job, case.row.property)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_name_of_a_file_says_which_form_it_has() {
+        for form in TraceFormat::ALL {
+            assert_eq!(
+                TraceFormat::of_file(&format!("a.b{}", form.extension())),
+                Some(form)
+            );
+            assert_eq!(TraceFormat::from_name(form.name()), Some(form));
+        }
+        assert_eq!(TraceFormat::of_file("A.SVG"), Some(TraceFormat::Svg));
+        assert_eq!(TraceFormat::of_file("svg"), None);
+    }
+}

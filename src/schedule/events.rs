@@ -1,0 +1,32 @@
+//! `happens`: what is no step of a client, each with its tick.
+
+use fencepost_language::document::fields::{Field, must_be};
+use fencepost_language::document::node::Node;
+use fencepost_language::document::{Errors, Location, SpecError};
+
+use super::plan::ScheduledEvent;
+use super::step::LATEST;
+
+/// Reads the happenings, each with its place. Whether there is such a thing shows when the schedule runs.
+pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Vec<(ScheduledEvent, Location)> {
+    let nodes = errors.take(field.list("what happens, as in `[\"3 store crashes\"]`"));
+    let nodes = nodes.unwrap_or_default().iter();
+    let read = nodes.filter_map(|node| Some((errors.take(read(node))?, node.place.clone())));
+    read.collect()
+}
+
+fn read(node: &Node) -> Result<ScheduledEvent, SpecError> {
+    let nothing = || {
+        let example = "a tick and what happens, as in `\"3 store crashes\"`";
+        must_be("a happening", example, node)
+    };
+    let text = node.text().ok_or_else(nothing)?;
+    let (tick, what) = text.trim().split_once(' ').ok_or_else(nothing)?;
+    let tick: u64 = tick.parse().map_err(|_| nothing())?;
+    if tick > u64::from(LATEST) {
+        let title = format!("a tick must be a whole number from 0 to {LATEST}, not {tick}");
+        return Err(SpecError::at(&node.place, title, ""));
+    }
+    let what = what.trim().to_string();
+    Ok(ScheduledEvent { tick, what })
+}

@@ -1,0 +1,194 @@
+//! A schedule that was executed, and what can be asked of the run.
+
+use fencepost_language::program::ClientId;
+use fencepost_loader::Model;
+use fencepost_semantics::interpreter::{Observation, Product};
+use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_trace::{LeaseInterval, Step, Trace};
+
+use super::{Obstacle, Plan, execute};
+
+/// One run of one model, watched by every monitor that says something about it.
+#[derive(Clone, Debug)]
+pub struct Execution {
+    /// The model it ran in.
+    pub model: Model,
+    /// The properties that were watched.
+    pub asked: PropertySet,
+    /// What happened.
+    pub trace: Trace,
+}
+
+impl Execution {
+    /// Executes the plan. What is about infinite runs is not watched.
+    ///
+    /// # Errors
+    /// If the model does not allow what the plan says, or if the run does not end.
+    pub fn of(model: Model, plan: &Plan) -> Result<Execution, Obstacle> {
+        Execution::watched(model, plan, Property::ALL)
+    }
+
+    /// Executes the plan, and watches those of these properties that say something about the model and
+    /// about finite runs.
+    ///
+    /// # Errors
+    /// As [`Execution::of`].
+    pub fn watched(
+        model: Model,
+        plan: &Plan,
+        properties: impl IntoIterator<Item = Property>,
+    ) -> Result<Execution, Obstacle> {
+        let events = execute(&model, plan)?;
+        let asked: PropertySet = properties
+            .into_iter()
+            .filter(|property| !property.is_about_loops())
+            .filter(|property| model.not_asked(*property).is_none())
+            .collect();
+        let checked = Product::new(&model.program, asked);
+        let trace = Trace::replay(&checked, &events, None)
+            .map_err(|error| Obstacle::of_model(&model, &events, &error))?;
+        Ok(Execution {
+            model,
+            asked,
+            trace,
+        })
+    }
+
+    /// The properties that the run violated, and that decide under the fencing rule of its model.
+    #[must_use]
+    pub fn deciding_violations(&self) -> PropertySet {
+        let decides = |property: &Property| self.model.decides(*property);
+        self.violations().iter().filter(decides).collect()
+    }
+
+    /// The properties that the run violated, notes included.
+    #[must_use]
+    pub fn violations(&self) -> PropertySet {
+        let steps = self.trace.steps.iter();
+        steps.flat_map(|step| step.violated.iter()).collect()
+    }
+
+    /// The ticks in which the run violated the property, in order.
+    #[must_use]
+    pub fn violated_at(&self, property: Property) -> Vec<u64> {
+        let steps = self.trace.steps.iter();
+        steps
+            .filter(|step| step.violated.contains(property))
+            .map(Step::seen_at)
+            .collect()
+    }
+
+    /// The first protected value at the end, in quotes.
+    #[must_use]
+    pub fn value(&self) -> String {
+        let value = self
+            .trace
+            .steps
+            .last()
+            .and_then(|step| step.after.values.first());
+        self.trace.show(value.map_or(&[][..], |value| value))
+    }
+
+    /// The tick of the first observation of this kind; `None` if there was none.
+    #[must_use]
+    pub fn first(&self, wanted: impl Fn(&Observation) -> bool) -> Option<u64> {
+        let mut steps = self.trace.steps.iter();
+        steps
+            .find(|step| step.seen.iter().any(&wanted))
+            .map(Step::seen_at)
+    }
+
+    /// The tick in which the client asked for the lock for the first time.
+    #[must_use]
+    pub fn asked_at(&self, client: ClientId) -> Option<u64> {
+        self.first(|seen| matches!(seen, Observation::Wanted(who, _) if *who == client))
+    }
+
+    /// The tick in which the client was granted the lock for the first time.
+    #[must_use]
+    pub fn acquired_at(&self, client: ClientId) -> Option<u64> {
+        self.trace
+            .grants()
+            .find(|grant| grant.client == client)
+            .map(|grant| grant.tick)
+    }
+
+    /// The tick of the client's first accepted read.
+    #[must_use]
+    pub fn read_at(&self, client: ClientId) -> Option<u64> {
+        let of = |thread: u8| self.model.program.threads[usize::from(thread)].client;
+        self.first(|seen| matches!(seen, Observation::Read(thread, _) if of(*thread) == client))
+    }
+
+    /// The ticks of the client's writes, in order, each with whether it was accepted.
+    #[must_use]
+    pub fn writes(&self, client: ClientId) -> Vec<(u64, bool)> {
+        let of = |thread: u8| self.model.program.threads[usize::from(thread)].client;
+        let of_step = |step: &Step| {
+            step.seen.iter().find_map(|seen| match seen {
+                Observation::Wrote { thread, .. } if of(*thread) == client => {
+                    Some((step.tick, true))
+                }
+                Observation::WriteRefused(thread, _) if of(*thread) == client => {
+                    Some((step.tick, false))
+                }
+                _ => None,
+            })
+        };
+        self.trace.steps.iter().filter_map(of_step).collect()
+    }
+
+    /// The tick of the client's first write, and whether it was accepted.
+    #[must_use]
+    pub fn wrote_at(&self, client: ClientId) -> Option<(u64, bool)> {
+        self.writes(client).first().copied()
+    }
+
+    /// How many ticks the client asked in vain before its first grant; up to the end of the run if it
+    /// was never granted.
+    #[must_use]
+    pub fn waited(&self, client: ClientId) -> Option<u64> {
+        let asked = self.asked_at(client)?;
+        let end = self
+            .acquired_at(client)
+            .unwrap_or(self.trace.last_tick() + 1);
+        Some(end - asked)
+    }
+
+    /// How many times the client was denied the lock.
+    #[must_use]
+    pub fn denials(&self, client: ClientId) -> usize {
+        let is_denial = |step: &&Step| {
+            let asks =
+                |seen: &Observation| matches!(seen, Observation::Wanted(who, _) if *who == client);
+            step.seen.iter().any(asks) && step.began.iter().all(|grant| grant.client != client)
+        };
+        self.trace.steps.iter().filter(is_denial).count()
+    }
+
+    /// The token of the client's first grant.
+    #[must_use]
+    pub fn token(&self, client: ClientId) -> Option<u16> {
+        self.trace
+            .grants()
+            .find(|grant| grant.client == client)?
+            .token
+    }
+
+    /// The client's first lease of a server that granted; they all agree where every attempt reaches
+    /// every server.
+    #[must_use]
+    pub fn lease(&self, client: ClientId) -> Option<&LeaseInterval> {
+        self.trace
+            .leases
+            .iter()
+            .find(|lease| lease.client == client)
+    }
+
+    /// The client of this name.
+    #[must_use]
+    pub fn client(&self, name: &str) -> Option<ClientId> {
+        let mut ids = self.model.client_ids();
+        ids.find(|client| self.model.client_name(*client) == name)
+    }
+}

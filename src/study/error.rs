@@ -1,0 +1,64 @@
+//! Why a section cannot be told.
+
+use std::fmt;
+
+use fencepost_language::document::SpecError;
+use fencepost_loader::first;
+use fencepost_search::{Failure, Limit};
+
+use crate::schedule::Obstacle;
+
+/// Why a section cannot be told.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StudyError {
+    /// A built-in schedule or model did not work: a defect of Fencepost.
+    Defect(String),
+    /// A search was cut off, so that what the section says is unknown.
+    CutOff(Limit),
+}
+
+impl StudyError {
+    pub(super) fn defect(what: impl Into<String>) -> StudyError {
+        StudyError::Defect(what.into())
+    }
+}
+
+impl fmt::Display for StudyError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            StudyError::Defect(what) => write!(
+                f,
+                "error: this is a defect of fencepost, please report it: {what}"
+            ),
+            StudyError::CutOff(limit) => {
+                write!(f, "CUT OFF by {limit}: what this section says is unknown")
+            }
+        }
+    }
+}
+
+impl std::error::Error for StudyError {}
+
+impl From<SpecError> for StudyError {
+    fn from(error: SpecError) -> StudyError {
+        StudyError::Defect(error.to_string())
+    }
+}
+
+impl From<Vec<SpecError>> for StudyError {
+    fn from(errors: Vec<SpecError>) -> StudyError {
+        StudyError::from(first(errors))
+    }
+}
+
+impl From<Obstacle> for StudyError {
+    fn from(error: Obstacle) -> StudyError {
+        StudyError::Defect(error.to_string())
+    }
+}
+
+impl From<Failure> for StudyError {
+    fn from(error: Failure) -> StudyError {
+        StudyError::Defect(error.message)
+    }
+}

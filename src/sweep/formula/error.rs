@@ -1,0 +1,15 @@
+//! A mistake in a formula, underlined where it is.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use fencepost_language::document::{Location, SourceText, SpecError};
+
+pub(super) fn mistake(
+    text: &Arc<SourceText>,
+    span: Range<usize>,
+    title: &str,
+    label: &str,
+) -> SpecError {
+    SpecError::at(&Location::new(text, span), title, label)
+}
