@@ -24,7 +24,7 @@ fn assert_never_mentions(path: &Path, forbidden: &[&str]) {
         "tests",
         "tests.rs",
         "test-support",
-        "property/small.rs",
+        "property/fixtures.rs",
         "src/catalogue.rs",
         "document/keys.rs",
     ];

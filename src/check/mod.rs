@@ -9,6 +9,7 @@ mod runtime_error;
 
 use std::collections::BTreeMap;
 
+pub use crate::compat::renamed::check::*;
 pub use plan::{Job, PassCriterion, PlanError, one_world, plan, rendered};
 pub use remedy::{Remedy, VariantVerdicts};
 pub use runtime_error::RuntimeError;

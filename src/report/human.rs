@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use super::assumptions::Assumptions;
 use super::finding::{counterexample, finding};
 pub use super::options::ReportOptions;
+pub use crate::compat::renamed::human::*;
 use fencepost_language::document::wording::{counted, grouped, listed};
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure, Verdict};

@@ -23,6 +23,7 @@ mod trace_format;
 mod verdict;
 mod warning;
 
+pub use crate::compat::renamed::report::*;
 pub(crate) use advice::advice;
 pub use case::Case;
 pub(crate) use colour::Paint;

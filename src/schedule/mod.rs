@@ -26,6 +26,7 @@ mod step;
 mod timeline_steps;
 mod walk;
 
+pub use crate::compat::renamed::schedule::*;
 pub use execute::execute;
 pub use execution::Execution;
 pub use file::ScheduleFile;

@@ -24,6 +24,7 @@ mod strict;
 mod table;
 mod vanishing;
 
+pub use crate::compat::renamed::study::*;
 pub use error::StudyError;
 pub use search::SearchOptions;
 pub use section::{Section, UnknownSection, heading, tell};

@@ -23,6 +23,7 @@ mod target;
 mod text;
 mod ticks;
 
+pub use crate::compat::renamed::sweep::*;
 pub use axis::Axis;
 pub use compare::{Comparison, Prediction};
 pub use compute::{CellFailure, SweepOptions};
