@@ -16,7 +16,6 @@ pub mod reference;
 pub mod result;
 pub mod sequential;
 pub mod stateright_bfs;
-mod static_cutoffs;
 pub(crate) mod symbolic;
 #[cfg(test)]
 mod tests;
@@ -38,6 +37,7 @@ use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::static_cutoffs;
 
 /// The walks that answer what is asked: one for all properties that a transition can violate, and one for
 /// each of those of infinite executions.

@@ -8,4 +8,5 @@ pub mod naive;
 pub mod next_state;
 pub mod property;
 pub mod space;
+pub mod static_cutoffs;
 pub mod trap;

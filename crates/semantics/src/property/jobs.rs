@@ -6,25 +6,26 @@ use super::uses::Uses;
 
 /// The kinds of jobs of one effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Jobs {
+#[non_exhaustive]
+pub struct Jobs {
     /// Whether it can be for no job in particular: `none`.
-    pub(crate) none: bool,
+    pub none: bool,
     /// Whether it can be for `yes` or `no`.
-    pub(crate) yes_no: bool,
+    pub yes_no: bool,
     /// For which numbers, from the lowest to the highest.
-    pub(crate) numbers: Option<(i32, i32)>,
+    pub numbers: Option<(i32, i32)>,
     /// For how many words of choices.
-    pub(crate) words: u8,
+    pub words: u8,
     /// Whether it can be for clients.
-    pub(crate) clients: bool,
+    pub clients: bool,
     /// For servers of which service.
-    pub(crate) servers: Option<ServiceId>,
+    pub servers: Option<ServiceId>,
     /// Whether it can be for ids.
-    pub(crate) ids: bool,
+    pub ids: bool,
     /// For counters of which class.
-    pub(crate) counters: Option<ClassId>,
+    pub counters: Option<ClassId>,
     /// Whether it can be for something that a monitor cannot remember.
-    pub(crate) others: bool,
+    pub others: bool,
 }
 
 /// The most different numbers that are remembered.
@@ -32,7 +33,7 @@ const MOST_NUMBERS: i32 = 1024;
 
 impl Jobs {
     /// The jobs of an effect; `None` if nothing has this effect.
-    pub(crate) fn of(uses: &Uses<'_>, effect: u8) -> Option<Jobs> {
+    pub fn of(uses: &Uses<'_>, effect: u8) -> Option<Jobs> {
         let mut jobs = None;
         for line in uses.lines() {
             if let Instruction::Effect(number, job) = line

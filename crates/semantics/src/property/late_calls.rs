@@ -185,7 +185,7 @@ impl LateCalls {
 }
 
 /// The connections on which a call that gives this lock back can arrive when its client has it anew.
-fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&'a Link> {
+pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&'a Link> {
     let clearing = uses.clearing(lock);
     let service = program.locks[usize::from(lock)].service;
     let known = &program.services[usize::from(service)];

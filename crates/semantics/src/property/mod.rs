@@ -47,9 +47,12 @@ mod uses;
 
 pub use control_flow::can_come_twice;
 pub use facts::MOST_FACTS;
+pub use jobs::Jobs;
+pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use monitors::{MonitorOutput, Monitors};
 pub use name::{Level, Property, PropertySet};
+pub use uses::Uses;
 
 use std::fmt::Debug;
 use std::ops::Range;

@@ -207,7 +207,7 @@ impl Property {
 
     /// Whether its monitor looks into the ledger. That of `work-done` has to know that an attempt is
     /// over when a grant begins.
-    pub(crate) fn reads_ledger(self) -> bool {
+    pub fn reads_ledger(self) -> bool {
         !matches!(
             self,
             Property::BeliefOverlap

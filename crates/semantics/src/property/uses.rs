@@ -13,7 +13,7 @@ use super::count::count;
 
 /// What the code can do that can ever be executed.
 #[derive(Debug)]
-pub(crate) struct Uses<'a> {
+pub struct Uses<'a> {
     program: &'a Program,
     /// All code that can be executed.
     codes: BTreeSet<CodeId>,
@@ -21,7 +21,7 @@ pub(crate) struct Uses<'a> {
 
 impl<'a> Uses<'a> {
     /// Looks through a program.
-    pub(crate) fn of(program: &'a Program) -> Uses<'a> {
+    pub fn of(program: &'a Program) -> Uses<'a> {
         Uses {
             program,
             codes: program.reachable_codes(),
@@ -29,7 +29,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Every line that can be executed.
-    pub(crate) fn lines(&self) -> impl Iterator<Item = &'a Instruction> {
+    pub fn lines(&self) -> impl Iterator<Item = &'a Instruction> {
         let program = self.program;
         self.codes
             .iter()
@@ -80,7 +80,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether a client can ever act as holder of a lock.
-    pub(crate) fn can_hold(&self, client: ClientId, lock: LockId) -> bool {
+    pub fn can_hold(&self, client: ClientId, lock: LockId) -> bool {
         self.client_lines(client)
             .any(|line| matches!(line, Instruction::Hold { lock: held, .. } if *held == lock))
     }
@@ -111,7 +111,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether a server can join a promise of others.
-    pub(crate) fn joins(&self, lock: LockId) -> bool {
+    pub fn joins(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
             Instruction::Grant { place, joins, .. } => {
                 *joins && self.locks_of(place).contains(&lock)
@@ -121,7 +121,7 @@ impl<'a> Uses<'a> {
     }
 
     /// The most ticks that a promise which has an end can have left.
-    pub(crate) fn longest_promise(&self, program: &Program, lock: LockId) -> Ticks {
+    pub fn longest_promise(&self, program: &Program, lock: LockId) -> Ticks {
         if let Some(longest) = program.locks[usize::from(lock)].longest {
             return longest;
         }
@@ -190,7 +190,7 @@ impl<'a> Uses<'a> {
     }
 
     /// The operations of a service that can do so, themselves or by what they send.
-    pub(crate) fn clearing_by(&self, service: ServiceId, lock: LockId) -> Vec<u8> {
+    pub fn clearing_by(&self, service: ServiceId, lock: LockId) -> Vec<u8> {
         let of = self.program.locks[usize::from(lock)].service;
         let known = &self.program.services[usize::from(of)].operations;
         let clearing = self.clearing(lock).into_iter();
@@ -226,7 +226,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether a write of this value can be computed from the last read.
-    pub(crate) fn is_written_from_last_read(&self, data: DataId) -> bool {
+    pub fn is_written_from_last_read(&self, data: DataId) -> bool {
         self.lines().any(|line| match line {
             Instruction::Write(place, Basis::LastRead) => self.data_of(place).contains(&data),
             _ => false,
@@ -234,7 +234,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether the last read of this value can be shown to the world.
-    pub(crate) fn is_served_from_last_read(&self, data: DataId) -> bool {
+    pub fn is_served_from_last_read(&self, data: DataId) -> bool {
         let service = |data: DataId| {
             self.program
                 .data
@@ -269,7 +269,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether a message on a link can write this value when it arrives, or read it.
-    pub(crate) fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
+    pub fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
         let known = &self.program.data[usize::from(data)];
         let service = &self.program.services[usize::from(link.service)];
         let codes = service.operations.iter().map(|operation| operation.code);
@@ -292,7 +292,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether a client can ever write this value.
-    pub(crate) fn can_write(&self, client: ClientId, data: DataId) -> bool {
+    pub fn can_write(&self, client: ClientId, data: DataId) -> bool {
         self.lines_for(client).any(|line| match line {
             Instruction::Write(place, _) => self.data_of(place).contains(&data),
             _ => false,

@@ -2,11 +2,12 @@
 
 use fencepost_language::program::{PauseRule, Program};
 use fencepost_language::waiting_writes::has_disturbed_write;
-use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Monitors, Property, PropertySet};
 
-/// Their reasons, as [`Outcome::bounds`](super::Outcome::bounds) holds them.
-pub(super) fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
+use crate::interpreter::cutoff::Cutoff;
+use crate::property::{Monitors, Property, PropertySet};
+
+/// The [`Cutoff::reason`] of each one that applies.
+pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
     let guards = [
         (Cutoff::InstantRange, program.instants_overflow()),
         (Cutoff::Snapshots, program.compares_snapshots()),
