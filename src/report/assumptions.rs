@@ -22,7 +22,9 @@ pub(super) struct Assumptions {
 impl Assumptions {
     pub(super) fn of(program: &Program) -> Assumptions {
         let paces = program.clients.iter().map(|client| {
-            let pace = match program.kinds[usize::from(client.kind)].any_pace {
+            let kind = &program.kinds[usize::from(client.kind)];
+            let pace = match kind.any_pace {
+                true if !kind.handlers.is_empty() => "steps at any pace but handlers at once",
                 true => "steps at any pace",
                 false => "one step per tick",
             };
@@ -192,7 +194,17 @@ fn pauses(program: &Program) -> Vec<Target> {
             rules.any(|rule| rule.count != Some(0) && rule.of.iter().any(|of| scopes.contains(of)));
         (program.thread_name(thread), is_on)
     };
-    threads.map(target).collect()
+    let with_handlers = program
+        .clients
+        .iter()
+        .filter(|it| !program.kinds[usize::from(it.kind)].handlers.is_empty());
+    let handlers = with_handlers.map(|client| {
+        let mut rules = program.adversary.pauses.iter();
+        let is_on = rules
+            .any(|rule| rule.count != Some(0) && rule.of.contains(&PauseTarget::Node(client.node)));
+        (format!("handlers of {}", client.name), is_on)
+    });
+    threads.map(target).chain(handlers).collect()
 }
 
 /// Services and client nodes. A fault rule always covers all servers of a service.

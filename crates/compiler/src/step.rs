@@ -491,10 +491,7 @@ impl<'a> Run<'a> {
                 within,
             } => {
                 let client = self.world.program.threads[usize::from(thread)].client;
-                let is_there = self
-                    .mailbox(client, *notice)
-                    .is_some_and(|slots| self.cells[usize::from(slots.state)] == 1);
-                if !is_there && !leaving {
+                if !leaving {
                     let left = within.as_ref().map_or(Ok(0), |term| self.ticks(term))?;
                     return Ok(Next::Rest(pc, left));
                 }

@@ -142,19 +142,19 @@ impl Program {
             .collect()
     }
 
-    /// Whether the call at `pc` is a `retry` of an operation that grants a lock which the thread wants.
+    /// Whether the call at `pc` is a `retry` of an operation that grants a lock, other than a plain renewal in
+    /// a thread that never wants it.
     pub fn retries_for(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
         let code = self.thread_code(thread);
         let Some(Instruction::Call(call)) = code.lines.get(usize::from(pc)) else {
             return false;
         };
         let grants = |line: &Instruction| matches!(line, Instruction::Grant { place, .. } if place.ty == Type::Grant(lock) && place.path.is_empty());
+        let operation = &self.codes[usize::from(self.callee(call).code)].lines;
         code.is_retry(pc)
-            && code.lines.contains(&Instruction::Want(lock))
-            && self.codes[usize::from(self.callee(call).code)]
-                .lines
-                .iter()
-                .any(grants)
+            && operation.iter().any(grants)
+            && (super::waiting_writes::may_begin_grant(operation)
+                || code.lines.contains(&Instruction::Want(lock)))
     }
 
     /// Whether all accesses of a thread to a value use this link and take effect in the order of sending.

@@ -41,7 +41,7 @@ pub fn has_disturbed_write(program: &Program, thread: ThreadId) -> bool {
 }
 
 /// Whether an operation grants a lock and is not a plain renewal, which tests for the caller and not for nobody.
-fn may_begin_grant(lines: &[Instruction]) -> bool {
+pub(crate) fn may_begin_grant(lines: &[Instruction]) -> bool {
     let tests_for = |who: Expr| {
         let mut found = false;
         for line in lines {

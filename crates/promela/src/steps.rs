@@ -344,7 +344,7 @@ impl Maker<'_> {
             block.push(Stmt::If(vec![(is_there, takes)], absent));
             return Ok((block, Next::To(at.effective(at.pc + 1))));
         }
-        // It rests here, and what follows is another step; so both ways are told apart here.
+
         let mut rests = Vec::new();
         match (within, &vars.left) {
             (Some(within), Some(left)) => {
@@ -354,17 +354,7 @@ impl Maker<'_> {
             }
             _ => rests.extend(self.thread_rests(thread, at.pc, Some("0"))?),
         }
-        if is_there == "false" {
-            return Ok((rests, Next::Done));
-        }
-        let taken = self.temp();
-        block.push(set(&taken, &is_there));
-        block.push(Stmt::If(vec![(taken.clone(), takes)], rests));
-        let end = At {
-            pc: Pc::MAX,
-            ..at.to(0)
-        };
-        Ok((block, Next::If(taken, at.effective(at.pc + 1), end)))
+        Ok((rests, Next::Done))
     }
 
     /// The thread sends its messages and rests, or goes on with the answers that are there.

@@ -158,6 +158,10 @@ fn explore_values(
             let met = Cutoff::ALL.into_iter().filter(|it| outcome.has_met(*it));
             bounds.extend(met.map(|it| it.reason().to_owned()));
             outcome.bounds = bounds;
+            if outcome.has_met(Cutoff::ClockDrift) {
+                // These paths were found as if `now` did not drift.
+                outcome.violations.clear();
+            }
             return Ok((outcome, program));
         };
         // Its numbers are no ranks: the search begins anew, and bounds them.

@@ -309,7 +309,7 @@ impl Outcome {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
             Cutoff::InFlightBound => property.is_about_loops() || is_vacuous,
             Cutoff::Jobs => property == Property::DuplicateEffect,
-            Cutoff::WaitingWrite => {
+            Cutoff::WaitingWrite | Cutoff::WaitingRead => {
                 property.level() == Level::Effects && property != Property::DuplicateEffect
             }
             _ => true,

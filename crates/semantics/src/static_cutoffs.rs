@@ -1,6 +1,7 @@
 //! The cutoffs that follow from the text of a program, before any search.
 
-use fencepost_language::program::{PauseRule, Program};
+use fencepost_language::clocks::Rate;
+use fencepost_language::program::{Code, PauseRule, Program};
 use fencepost_language::waiting_writes::has_disturbed_write;
 
 use crate::interpreter::cutoff::Cutoff;
@@ -17,6 +18,19 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
             (0..)
                 .take(program.threads.len())
                 .any(|it| has_disturbed_write(program, it)),
+        ),
+        (
+            Cutoff::WaitingRead,
+            program.codes.iter().any(Code::has_unreturned_read),
+        ),
+        (
+            Cutoff::ClockDrift,
+            program
+                .adversary
+                .clocks
+                .all
+                .iter()
+                .any(|it| it.is_read && it.beats.iter().any(|phase| phase.rate != Rate::TRUE)),
         ),
         (Cutoff::Jobs, Property::has_untracked_jobs(program)),
         (

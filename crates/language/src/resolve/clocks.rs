@@ -74,7 +74,7 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
     let widest = widest.and_then(|all| all.into_iter().max());
     clocks.relative = widest.is_some();
     for owner in &owners {
-        let rates = narrowest(pages, owner, |page| page.rate.as_ref()).filter(|_| owner.runs);
+        let rates = narrowest(pages, owner, |page| page.rate.as_ref());
         let rates = rates.filter(|(rates, _)| rates[..] != [Rate::TRUE]);
         let offset = offset_of(pages, owner).filter(|_| owner.reads && readers.len() > 1);
         let jump = narrowest(pages, owner, |page| page.jump.as_ref());
@@ -82,7 +82,8 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
         if rates.is_none() && offset.is_none() && jump.is_none() {
             continue;
         }
-        if let Some((_, place)) = rates.filter(|_| owner.reads) {
+        // A drifting clock that is only read still loads. The search answers unknown for it.
+        if let Some((_, place)) = rates.filter(|_| owner.reads && owner.runs) {
             drifts_away(report, *place, &owner.name);
         }
         let (ahead, apart) = match offset {
@@ -188,7 +189,12 @@ fn owners(program: &Program) -> Vec<Owner> {
         let codes: Vec<CodeId> = known.operations.iter().map(|one| one.code).collect();
         let acts = known.acts.iter().map(|act| act.code);
         let faults = known.faults.iter().map(|fault| fault.code);
-        let codes: Vec<CodeId> = codes.into_iter().chain(acts).chain(faults).collect();
+        let codes: Vec<CodeId> = codes
+            .into_iter()
+            .chain(acts)
+            .chain(faults)
+            .chain(known.on_restart)
+            .collect();
         let conditions = known.acts.iter().map(|act| &act.condition);
         let guards = known
             .faults
@@ -246,9 +252,7 @@ fn owners(program: &Program) -> Vec<Owner> {
         let threads = kinds
             .iter()
             .flat_map(|kind| kind.threads.iter().map(|one| one.code));
-        let handlers = kinds
-            .iter()
-            .flat_map(|kind| kind.handlers.iter().map(|one| one.code));
+        let handlers = kinds.iter().flat_map(|kind| kind.other_codes());
         let codes: Vec<CodeId> = threads.chain(handlers).collect();
         let names = clients.iter().map(|client| client.name.clone());
         let of_kinds = kinds.iter().map(|kind| kind.name.clone());

@@ -2,38 +2,138 @@
 
 use super::paths::successors;
 use super::visit::each_expr;
-use crate::program::{Base, Code, DataPlace, Expr, Instruction, Literal, Place, Type, Variable};
+use crate::program::{
+    Base, Code, DataPlace, Expr, Instruction, Literal, PathStep, Place, Type, Variable,
+};
 
-/// Returning a protected value, directly or through a local, reads it.
+/// Returning a protected value, directly or through locals, reads it.
+///
+/// The read stands in front of the `return`, under the condition that the value is really returned. In an operation
+/// that waits, a local can be outdated by then, so the read stands where the local is assigned.
 pub(super) fn read_what_is_returned(code: &mut Code) {
     let lines = code.lines.clone();
-    let returns = |place: &Place| {
-        let mut found = false;
-        for line in lines
-            .iter()
-            .filter(|line| matches!(line, Instruction::Return(_)))
-        {
-            each_expr(line, &mut |expr| {
-                found |= matches!(expr, Expr::Load(it) if it.base == place.base);
-            });
-        }
-        found
-    };
+    let waits = lines
+        .iter()
+        .any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)));
+    let mut values = Vec::new();
+    for line in &lines {
+        each_expr(line, &mut |expr| match expr {
+            Expr::SnapshotOf(data) if !values.contains(data) => values.push(data.clone()),
+            _ => {}
+        });
+    }
     code.insert_before(|at, line| {
+        let exprs = match line {
+            Instruction::Return(exprs) => &exprs[..],
+            Instruction::Set(place, expr) if waits && may_return(&lines, place.base) => {
+                std::slice::from_ref(expr)
+            }
+            _ => &[],
+        };
         let mut reads = Vec::new();
-        if matches!(line, Instruction::Return(_))
-            || matches!(line, Instruction::Set(place, _) if returns(place))
-        {
-            each_expr(line, &mut |expr| {
-                if let Expr::SnapshotOf(data) = expr
-                    && is_reached_unread(&lines, at, data)
-                {
-                    reads.push(Instruction::Read(data.clone()));
+        for data in values.iter().filter(|it| is_reached_unread(&lines, at, it)) {
+            for condition in exprs.iter().filter_map(|it| contains_current(it, data)) {
+                if condition != YES {
+                    reads.push(Instruction::Branch(condition, 0));
                 }
-            });
+                reads.push(Instruction::Read(data.clone()));
+            }
         }
         reads
     });
+    for (at, after_read) in (0..code.lines.len()).zip(2..) {
+        if let [
+            Instruction::Branch(_, otherwise @ 0),
+            Instruction::Read(_),
+            ..,
+        ] = &mut code.lines[at..]
+            && code.spans[at].is_empty()
+        {
+            *otherwise = after_read;
+        }
+    }
+}
+
+const YES: Expr = Expr::Value(Literal::YesNo(true));
+const NO: Expr = Expr::Value(Literal::YesNo(false));
+
+/// The condition under which an expression contains a current snapshot of `data`; `None` if it never does.
+fn contains_current(expr: &Expr, data: &DataPlace) -> Option<Expr> {
+    let or = |a, b| Expr::Or(Box::new(a), Box::new(b));
+    match expr {
+        Expr::SnapshotOf(it) => (it == data).then_some(YES),
+        Expr::Choose(condition, a, b) => match [a, b].map(|it| contains_current(it, data)) {
+            [None, None] => None,
+            [a, b] => Some(Expr::Choose(
+                condition.clone(),
+                Box::new(a.unwrap_or(NO)),
+                Box::new(b.unwrap_or(NO)),
+            )),
+        },
+        Expr::Record(fields) => fields
+            .iter()
+            .filter_map(|it| contains_current(it, data))
+            .reduce(or),
+        Expr::Load(place) => match &place.ty {
+            Type::Copy(it) if *it == data.first => Some(Expr::Is(
+                Box::new(expr.clone()),
+                Box::new(Expr::SnapshotOf(data.clone())),
+            )),
+            Type::Record(fields) => {
+                let fields = (0..).zip(fields).map(|(index, (_, ty))| {
+                    let path = [&place.path[..], &[PathStep::Field(index)]].concat();
+                    Expr::Load(Place {
+                        base: place.base,
+                        path,
+                        ty: ty.clone(),
+                    })
+                });
+                contains_current(&Expr::Record(fields.collect()), data)
+            }
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Whether a variable is returned, or copied to another that might be.
+fn may_return(lines: &[Instruction], variable: Base) -> bool {
+    let mut found = false;
+    for line in lines
+        .iter()
+        .filter(|line| matches!(line, Instruction::Return(_) | Instruction::Set(..)))
+    {
+        each_expr(line, &mut |expr| {
+            found |= matches!(expr, Expr::Load(it) if it.base == variable)
+        });
+    }
+    found
+}
+
+impl Code {
+    /// Whether this operation waits and counts an assignment as a read, although some reply lacks the assigned value.
+    #[must_use]
+    pub fn has_unreturned_read(&self) -> bool {
+        self.lines.windows(2).enumerate().any(|(at, pair)| {
+            let ([Instruction::Read(_), Instruction::Set(kept, _)], true) =
+                (pair, self.spans[at].is_empty())
+            else {
+                return false;
+            };
+            let mut reached = vec![false; self.lines.len()];
+            let mut todo = vec![at + 2];
+            while let Some(at) = todo.pop() {
+                match &self.lines[at] {
+                    Instruction::Return(values) if values.contains(&Expr::Load(kept.clone())) => {}
+                    Instruction::Return(_) | Instruction::Refuse | Instruction::End => return true,
+                    Instruction::Set(place, _) if place.base == kept.base => return true,
+                    _ if std::mem::replace(&mut reached[at], true) => {}
+                    _ => todo.extend(successors(&self.lines, at)),
+                }
+            }
+            false
+        })
+    }
 }
 
 /// Whether some path reaches a line without a read or write of the value.

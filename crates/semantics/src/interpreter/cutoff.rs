@@ -25,13 +25,17 @@ pub enum Cutoff {
     Progress,
     /// A client can change state while its write is blocked.
     WaitingWrite,
+    /// An operation that waits may not return the snapshot that counts as its read.
+    WaitingRead,
+    /// Code reads a clock that drifts.
+    ClockDrift,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 10] = [
+    pub const ALL: [Cutoff; 12] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -41,6 +45,8 @@ impl Cutoff {
         Cutoff::Jobs,
         Cutoff::Progress,
         Cutoff::WaitingWrite,
+        Cutoff::WaitingRead,
+        Cutoff::ClockDrift,
         Cutoff::LiveIds,
     ];
 
@@ -73,6 +79,12 @@ impl Cutoff {
             }
             Cutoff::WaitingWrite => {
                 "while a write waits on the instant network, its client can stop the thread, get a new grant or read again; give the service a `delay`"
+            }
+            Cutoff::WaitingRead => {
+                "an operation that waits takes a snapshot and does not always return it; put `read` where the caller learns the value"
+            }
+            Cutoff::ClockDrift => {
+                "a clock with a `rate` is read with `now`, and drifts without bound; use `offset` instead"
             }
             Cutoff::LiveIds => "a client has more than 7 live ids; use `--engine plain`",
         }

@@ -114,8 +114,7 @@ impl Run<'_> {
                 into,
                 within,
             } => {
-                let is_there = self.is_there(id, *notice);
-                if !is_there && !is_leaving {
+                if !is_leaving {
                     let left = within
                         .as_ref()
                         .map_or(Ok(0), |within| self.ticks(frame, within))?;

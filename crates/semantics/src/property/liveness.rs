@@ -89,7 +89,15 @@ impl Liveness {
                 ..base(Property::BeliefWithoutEnd)
             });
         }
-        let wanted: BTreeSet<LockId> = books.attempts.all().map(|(_, lock)| lock).collect();
+        let retried = (0..)
+            .take(program.locks.len())
+            .filter(|it| !program.retries_of(*it).is_empty());
+        let wanted: BTreeSet<LockId> = books
+            .attempts
+            .all()
+            .map(|(_, lock)| lock)
+            .chain(retried)
+            .collect();
         for &lock in &wanted {
             let fair = vec![(
                 self.mark(lock, Mark::Wanted)?,
