@@ -19,7 +19,7 @@ mod options;
 mod remedies;
 pub mod sanitise;
 pub mod schedule;
-mod trace_format;
+pub(crate) mod trace_format;
 mod verdict;
 mod warning;
 

@@ -80,7 +80,7 @@ impl TraceFormat {
 ///
 /// # Errors
 /// If the JSON library refuses a value, which none of ours gives it reason to.
-pub(super) fn draw(
+pub(crate) fn draw(
     form: TraceFormat,
     case: &Case<'_>,
     invocation: &Invocation,
@@ -89,7 +89,7 @@ pub(super) fn draw(
     Ok(match form {
         TraceFormat::Timeline => text(case, invocation),
         TraceFormat::Svg => svg::draw(trace),
-        TraceFormat::Html => String::new(),
+        TraceFormat::Html => super::html::page(std::slice::from_ref(case.run), invocation)?,
         TraceFormat::Mermaid => mermaid::draw(trace, case.row.property),
         TraceFormat::Itf => itf::draw(trace, &case.about(invocation)),
         TraceFormat::Json => json::draw(trace, &case.about(invocation))?,

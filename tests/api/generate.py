@@ -36,10 +36,11 @@ def public_paths():
             if use := item(number)["inner"].get("use"):
                 name, number = use["name"], use["id"]
                 if use["is_glob"]:
-                    queue.append((prefix, number))
+                    if str(number) in CRATE["index"]:
+                        queue.append((prefix, number))
                     continue
             paths.setdefault(number, []).append(prefix + name)
-            if "module" in item(number)["inner"]:
+            if str(number) in CRATE["index"] and "module" in item(number)["inner"]:
                 queue.append((f"{prefix}{name}::", number))
     return paths
 
@@ -254,6 +255,8 @@ def main():
     print("\nuse super::*;")
     for number, paths in sorted(PATHS.items(), key=lambda entry: entry[1]):
         print(f"\nuse fencepost::{{{', '.join(f'{path} as _' for path in paths)}}};")
+        if str(number) not in CRATE["index"]:
+            continue  # Re-exported from a member crate, so only its path is known here.
         for check in checks_of(paths[0], item(number)):
             print(f"const _: () = {{ {check} }};")
 

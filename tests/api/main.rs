@@ -25,5 +25,8 @@ macro_rules! implements {
     };
 }
 
+#[cfg(test)]
+#[warn(unused, clippy::all)]
+mod facade;
 #[rustfmt::skip]
 mod v0_1;

@@ -1,0 +1,173 @@
+//! The builder that loads a model, configures a search and runs it.
+
+use std::fmt::Display;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+
+use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_search::{Fast, Limits};
+
+use crate::check::{self, Job, Run};
+use crate::{Error, Property, Report, catalogue};
+
+const MAX_THREADS: usize = 128;
+
+/// A model and the options for checking it.
+///
+/// By default it checks every property that applies, on one thread and without limits. Options are validated when
+/// the check runs. A search that hits a limit reports [`Verdict::Unknown`](crate::Verdict::Unknown) for each
+/// property that it has not found violated.
+#[derive(Clone, Debug)]
+#[must_use = "nothing is checked until `run` is called"]
+#[non_exhaustive]
+pub struct Checker {
+    file: ModelFile,
+    variant: Option<String>,
+    overrides: Vec<String>,
+    properties: Vec<Property>,
+    engine: Fast,
+    limits: Limits,
+}
+
+impl Checker {
+    /// Loads a model file, and the code files that it names.
+    ///
+    /// # Errors
+    /// If a file is unreadable or the model is invalid.
+    pub fn from_file(path: impl AsRef<Path>) -> Result<Checker, Error> {
+        Checker::new(ModelFile::read(path.as_ref()))
+    }
+
+    /// Loads a model from its text. Diagnostics and reports use `file_name` to refer to it.
+    ///
+    /// # Errors
+    /// If the model is invalid.
+    pub fn from_toml(file_name: &str, text: &str) -> Result<Checker, Error> {
+        Checker::new(ModelFile::parse(file_name, text))
+    }
+
+    /// Loads a built-in model, such as `"redlock"`.
+    ///
+    /// # Errors
+    /// If the name is not one of [`Checker::catalogue`].
+    pub fn from_catalogue(name: &str) -> Result<Checker, Error> {
+        let text = catalogue::text(name).map_err(Error::input)?;
+        Checker::new(catalogue::parse(name, text))
+    }
+
+    /// The names of the built-in models.
+    pub fn catalogue() -> impl Iterator<Item = &'static str> {
+        catalogue::entries().iter().map(|(name, _)| *name)
+    }
+
+    fn new(file: Result<ModelFile, Vec<SpecError>>) -> Result<Checker, Error> {
+        Ok(Checker {
+            file: file.map_err(Error::input)?,
+            variant: None,
+            overrides: Vec::new(),
+            properties: Vec::new(),
+            engine: Fast::default(),
+            limits: Limits::default(),
+        })
+    }
+
+    /// The names of the model's variants.
+    pub fn variants(&self) -> impl Iterator<Item = &str> {
+        self.file.variants.iter().map(|variant| &*variant.name)
+    }
+
+    /// Selects a variant, like `--variant`.
+    pub fn variant(mut self, name: &str) -> Checker {
+        self.variant = Some(name.to_owned());
+        self
+    }
+
+    /// Overrides a value of the model or variant, like `--set key=value`.
+    pub fn set(mut self, key: &str, value: impl Display) -> Checker {
+        self.overrides.push(format!("{key}={value}"));
+        self
+    }
+
+    /// Checks only this property, like `--property`. Call it again to add others.
+    pub fn property(mut self, property: Property) -> Checker {
+        self.properties.push(property);
+        self
+    }
+
+    /// Sets the number of search threads, 1 to 128. The result of a complete search does not depend on it.
+    pub fn threads(mut self, count: usize) -> Checker {
+        self.engine.threads = count;
+        self
+    }
+
+    /// Stops each search after this many distinct states.
+    pub fn max_states(mut self, count: usize) -> Checker {
+        self.limits.states = Some(count);
+        self
+    }
+
+    /// Stops a search when the whole process needs more than this many bytes.
+    pub fn max_memory(mut self, bytes: usize) -> Checker {
+        self.limits.memory = Some(bytes);
+        self
+    }
+
+    /// Stops each search after this time.
+    pub fn timeout(mut self, timeout: Duration) -> Checker {
+        self.limits.time = Some(timeout);
+        self
+    }
+
+    /// Stops the search when another thread sets `flag`.
+    pub fn cancel_on(mut self, flag: Arc<AtomicBool>) -> Checker {
+        self.limits.interrupt = Some(flag);
+        self
+    }
+
+    /// Checks the model, with the selected variant and overrides.
+    ///
+    /// # Errors
+    /// If an option is wrong or the search fails; see [`ErrorKind`](crate::ErrorKind).
+    pub fn run(&self) -> Result<Report, Error> {
+        let overrides = self.overrides.iter().map(|it| Override::parse(it));
+        let overrides: Vec<_> = overrides.collect::<Result<_, _>>().map_err(Error::input)?;
+        let job = check::one_world(
+            &self.file,
+            self.variant.as_deref(),
+            &overrides,
+            &self.properties,
+        );
+        self.search(job.map_err(Error::input)?)
+    }
+
+    /// Checks each variant against its `expect` table, like `fencepost check MODEL`.
+    ///
+    /// There is at least one report: a model without variants is checked as it is. Variants to which none of the
+    /// requested properties applies are left out.
+    ///
+    /// # Errors
+    /// As [`run`](Checker::run), and if a variant or override is set.
+    pub fn run_variants(&self) -> Result<Vec<Report>, Error> {
+        if self.variant.is_some() || !self.overrides.is_empty() {
+            return Err(Error::option(
+                "`run_variants` checks all variants as written; use `run` with `variant` or `set`",
+            ));
+        }
+        let jobs = check::plan(&self.file, None, &[], &self.properties).map_err(Error::input)?;
+        jobs.into_iter().map(|job| self.search(job)).collect()
+    }
+
+    fn search(&self, job: Job) -> Result<Report, Error> {
+        if !(1..=MAX_THREADS).contains(&self.engine.threads) {
+            return Err(Error::option(format!(
+                "`threads` must be between 1 and {MAX_THREADS}"
+            )));
+        }
+        let model = job.model.clone();
+        Run::of(job, &self.engine, &self.limits)
+            .map(Report::new)
+            .map_err(|failure| Error::search(&failure, &model))
+    }
+}

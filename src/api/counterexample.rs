@@ -1,0 +1,62 @@
+//! A replayed counterexample, as the documented API presents it.
+
+use std::fmt;
+
+use fencepost_trace::{describe_event, timeline};
+
+use crate::report::sanitise::Sanitised;
+use crate::report::{Case, Invocation, trace_format};
+use crate::{Error, TraceFormat};
+
+/// An execution that violates a property. `Display` prints its timeline and explanation.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Counterexample<'a> {
+    pub(super) case: Case<'a>,
+    pub(super) invocation: &'a Invocation,
+}
+
+impl Counterexample<'_> {
+    /// A one-line description of each step.
+    pub fn steps(&self) -> impl ExactSizeIterator<Item = String> {
+        let trace = &self.case.trace;
+        (0..trace.steps.len()).map(|step| describe_event(trace, step))
+    }
+
+    /// For a liveness violation, the index of the first step of the cycle that repeats forever.
+    #[must_use]
+    pub fn cycle_start(&self) -> Option<usize> {
+        self.case.trace.loop_from
+    }
+
+    /// A summary of the injected faults, such as `"1 pause"`.
+    #[must_use]
+    pub fn faults(&self) -> String {
+        self.case.trace.faults().to_string()
+    }
+
+    /// What went wrong, in a few sentences.
+    #[must_use]
+    pub fn explanation(&self) -> String {
+        self.case.explanation()
+    }
+
+    /// The contents of the file that `--trace-format` writes.
+    ///
+    /// # Errors
+    /// If serialisation fails, which is a bug.
+    pub fn render(&self, format: TraceFormat) -> Result<String, Error> {
+        trace_format::draw(format, &self.case, self.invocation).map_err(Error::serialisation)
+    }
+}
+
+impl fmt::Display for Counterexample<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let timeline = timeline::draw(
+            &self.case.trace,
+            self.case.row.property,
+            timeline::Style::default(),
+        );
+        f.write_str(Sanitised::plain(&format!("{timeline}\n{}", self.explanation())).as_str())
+    }
+}

@@ -1,0 +1,89 @@
+//! The error type of the documented API.
+
+use std::fmt;
+
+use fencepost_loader::{Model, SpecError};
+use fencepost_search::{Cause, Failure};
+
+use crate::check::PlanError;
+use crate::report::human;
+use crate::report::sanitise::Sanitised;
+
+/// Why a check produced no verdicts. A violated property is not an error.
+///
+/// Both `Display` and `Debug` print the command line's diagnostic, so `?` and `unwrap` give readable test failures.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Error {
+    kind: ErrorKind,
+    message: String,
+}
+
+/// The category of an [`Error`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ErrorKind {
+    /// The model is unreadable or invalid, or a variant, override or option is wrong.
+    Input,
+    /// A property requested with [`Checker::property`](crate::Checker::property) does not apply to the model.
+    NotApplicable,
+    /// The model failed during the search, for example by overflowing a queue.
+    Runtime,
+    /// The checker itself failed: it could not start its threads, or it has a bug.
+    Internal,
+}
+
+impl Error {
+    /// The category of this error.
+    #[must_use]
+    pub fn kind(&self) -> ErrorKind {
+        self.kind
+    }
+
+    fn new(kind: ErrorKind, message: &str) -> Error {
+        let message = Sanitised::plain(message).as_str().to_owned();
+        Error { kind, message }
+    }
+
+    pub(super) fn input(error: impl Into<PlanError>) -> Error {
+        let error = error.into();
+        let kind = match error {
+            PlanError::Spec(_) => ErrorKind::Input,
+            PlanError::Vacuous { .. } => ErrorKind::NotApplicable,
+        };
+        Error::new(kind, &error.to_string())
+    }
+
+    pub(super) fn option(message: impl Into<String>) -> Error {
+        Error::input(SpecError::new(message))
+    }
+
+    pub(super) fn search(failure: &Failure, model: &Model) -> Error {
+        let kind = match failure.cause {
+            Cause::Model => ErrorKind::Runtime,
+            _ => ErrorKind::Internal,
+        };
+        Error::new(kind, &human::failure(failure, model))
+    }
+
+    pub(super) fn serialisation(error: impl fmt::Display) -> Error {
+        Error::new(
+            ErrorKind::Internal,
+            &format!("error: cannot serialise the result: {error}"),
+        )
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl fmt::Debug for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}
+
+impl std::error::Error for Error {}

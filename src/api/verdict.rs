@@ -1,0 +1,45 @@
+//! The verdict type of the documented API, which separates real proofs from vacuous and missing ones.
+
+use std::fmt;
+
+/// What a check established about one property.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Verdict {
+    /// The property holds in every execution of the model.
+    Proved,
+    /// The property holds in every execution within these bounds, such as a fault budget.
+    ProvedWithin(Vec<String>),
+    /// The property holds only because the event it is about never happens. The text names that event.
+    Vacuous(String),
+    /// There is a [`Counterexample`](crate::Counterexample). For a [note](crate::Property::is_note), reports
+    /// call this "reached".
+    Violated,
+    /// The search could not decide the property, for this reason.
+    Unknown(String),
+    /// The property was not requested or does not apply to the model. The text says why.
+    NotChecked(String),
+}
+
+impl Verdict {
+    /// Whether this is [`Proved`](Verdict::Proved) or [`ProvedWithin`](Verdict::ProvedWithin).
+    #[must_use]
+    pub fn holds(&self) -> bool {
+        matches!(self, Verdict::Proved | Verdict::ProvedWithin(_))
+    }
+}
+
+impl fmt::Display for Verdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Verdict::Proved => f.write_str("proved"),
+            Verdict::ProvedWithin(bounds) => {
+                write!(f, "proved within bounds ({})", bounds.join("; "))
+            }
+            Verdict::Vacuous(reason) => write!(f, "vacuously true ({reason})"),
+            Verdict::Violated => f.write_str("violated"),
+            Verdict::Unknown(reason) => write!(f, "unknown ({reason})"),
+            Verdict::NotChecked(reason) => write!(f, "not checked ({reason})"),
+        }
+    }
+}
