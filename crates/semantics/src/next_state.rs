@@ -229,6 +229,7 @@ pub struct AcceptanceCondition {
 impl AcceptanceCondition {
     /// Whether it depends on facts of states.
     #[must_use]
+    #[inline]
     pub fn needs_facts(&self) -> bool {
         let fair = self.fair.iter().any(|(_, facts)| *facts != 0);
         self.with | self.without != 0 || fair

@@ -227,24 +227,28 @@ impl PropertySet {
     pub const EMPTY: PropertySet = PropertySet(0);
 
     /// Adds a property.
+    #[inline]
     pub fn insert(&mut self, property: Property) {
         self.0 |= 1 << property as u16;
     }
 
     /// Whether the property is in the set.
     #[must_use]
+    #[inline]
     pub fn contains(self, property: Property) -> bool {
         self.0 >> (property as u16) & 1 == 1
     }
 
     /// The properties that are in this set, in the other one, or in both.
     #[must_use]
+    #[inline]
     pub fn union(self, other: PropertySet) -> PropertySet {
         PropertySet(self.0 | other.0)
     }
 
     /// Whether there is no property in the set.
     #[must_use]
+    #[inline]
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
