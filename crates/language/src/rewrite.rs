@@ -162,7 +162,7 @@ fn in_line(line: &mut Instruction, visit: &mut Visit<'_>) {
             in_all([to].into_iter().chain(length).chain(promised), visit);
         }
         Instruction::Clear(place) | Instruction::Revoke(place) | Instruction::Raise(place) => {
-            in_place(place, visit)
+            in_place(place, visit);
         }
         Instruction::Read(data) | Instruction::Write(data, Basis::LastRead | Basis::Blind) => {
             in_data(data, visit);

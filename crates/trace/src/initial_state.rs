@@ -56,7 +56,7 @@ pub(super) fn row(trace: &Trace, position: usize) -> Row {
                 row.services[usize::from(service)].push(on_its_own(&text), Look::Plain);
             }
             VariableOwner::Client(client) => {
-                row.deeds.push((client, on_its_own(&text), Look::Plain))
+                row.deeds.push((client, on_its_own(&text), Look::Plain));
             }
             VariableOwner::Node(node) => {
                 let here = program.inhabitants(node);

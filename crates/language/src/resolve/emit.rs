@@ -206,7 +206,7 @@ impl Emit {
             match self.lines[at].line {
                 // A jump that is counted stays, so that its loop is known to end.
                 Instruction::Jump(mark) if !self.lines[at].bounded => {
-                    at = targets[usize::from(mark)]
+                    at = targets[usize::from(mark)];
                 }
                 _ => return at,
             }

@@ -113,7 +113,7 @@ pub fn each_expr(line: &Instruction, visit: &mut dyn FnMut(&Expr)) {
             maybe(promised, visit);
         }
         Instruction::Clear(place) | Instruction::Revoke(place) | Instruction::Raise(place) => {
-            in_place(place, visit)
+            in_place(place, visit);
         }
         Instruction::Read(data) => in_data(data, visit),
         Instruction::Write(data, basis) => {

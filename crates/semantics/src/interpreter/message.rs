@@ -480,7 +480,7 @@ impl Run<'_> {
                 letter.is_last = letter.asks();
             }
             DeliveryStage::Answers { .. } | DeliveryStage::Answered(_) | DeliveryStage::Lost => {
-                self.remove(at, number)
+                self.remove(at, number);
             }
         }
     }
