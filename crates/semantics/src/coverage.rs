@@ -1,4 +1,4 @@
-//! Which lines of a program were executed in a search, and which sides of branches were taken.
+//! Instruction and branch coverage of a search, used to report unreachable code and vacuous proofs.
 
 use std::collections::{BTreeSet, HashMap};
 use std::mem::{Discriminant, discriminant};
@@ -8,21 +8,18 @@ use crate::interpreter::Event;
 use crate::property::Property;
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 
-/// The line was executed.
 const EXECUTED: u8 = 1;
-/// It is a branch, and its condition was so.
 const WAS_SO: u8 = 2;
-/// It is a branch, and its condition was not so.
 const WAS_NOT_SO: u8 = 4;
 
-/// What was taken so far. Threads that search at the same time add to the same.
+/// Coverage bits per instruction, shared by all search threads.
 #[derive(Debug)]
 pub struct CoverageRecorder {
     lines: Vec<Vec<AtomicU8>>,
 }
 
 impl CoverageRecorder {
-    /// Nothing was taken yet.
+    /// An empty recorder.
     #[must_use]
     pub fn of(program: &Program) -> CoverageRecorder {
         let lines = program
@@ -34,7 +31,7 @@ impl CoverageRecorder {
         }
     }
 
-    /// Notes what an event has executed.
+    /// Records the instructions and branches of one event.
     pub fn note(&self, _: &Event, lines: &[(CodeId, Pc)], branches: &[(CodeId, Pc, bool)]) {
         for (code, pc) in lines {
             self.add(*code, *pc, EXECUTED);
@@ -51,19 +48,19 @@ impl CoverageRecorder {
     }
 }
 
-/// What was never taken in a complete search.
+/// The coverage of a complete search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coverage {
-    /// In the order of the program.
+    /// Uncovered code, in program order.
     pub never: Vec<Uncovered>,
-    /// What properties are about, as far as it ever happened.
+    /// The triggers that occurred.
     pub deeds: BTreeSet<Trigger>,
 }
 
-/// Something that a property is about: where it never happens, nothing can violate the property.
+/// An action without which a property holds vacuously.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Trigger {
-    /// A lock is promised.
+    /// A lock is granted.
     Grant,
     /// A lock is freed.
     Release,
@@ -73,16 +70,16 @@ pub enum Trigger {
     Token,
     /// A protected value is written.
     Write,
-    /// A snapshot is shown to the world.
+    /// A snapshot is served.
     Serve,
-    /// An act outside.
+    /// An external effect happens.
     Effect,
     /// A client begins an attempt.
     Want,
 }
 
 impl Trigger {
-    /// What has to happen before a property can be violated, and the words for its absence.
+    /// The trigger of a property, and the text that reports its absence.
     pub fn needed_by(property: Property) -> (Trigger, &'static str) {
         match property {
             Property::GrantOverlap | Property::DoubleGrant => {
@@ -106,7 +103,6 @@ impl Trigger {
     }
 }
 
-/// What happens when a line is executed.
 fn deeds(line: &Instruction) -> &'static [Trigger] {
     match line {
         Instruction::Grant { .. } => &[Trigger::Grant],
@@ -121,34 +117,32 @@ fn deeds(line: &Instruction) -> &'static [Trigger] {
     }
 }
 
-/// Something that was never taken.
+/// A piece of uncovered code.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Uncovered {
     /// The code that it belongs to.
     pub code: CodeId,
-    /// Its first line.
+    /// Its first instruction.
     pub pc: Pc,
-    /// What it is.
+    /// The kind of gap.
     pub what: UncoveredKind,
 }
 
-/// What was never taken.
+/// The kind of a coverage gap.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UncoveredKind {
-    /// A whole piece of code: an operation that nobody calls, an act or a fault that never happens, a
-    /// thread that never takes a step.
+    /// A whole operation, internal action, fault or thread.
     Code,
-    /// A line, and all that follow it up to the next that was taken.
+    /// A run of instructions, up to the next covered one.
     Line,
-    /// A branch whose condition was never so.
+    /// A branch whose condition was never true.
     NeverSo,
-    /// A branch whose condition was always so.
+    /// A branch whose condition was always true.
     AlwaysSo,
 }
 
 impl Coverage {
-    /// What of a program was never taken, given what was: `was` says of a line whether it was executed,
-    /// and of a branch whether its condition was ever so, and ever not so.
+    /// Computes coverage. `was` returns (executed, ever true, ever false) for an instruction.
     #[must_use]
     pub fn new(program: &Program, was: impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Coverage {
         let of_this = was;
@@ -205,7 +199,7 @@ impl Coverage {
                 }
             }
         }
-        // A branch that never went one way says so; that the lines behind it were not taken follows.
+        // Report each instruction, and then each source location, once.
         never.dedup_by(|later, earlier| later.code == earlier.code && later.pc == earlier.pc);
         let mut told = BTreeSet::new();
         never.retain(|untaken: &Uncovered| {
@@ -218,7 +212,7 @@ impl Coverage {
         }
     }
 
-    /// What was taken according to an interpreter.
+    /// The coverage that an interpreter recorded.
     #[must_use]
     pub fn of(program: &Program, taken: &CoverageRecorder) -> Coverage {
         Coverage::new(program, |code, pc| {
@@ -232,19 +226,18 @@ impl Coverage {
     }
 }
 
-/// A code text, and a span of it.
+/// Source text index, start and end.
 type Place = (u16, usize, usize);
 
-/// Where a line stands that somebody wrote.
+/// The source location of an instruction; `None` if it is generated.
 fn place(program: &Program, code: CodeId, pc: Pc) -> Option<Place> {
     let code = &program.codes[usize::from(code)];
     let span = code.spans.get(usize::from(pc))?;
     (!span.is_empty()).then_some((code.source, span.start, span.end))
 }
 
-/// What was taken of each line as it was written. A procedure and the body of a `repeat` stand in a program
-/// several times, and so does the code of a client of which there are several kinds; to say of a line that it
-/// is never reached, all of these have to be looked at.
+/// Coverage per source location. Procedures, `repeat` bodies and client code can be instantiated
+/// several times, and a line is unreached only if every copy is.
 struct Written(HashMap<(Place, Discriminant<Instruction>), (bool, bool, bool)>);
 
 impl Written {
@@ -270,7 +263,7 @@ impl Written {
     }
 }
 
-/// Lines that nobody wrote as such.
+/// Whether an instruction is generated control flow.
 fn is_glue(line: &Instruction) -> bool {
     matches!(
         line,

@@ -1,20 +1,20 @@
-//! The simplest walk over a world of slots and groups: breadth first, whole states in a hash set.
+//! Reference successor function, normalisation and breadth-first search over [`NextState`].
 //!
-//! It stores nothing cleverly and remembers no transition, so that what cleverer searches find can be
-//! held against it.
+//! It keeps whole states in a hash set and caches nothing, so that the optimised engines can be
+//! tested against it.
 
 use std::collections::{HashMap, HashSet};
 
 use super::next_state::{IDS_PER_POOL, NextState, Slot, SlotType, Slots, TransitionLabel};
 
-/// What a walk found.
+/// The result of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SearchSummary {
-    /// How many states there are.
+    /// The number of states.
     pub states: usize,
-    /// How many transitions, from each state, equal ones included.
+    /// The number of transitions, duplicates included.
     pub transitions: usize,
-    /// How many transitions the farthest state is away.
+    /// The greatest distance from the initial state.
     pub depth: usize,
     /// The bits of the properties that some transition violates.
     pub violated: u16,
@@ -22,11 +22,10 @@ pub struct SearchSummary {
     pub is_complete: bool,
 }
 
-/// A transition: what it is, and where it leads.
+/// A label and a successor state.
 pub type Transition = (TransitionLabel, Vec<u16>);
 
-/// All transitions out of a state, in their order, renamed; what each violates stands in its state. A
-/// group in which the model makes a mistake is the last.
+/// The normalised transitions of a state, in order. A model error ends the list.
 #[must_use]
 pub fn each_transition(rules: &dyn NextState, state: &Slots) -> Vec<Result<Transition, String>> {
     let mut all: Vec<Result<Transition, String>> = Vec::new();
@@ -63,18 +62,18 @@ pub fn each_transition(rules: &dyn NextState, state: &Slots) -> Vec<Result<Trans
     all
 }
 
-/// The same, where the model makes no mistake.
+/// As [`each_transition`], as a single result.
 ///
 /// # Errors
-/// If the model does what is an error of the model, in words.
+/// On a run-time error in the model.
 pub fn transitions(rules: &dyn NextState, state: &Slots) -> Result<Vec<Transition>, String> {
     each_transition(rules, state).into_iter().collect()
 }
 
-/// Walks the states of a world, at most so many.
+/// Explores at most `most` states.
 ///
 /// # Errors
-/// If the model does what is an error of the model, in words.
+/// On a run-time error in the model.
 pub fn walk(rules: &dyn NextState, most: usize) -> Result<SearchSummary, String> {
     let mut initial = rules.initial();
     rename(rules, &mut initial);
@@ -111,7 +110,7 @@ pub fn walk(rules: &dyn NextState, most: usize) -> Result<SearchSummary, String>
     Ok(walked)
 }
 
-/// Gives counters and ids their ranks.
+/// Normalises counters and ids to their ranks.
 pub fn rename(rules: &dyn NextState, state: &mut Slots) {
     let slots = rules.slots();
     let names = names(slots, state);
@@ -130,7 +129,7 @@ pub fn rename(rules: &dyn NextState, state: &mut Slots) {
                     Class::Pool(pool) => moved + pool * IDS_PER_POOL + rank + 1,
                 }
             }
-            // It stands nowhere where it would be kept alive.
+            // A weak reference to a dead value.
             None => 0,
         };
     }
@@ -139,16 +138,13 @@ pub fn rename(rules: &dyn NextState, state: &mut Slots) {
     }
 }
 
-/// What is renamed together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Class {
-    /// Counters of a class.
     Counter(u8),
-    /// Ids of a pool.
     Pool(u16),
 }
 
-/// The numbers that are alive, sorted.
+/// The live values of each counter class and id pool, sorted.
 fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
     let mut names: HashMap<Class, Vec<u16>> = HashMap::new();
     for (slot, value) in slots.iter().zip(state) {
@@ -165,7 +161,7 @@ fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
     names
 }
 
-/// The number in a slot that is renamed: its class, by how much it is moved, and itself.
+/// The class, offset and value of a slot that is subject to normalisation.
 fn number(slot: &Slot, value: u16) -> Option<(Class, u16, u16)> {
     match slot.meaning {
         SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) => {

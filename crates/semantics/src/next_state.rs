@@ -1,145 +1,137 @@
-//! What a search knows of a world: slots and transition groups, and nothing else.
+//! The partitioned next-state interface between models and search engines, after LTSmin's PINS.
 //!
-//! This is the partitioned next-state interface of LTSmin. A state is a vector of small numbers, one for
-//! each [`Slot`]. A [`Group`] is a part of the transitions: it looks at the slots that it reads, and
-//! changes the slots that it writes, so what it does is the same in all states that agree in what it
-//! reads. Time passes in [`TickPart`]s, each of which looks at its own slots only.
+//! A state is a vector with one small integer per [`Slot`]. Transitions are partitioned into
+//! [`Group`]s with declared read and write sets: a group behaves identically in all states that
+//! agree on its read set. The tick is partitioned into [`TickPart`]s over disjoint slots.
 
 use crate::property::PropertySet;
 
-/// A state that is laid out: one number for each slot.
+/// A state vector.
 pub type Slots = [u16];
 
-/// A set of slots, by their positions, sorted.
+/// Sorted slot indices.
 pub type SlotSet = Vec<u16>;
 
-/// One number of a state.
+/// One element of the state vector.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slot {
-    /// What it is called, by the names that the author gave: `lock[2].owner`, `A.token`.
+    /// Its name in the model's terms: `lock[2].owner`, `A.token`.
     pub name: String,
-    /// The highest number that it can hold; the lowest is 0.
+    /// Its maximum value; the minimum is 0.
     pub most: u16,
-    /// To whom it belongs.
+    /// Its owner.
     pub owner: Owner,
-    /// What its numbers mean, if not just themselves.
+    /// Its type.
     pub meaning: SlotType,
 }
 
-/// To whom a slot belongs. Columns and rows that are interchangeable have corresponding slots, in the
+/// The owner of a slot, for symmetry reduction. Symmetric owners have corresponding slots in the
 /// same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Owner {
-    /// To nobody in particular.
+    /// Global.
     World,
-    /// To one server of a service.
+    /// A server of a service.
     Server(u8, u8),
-    /// To one client, its threads included.
+    /// A client, including its threads.
     Client(u8),
-    /// To one server of a service as far as one client is concerned (`per client`, promises).
+    /// A service, server and client (`per client` variables, leases).
     ServerOfClient(u8, u8, u8),
-    /// To a pair of clients (a table per client of a client).
+    /// A pair of clients (a client's `per client` table).
     Clients(u8, u8),
 }
 
-/// What the numbers of a slot mean. Renaming has to know.
+/// How normalisation and symmetry reduction treat a slot's values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum SlotType {
-    /// Just numbers.
+    /// Never renamed.
     Plain,
-    /// A client by its position, moved by so many: 0 may be nobody.
+    /// A client index plus this offset; 0 may mean nobody.
     Client(u16),
-    /// A server of this service by its position, moved by so many.
+    /// A server index of this service, plus this offset.
     Server(u8, u16),
     /// A set of clients, one bit each.
     Clients,
-    /// A number that is renamed to its rank among the numbers of its class, moved by so many: numbers
-    /// below that stay as they are, and the lowest of the others becomes just that.
+    /// A counter of this class. Values from the offset up are normalised to offset + rank; lower
+    /// ones are unchanged.
     Rank(u8, u16),
-    /// As [`SlotType::Rank`], but that it stands here does not keep the number alive: if it stands nowhere
-    /// else, it becomes 0.
+    /// A weak [`SlotType::Rank`]: it becomes 0 when no strong slot holds the value.
     WeakRank(u8, u16),
-    /// An id, moved by so many; below that stands `none`, which needs no moving: an id is
-    /// [`IDS_PER_POOL`] times its pool, and its number there, which begins with 1. The first pools are
-    /// those of the clients, by position, and follow them when they are renamed; behind them come
-    /// those of services, for ids that no client made. The numbers of each pool are renamed to ranks.
+    /// An id, stored as offset + pool × [`IDS_PER_POOL`] + number. Numbers start at 1 and are
+    /// normalised per pool. The clients' pools come first and are permuted with the clients; the
+    /// services' pools follow.
     Id(u16),
-    /// As [`SlotType::Id`], but that it stands here does not keep the id alive: if it stands nowhere
-    /// else, it becomes 0.
+    /// A weak [`SlotType::Id`]: it becomes 0 when no strong slot holds the id.
     WeakId(u16),
 }
 
-/// How many numbers a pool of ids has, 0 included, which is none: so many less one can be in use at
-/// once.
+/// The size of an id pool, including 0 for `none`.
 pub const IDS_PER_POOL: u16 = 16;
 
-/// A part of the transitions.
+/// A transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// What people call it: `A: acquire`, `A pauses`.
+    /// Its display name: `A: acquire`, `A pauses`.
     pub label: String,
-    /// Those of which it depends whether and how it can happen.
+    /// The slots that its guard and effect depend on.
     pub reads: SlotSet,
-    /// Those that it may change, apart from renaming.
+    /// The slots that it may change, before normalisation.
     pub writes: SlotSet,
-    /// Slots with their numbers, without each of which it cannot happen: it need not be tried. The first,
-    /// if there is one, belongs to whom the group belongs.
+    /// Guard conjuncts of the form slot = value. The first slot belongs to the group's owner.
     pub needs: Vec<(u16, u16)>,
 }
 
-/// A part of a state that time changes by itself, whatever the rest is.
+/// A set of slots that a tick updates independently of all others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TickPart {
-    /// What people call it: `lock[2].owner`.
+    /// Its display name: `lock[2].owner`.
     pub label: String,
-    /// The slots that it looks at and changes. No slot is in two parts.
+    /// The slots that it reads and writes. Parts are disjoint.
     pub slots: SlotSet,
 }
 
-/// One transition out of a state.
+/// The cost and marks of a transition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TransitionLabel {
-    /// How many faults it costs.
+    /// Its cost in faults.
     pub faults: u8,
-    /// What happens in it, one bit each, as far as infinite executions are concerned: see [`AcceptanceCondition`].
+    /// Its liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
 }
 
-/// A world as a search sees it.
+/// A model as the search engines see it.
 ///
-/// The transitions of a state are those of the groups in their order, each group's in the order in which
-/// [`NextState::fire`] shows them, and the tick last, if [`NextState::can_tick`]. The position of a transition
-/// among them is its *choice*; the interpreter lists its events in the same order.
+/// Transitions are ordered by group, then as [`NextState::fire`] visits them, with the tick last. A
+/// transition's index is its *choice*; the interpreter lists its events in the same order.
 pub trait NextState: Send + Sync + std::fmt::Debug {
     /// The slots.
     fn slots(&self) -> &[Slot];
     /// The groups, in the order in which a state lists its transitions.
     fn groups(&self) -> &[Group];
-    /// What time changes.
+    /// The parts of the tick.
     fn parts(&self) -> &[TickPart];
-    /// The slots of which it depends whether the tick can end.
+    /// The read set of [`NextState::can_tick`].
     fn tick_reads(&self) -> &SlotSet;
-    /// The state before anything has happened, renamed.
+    /// The normalised initial state.
     fn initial(&self) -> Vec<u16>;
-    /// Shows every transition of a group: what it is, and the state that it leads to, before renaming.
+    /// Visits each transition of a group with its successor, before normalisation.
     ///
     /// # Errors
-    /// If the model does what is an error of the model, in words.
+    /// On a run-time error in the model.
     fn fire(
         &self,
         group: usize,
         state: &Slots,
         visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<(), String>;
-    /// Whether the tick can end: every running thread has acted, and nothing is due.
+    /// Whether the tick is enabled: nothing urgent is left.
     fn can_tick(&self, state: &Slots) -> bool;
-    /// What keeps the tick from ending, where that is several things that each look at a few slots: the
-    /// slots of each. If there are any, [`NextState::can_tick`] is that none of them [is due](NextState::is_due);
-    /// each can be worked out and remembered for itself.
+    /// The read sets of the urgency conditions, which can be cached separately. If there are any,
+    /// the tick is enabled exactly when none [holds](NextState::is_due).
     fn dues(&self) -> &[SlotSet] {
         &[]
     }
-    /// Whether one of [`NextState::dues`] keeps the tick from ending.
+    /// Whether an urgency condition holds.
     fn is_due(&self, due: usize, state: &Slots) -> bool {
         let _ = due;
         !self.can_tick(state)
@@ -153,62 +145,61 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn is_cut(&self, _: &Slots) -> bool {
         false
     }
-    /// Lets time pass for one part of a state.
+    /// Applies the tick to one part.
     fn tick(&self, part: usize, state: &mut Slots);
-    /// What the tick is.
+    /// The label of the tick.
     fn tick_kind(&self) -> TransitionLabel;
-    /// The slot that says, one bit each, which properties the last transition has violated, and the
-    /// properties in the order of its bits. It is 0 before each transition. `None` if no property is asked
-    /// that a transition can violate.
+    /// The slot with one bit per property that the last transition violated, and those properties
+    /// in bit order. It is cleared before each transition. `None` without safety properties.
     fn violated(&self) -> Option<(u16, Vec<crate::property::Property>)>;
-    /// Facts of a state, one bit each, as far as infinite executions are concerned.
+    /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Slots) -> u64;
     /// Every slot that [`NextState::facts`] depends on.
     fn fact_reads(&self) -> SlotSet {
         (0..).take(self.slots().len()).collect()
     }
-    /// The infinite executions that are looked for.
+    /// The acceptance conditions of the liveness properties.
     fn loops(&self) -> &[AcceptanceCondition];
-    /// Sets of clients that are interchangeable, each with at least two.
+    /// The classes of symmetric clients, each with at least two.
     fn like_clients(&self) -> &[Vec<u8>];
-    /// Services whose servers are interchangeable.
+    /// The services whose servers are symmetric.
     fn like_servers(&self) -> &[u8];
-    /// The slots that can be worked out from others of the same state, and are not stored; in an order in
-    /// which each depends on earlier ones and on slots that are stored.
+    /// The slots that are computed from others and not stored, in dependency order.
     fn derived(&self) -> &[u16];
-    /// Works out the derived slots of a state.
+    /// Computes the derived slots.
     fn derive(&self, state: &mut Slots);
-    /// Ranges of slots that are sorted lists: whoever renames numbers in them sorts them anew.
+    /// Slot ranges that must be sorted again after normalisation.
     fn lists(&self) -> &[std::ops::Range<u16>] {
         &[]
     }
 
-    /// Called by whoever renames a state, with the number of live ids in a pool, which the rules may limit.
+    /// Called during normalisation with the number of live ids in a pool, which the model may
+    /// limit.
     fn note_live_ids(&self, _: usize) {}
 
-    /// The properties that are asked.
+    /// The properties to check.
     fn asked(&self) -> PropertySet;
-    /// What is searched, in words that are the same in every process.
+    /// A description of the model that is identical in every process of a search.
     fn subject(&self) -> String {
         String::new()
     }
-    /// What was assumed and turned out not to be so, one bit each: then what was found means nothing, and
-    /// whoever made the rules knows how to begin again.
+    /// The speculative assumptions that have failed, one bit each. If any has, the results are
+    /// invalid and the model must be rebuilt without it.
     fn doubts(&self) -> u64 {
         0
     }
-    /// What other processes have found not to be so.
+    /// Merges another process's failed assumptions.
     fn doubt(&self, _: u64) {}
-    /// What of the code was executed so far, in a form that only the same rules understand.
+    /// The coverage so far, in a format private to the model.
     fn executed(&self) -> Vec<u8> {
         Vec::new()
     }
-    /// What other processes have executed.
+    /// Merges another process's coverage.
     fn execute(&self, _: &[u8]) {}
 }
 
-/// An infinite execution that violates a property: a way in, and then a loop without faults that lies in
-/// states of a certain kind, has none of some transitions, and at least one of each of some others.
+/// A liveness violation: a reachable fault-free cycle within a restricted subgraph that meets a
+/// generalised Büchi condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AcceptanceCondition {
     /// The property that it violates.
@@ -217,12 +208,12 @@ pub struct AcceptanceCondition {
     pub with: u64,
     /// Facts that none of them has.
     pub without: u64,
-    /// Marks that no transition of the loop has (any of them).
+    /// Marks that no transition of the loop has.
     pub never: u32,
     /// For each of these, at least one transition of the loop has one of the marks.
     pub each: Vec<u32>,
-    /// For each of these, at least one transition has one of the marks, or at least one state has one of
-    /// the facts: a slow thread goes on, or has nothing to do.
+    /// Fairness: for each pair, some transition has one of the marks or some state has one of the
+    /// facts.
     pub fair: Vec<(u32, u64)>,
 }
 

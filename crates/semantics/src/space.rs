@@ -1,6 +1,5 @@
-//! A space as the plain search walks it: states, and transitions out of them.
-//!
-//! The interpreter is one ([`crate::interpreter::Product`]), and so is every world of slots and groups.
+//! The state-space interface of the sequential search, with adapters for the interpreter
+//! ([`Product`]) and for any [`NextState`] model.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -13,7 +12,7 @@ use super::{cancel, naive};
 use crate::interpreter::{Event, Product, ProductState, may_stop_time};
 use crate::property::{Property, PropertySet, marks};
 
-/// A transition: what it is and where it leads; or the mistake that the model makes in it.
+/// A label and a successor, or a model error.
 pub type Transition<S> = Result<(TransitionLabel, S), String>;
 
 /// States and transitions.
@@ -21,18 +20,17 @@ pub trait StateSpace {
     /// A state.
     type State: Clone + Eq + Hash;
 
-    /// The state before anything has happened.
+    /// The initial state.
     fn initial(&self) -> Self::State;
     /// The transitions out of a state, in their order: the position of one is its *choice*.
     fn transitions(&self, state: &Self::State) -> Vec<Transition<Self::State>>;
     /// The properties that the last transition into a state has violated.
     fn violated(&self, state: &Self::State) -> PropertySet;
-    /// Facts of a state, as far as infinite executions are concerned.
+    /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Self::State) -> u64;
-    /// The infinite executions that are looked for.
+    /// The acceptance conditions of the liveness properties.
     fn loops(&self) -> Vec<AcceptanceCondition>;
-    /// A class of counters whose numbers turned out not to be ranks: then nothing that was found means
-    /// anything.
+    /// A counter class for which rank normalisation proved unsound, which invalidates the search.
     fn lagged(&self) -> Option<ClassId>;
     /// The model error, if a state with these transitions lies on a cycle in which time can never pass.
     fn stops_time(&self, _: &Self::State, _: &[Transition<Self::State>]) -> Option<String> {
@@ -40,10 +38,10 @@ pub trait StateSpace {
     }
 }
 
-/// The interpreter as a space; it notes what it has executed.
+/// The interpreter as a state space, with coverage recording.
 #[derive(Debug)]
 pub struct InterpretedSpace {
-    /// What is interpreted.
+    /// The product to explore.
     pub checked: Product,
     lagged: std::sync::OnceLock<ClassId>,
     taken: Arc<crate::coverage::CoverageRecorder>,
@@ -52,7 +50,7 @@ pub struct InterpretedSpace {
 }
 
 impl InterpretedSpace {
-    /// A space of what is interpreted here.
+    /// Wraps a product.
     #[must_use]
     pub fn new(checked: Product) -> InterpretedSpace {
         let taken = Arc::new(crate::coverage::CoverageRecorder::of(
@@ -66,7 +64,7 @@ impl InterpretedSpace {
         }
     }
 
-    /// What was executed so far.
+    /// The coverage so far.
     #[must_use]
     pub fn taken(&self) -> &crate::coverage::CoverageRecorder {
         &self.taken
@@ -146,10 +144,10 @@ impl StateSpace for InterpretedSpace {
     }
 }
 
-/// A world of slots and groups as a space.
+/// A [`NextState`] model as a state space.
 #[derive(Clone, Copy, Debug)]
 pub struct SlotSpace<'a> {
-    /// The world.
+    /// The model.
     pub rules: &'a dyn NextState,
 }
 

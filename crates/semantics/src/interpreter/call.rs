@@ -1,4 +1,4 @@
-//! Calls: which servers are reached, and what their answers amount to.
+//! Calls: target selection, execution and loss on the instant network, and aggregation of replies.
 
 use fencepost_language::program::{
     Call, CallTarget, CodeId, LossKind, Machine, ReplyMode, ServerId, ServiceId, ThreadId,
@@ -11,12 +11,11 @@ use super::state::{CallState, Reply, Value};
 use super::{Observation, Response};
 
 impl Run<'_> {
-    /// The arguments of a call.
     pub(super) fn arguments(&mut self, frame: &mut Frame, call: &Call) -> Done<Vec<Value>> {
         call.args.iter().map(|arg| self.eval(frame, arg)).collect()
     }
 
-    /// The servers that a call asks, in order.
+    /// The target servers of a call, in order.
     pub(super) fn whom(&mut self, frame: &mut Frame, call: &Call) -> Done<Vec<ServerId>> {
         let all = 0..self.program().services[usize::from(call.service)].servers;
         Ok(match &call.to {
@@ -46,7 +45,7 @@ impl Run<'_> {
         })
     }
 
-    /// Executes a call at its servers, in order, as far as they are reached.
+    /// Executes a call at each reachable target, in order.
     pub(super) fn at_servers(
         &mut self,
         (who, code): (Who, CodeId),
@@ -148,7 +147,7 @@ impl Run<'_> {
         });
     }
 
-    /// An operation that was begun by a message, or has waited, has come so far.
+    /// Emits the outcome of an operation that was delivered by a message, or had blocked.
     pub(super) fn see_answered(
         &mut self,
         thread: ThreadId,
@@ -173,7 +172,7 @@ impl Run<'_> {
         });
     }
 
-    /// Which answers arrive.
+    /// Applies the loss rules to the replies.
     pub(super) fn lose_answers(
         &mut self,
         thread: Option<ThreadId>,
@@ -193,8 +192,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Which of so many servers are reached, or heard: all, or, where the adversary may lose something,
-    /// any of them but none. It is one fault, however many are lost.
+    /// Chooses which of `count` messages arrive (see [`subsets`]). Any number of losses under one
+    /// rule in one event costs one fault.
     pub(super) fn loss(
         &mut self,
         service: ServiceId,
@@ -226,7 +225,7 @@ impl Run<'_> {
             .collect())
     }
 
-    /// What the answers of a call amount to goes where it belongs.
+    /// Aggregates the replies and stores the result.
     pub(super) fn answer(
         &mut self,
         frame: &mut Frame,
@@ -295,7 +294,7 @@ impl Run<'_> {
 }
 
 impl CallState {
-    /// A call of which some answers are still to come.
+    /// The state of a call with outstanding replies.
     pub(super) fn of(outcomes: Vec<(ServerId, Outcome)>) -> CallState {
         let reply = |outcome| match outcome {
             Outcome::Yes(values) => Reply::Yes(values),
@@ -311,7 +310,7 @@ impl CallState {
         }
     }
 
-    /// The answers as they are; what still waits is left out of account.
+    /// The current outcome at each server.
     pub(super) fn outcomes(&self) -> Vec<(ServerId, Outcome)> {
         let outcome = |reply: &Reply| match reply {
             Reply::Yes(values) => Outcome::Yes(values.clone()),
@@ -336,7 +335,6 @@ impl CallState {
     }
 }
 
-/// How an operation has ended, as an onlooker sees it.
 fn told(outcome: &Outcome) -> (Response, super::Values) {
     match outcome {
         Outcome::Yes(values) => (Response::Yes, values.iter().map(Value::shown).collect()),
@@ -346,8 +344,8 @@ fn told(outcome: &Outcome) -> (Response, super::Values) {
     }
 }
 
-/// The subsets of so many servers that a call can reach: all first, larger ones before smaller ones,
-/// never none of several. Of one server: reached, or not.
+/// The subsets of servers that a call can reach, largest first. The empty set is included only for
+/// a single server.
 fn subsets(count: usize) -> Vec<u32> {
     if count == 1 {
         return vec![1, 0];

@@ -1,22 +1,22 @@
-//! What the clocks of a moment show, as far as they can differ from true time.
+//! The state of the clocks that can deviate from true time: drift phase, offset and jump budgets.
 
 use fencepost_language::program::{Bound, Program};
 
-/// The clocks of a moment.
+/// The state of all clocks.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ClocksState {
-    /// Each of them.
+    /// One entry per clock.
     pub all: Vec<ClockState>,
-    /// For each rule about jumps how many more there may be.
+    /// The remaining budget of each jump rule.
     pub jumps_left: Vec<Bound>,
 }
 
-/// A clock.
+/// The state of one clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ClockState {
-    /// Which of its beats comes next.
+    /// Its next phase in the drift cycle.
     pub beat: u8,
-    /// How many ticks it is ahead of true time, as far as somebody reads it.
+    /// Its offset from true time in ticks; tracked only if the clock is read.
     pub ahead: i32,
 }
 

@@ -1,7 +1,7 @@
-//! Clocks that differ from true time: how they run, and when they jump.
+//! Clock drift, offsets and jumps.
 //!
-//! Whatever runs on a clock is kept as ticks of that clock, and what a clock shows as how many ticks it is
-//! ahead of true time.
+//! Every countdown is stored in ticks of its owner's clock, and a clock reading as an offset from
+//! true time.
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
@@ -14,7 +14,6 @@ use super::run::{Done, Run, Who};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
 use super::time::{Passed, pass};
 
-/// Everybody who has a clock.
 fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
     for (service, it) in (0..).zip(&program.services) {
@@ -29,7 +28,7 @@ fn owners(program: &Program) -> Vec<ClockOwner> {
 }
 
 impl Run<'_> {
-    /// A tick of true time passes on every clock, as fast as that runs.
+    /// Advances every clock by one tick of true time, at its own rate.
     pub(super) fn tick_of_clocks(&mut self) {
         let clocks = &self.program().adversary.clocks;
         for owner in owners(self.program()) {
@@ -46,7 +45,7 @@ impl Run<'_> {
         }
     }
 
-    /// How many ticks of its clock a thread waits. One is the ordinary next tick, however clocks run.
+    /// The countdown for a wait. `wait 1` means the next tick, whatever the clock's rate.
     pub(super) fn pace(&self, thread: ThreadId, ticks: Ticks) -> Ticks {
         let clocks = &self.program().adversary.clocks;
         let clock = clocks.of(ClockOwner::Node(self.program().node_of(thread)));
@@ -54,7 +53,7 @@ impl Run<'_> {
         if ticks == 1 && !keeps_time { 0 } else { ticks }
     }
 
-    /// What the own clock shows, in ticks ahead of true time.
+    /// The offset of the executor's clock from true time.
     pub(super) fn own_clock(&self, who: Who) -> i32 {
         let owner = match who {
             Who::Server {
@@ -66,12 +65,12 @@ impl Run<'_> {
         clock.map_or(0, |clock| self.state.clocks.all[clock].ahead)
     }
 
-    /// How much a timer of so many ticks can have left at most: more if its clock is set back.
+    /// The upper bound of a timer, allowing for backward jumps.
     pub(super) fn longest(&self, most: Ticks) -> Ticks {
         most.saturating_add(self.program().adversary.clocks.set_back())
     }
 
-    /// Settles how clocks run: in any way that they can.
+    /// Chooses each clock's rate and initial offset.
     pub(super) fn set_clocks(&mut self) -> Done<()> {
         let clocks = &self.program().adversary.clocks;
         let mut all_ahead = Vec::new();
@@ -88,12 +87,11 @@ impl Run<'_> {
                 ahead: ahead.into(),
             });
         }
-        // Ways that do not go together do not exist.
+        // Discard incompatible combinations of offsets.
         self.is_beyond |= !clocks.go_together(&all_ahead);
         Ok(())
     }
 
-    /// A clock jumps, and everything that runs on it with it.
     pub(super) fn jump(&mut self, rule: u8, clock: u8) -> Done<()> {
         let clocks = &self.program().adversary.clocks;
         let it = &clocks.jumps[usize::from(rule)];
@@ -115,7 +113,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Time passes for all that runs on one clock.
+    /// Advances everything that runs on one clock.
     pub(super) fn pass_on(&mut self, of: ClockOwner, passed: Passed) {
         match of {
             ClockOwner::Server(service, server) => {
@@ -146,7 +144,7 @@ impl Run<'_> {
         self.see_expired(server, expired);
     }
 
-    /// Operations that wait at a server do so on its clock.
+    /// Blocked operations run on their server's clock.
     fn pass_for_waiting(&mut self, service: ServiceId, server: ServerId, passed: Passed) {
         let program = self.program();
         let threads = program.threads.iter().zip(&mut self.state.threads);
@@ -214,7 +212,7 @@ impl Run<'_> {
 
     fn pass_on_node(&mut self, node: u8, passed: Passed) {
         let program = self.program();
-        // Locks are promised by servers only.
+        // Only servers hold leases, so none expires here.
         let mut none = Vec::new();
         let variables = &program.nodes[usize::from(node)].state;
         for (variable, held) in variables
@@ -258,8 +256,7 @@ impl Run<'_> {
 }
 
 impl Message {
-    /// Time passes for an operation that waits, and for what a message carries to it: both run on the clock of
-    /// the server.
+    /// Advances a request's arguments or a blocked operation, on the server's clock.
     fn pass_at_server(&mut self, locals: &[Variable], passed: Passed) {
         if let DeliveryStage::Works(pending) = &mut self.way {
             pending.left = passed.off(pending.left);
@@ -274,7 +271,7 @@ impl Message {
         }
     }
 
-    /// Time passes for what an answer brings, on the clock of whom it is for.
+    /// Advances the values of a reply, on the caller's clock.
     fn pass_at_sender(&mut self, answers: &[Type], passed: Passed) {
         let (DeliveryStage::Answers {
             values: Some(values),

@@ -1,7 +1,7 @@
 //! The interpreter's concrete mode: no renaming, no dead-variable reset, real counters, ids and versions, instants
 //! of any age, and a pause possible between any two steps.
 //!
-//! Its state space is infinite. [`Checked`](super::Product) is the finite abstraction of the same interpreter.
+//! Its state space is infinite. [`Product`](super::Product) is the finite abstraction of the same interpreter.
 
 use std::sync::Arc;
 

@@ -1,20 +1,20 @@
-//! What stays the same during an execution.
+//! The [`Interpreter`] type: a program and the options that are constant during an execution.
 
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
 
-/// The fixed part of a world. What moves is in [`State`](super::State).
+/// The reference interpreter. All mutable data is in [`State`](super::State).
 #[derive(Clone, Debug)]
 pub struct Interpreter {
-    /// What is executed.
+    /// The program to execute.
     pub program: Arc<Program>,
-    /// Whether nothing is forgotten, not even what nothing can read any more. No verdict depends on it.
+    /// Disables the dead-variable reset. No verdict depends on it.
     pub keeps_everything: bool,
 }
 
 impl Interpreter {
-    /// The world of this program.
+    /// An interpreter for a program.
     #[must_use]
     pub fn new(program: &Arc<Program>) -> Interpreter {
         Interpreter {

@@ -1,8 +1,7 @@
 //! Crashes and restarts.
 //!
-//! Whoever begins anew has lost what is volatile, and nothing else: a server its `volatile state`, a node
-//! the memory of all its clients, apart from their `durable state`. What was promised runs on, whether a
-//! server remembers it or not.
+//! A server loses its `volatile state`. A node loses all memory of its clients except their
+//! `durable state`. A lease stays live for the monitors even if its server has forgotten it.
 
 use fencepost_language::program::{
     ClientId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
@@ -14,13 +13,13 @@ use super::state::{Reply, State, ThreadState, Value, initial, initials};
 use super::{ClearedBy, Observation};
 
 impl State {
-    /// Whether this runs. What never crashes always does.
+    /// Whether a machine is up.
     #[must_use]
     pub fn is_up(&self, machine: Machine) -> bool {
         !self.down.contains(&machine)
     }
 
-    /// The first rule by which this may crash once more, or restart at once.
+    /// The first matching crash rule with budget left.
     pub(super) fn crash_rule(
         &self,
         program: &Program,
@@ -36,7 +35,6 @@ impl State {
 }
 
 impl<'a> Run<'a> {
-    /// It is down from now on.
     pub(super) fn crash(&mut self, machine: Machine) {
         self.use_up(machine, true);
         self.see(Observation::Crashed(machine));
@@ -46,7 +44,7 @@ impl<'a> Run<'a> {
         down.insert(at, machine);
     }
 
-    /// It stops and begins anew at once. Its threads have lost this tick.
+    /// Crashes and recovers in one event. The machine's threads lose their step in this tick.
     pub(super) fn restart(&mut self, machine: Machine) -> Done<()> {
         self.use_up(machine, false);
         self.see(Observation::Restarted(machine));
@@ -54,7 +52,6 @@ impl<'a> Run<'a> {
         self.begin_anew(machine, true)
     }
 
-    /// It was down, and begins anew.
     pub(super) fn recover(&mut self, machine: Machine) -> Done<()> {
         self.state.down.retain(|other| *other != machine);
         self.see(Observation::Restarted(machine));
@@ -69,7 +66,7 @@ impl<'a> Run<'a> {
         self.faults += 1;
     }
 
-    /// What is volatile is gone.
+    /// Clears volatile state.
     fn die(&mut self, machine: Machine) {
         let program = self.program();
         match machine {
@@ -98,14 +95,13 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// The clients that live on a node.
     fn inhabitants(&self, node: u8) -> impl Iterator<Item = ClientId> + use<'a> {
         let program = self.program();
         let clients = (0..).take(program.clients.len());
         clients.filter(move |client: &ClientId| program.clients[usize::from(*client)].node == node)
     }
 
-    /// The server forgets whom it has promised what, if that is volatile.
+    /// Emits `Cleared` for each volatile lock field that is set.
     fn lose_promises(&mut self, service: ServiceId, server: ServerId) {
         let mut forgotten = Vec::new();
         let variables = &self.program().services[usize::from(service)].state;
@@ -163,7 +159,7 @@ impl<'a> Run<'a> {
         self.leave_undone(service, server);
     }
 
-    /// The process of a client ends: its memory, its beliefs, what it has read, what it was told.
+    /// Clears a client's variables, beliefs, reads and notifications, and stops its threads.
     fn lose_client(&mut self, client: ClientId) {
         let program = self.program();
         let it = &program.clients[usize::from(client)];
@@ -197,7 +193,7 @@ impl<'a> Run<'a> {
         self.see(Observation::Rests(client));
     }
 
-    /// It begins anew: `on restart` first, then everything as at the beginning.
+    /// Reinitialises a machine and runs `on restart`.
     fn begin_anew(&mut self, machine: Machine, acted: bool) -> Done<()> {
         let program = self.program();
         self.settle(&program.open_after_restart(machine))?;
@@ -249,15 +245,13 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Variables that do not survive are as at the beginning. Those that begin with any value do so when the
-/// machine is up again.
+/// Resets volatile variables. Nondeterministic initial values are chosen at recovery.
 fn lose(program: &Program, variables: &[Variable], held: &mut [Value]) {
     let volatile = variables.iter().zip(held).filter(|(it, _)| !it.survives);
     volatile.for_each(|(variable, held)| *held = initial(program, variable));
 }
 
-/// The locks that a variable has promised, and to whom. `offset` is that of the lock within the table that
-/// it stands in.
+/// Collects the granted locks in a value. `offset` is its index in the enclosing tables.
 fn promised(ty: &Type, held: &Value, offset: u8, found: &mut Vec<(LockId, ClientId)>) {
     match (ty, held) {
         (

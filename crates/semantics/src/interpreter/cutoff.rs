@@ -116,7 +116,7 @@ impl Cutoffs {
         self.0.fetch_or(bits, Ordering::Relaxed);
     }
 
-    /// The set as it is stored in [`Outcome::bounds`](fencepost_search::Outcome::bounds).
+    /// The set as it is stored in the search's `Outcome::bounds`.
     pub fn reasons(&self) -> Vec<String> {
         let met = Cutoff::ALL.into_iter().filter(|it| self.contains(*it));
         met.map(|it| it.reason().to_owned()).collect()

@@ -1,5 +1,7 @@
-//! What nothing can read any more before it is set again is forgotten at once, so that a round leaves no
-//! trace. Which that is the language has worked out for every rest (`language::liveness`).
+//! Dead-variable reset: a variable that cannot be read before its next write is reinitialised, so
+//! that states which differ only in dead values merge.
+//!
+//! [`fencepost_language::live_variables`] computes the dead set of each yield point.
 
 use fencepost_language::program::{ClientId, DeadVariables, Program, ThreadId};
 
@@ -7,7 +9,6 @@ use super::run::Run;
 use super::{Observation, State};
 
 impl Run<'_> {
-    /// A client forgets what no thread of it can read any more.
     pub(super) fn forget(&mut self, client: ClientId) {
         if self.keeps_everything {
             return;
@@ -57,7 +58,6 @@ impl Run<'_> {
     }
 }
 
-/// What is dead where a thread is.
 fn forgets(program: &Program, state: &State, id: ThreadId) -> DeadVariables {
     let thread = &state.threads[usize::from(id)];
     if !thread.running {

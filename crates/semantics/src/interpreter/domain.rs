@@ -1,8 +1,7 @@
-//! What a table or a binder ranges over.
+//! The size of the finite domains over which tables and binders range.
 
 use fencepost_language::program::{Domain, Program};
 
-/// How many members a domain has.
 pub(super) fn size(program: &Program, domain: &Domain) -> usize {
     match domain {
         Domain::Client => program.clients.len(),

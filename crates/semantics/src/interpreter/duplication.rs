@@ -1,8 +1,8 @@
-//! Requests that arrive twice.
+//! Duplicate delivery of requests.
 //!
-//! One that arrives may be still under way all the same, and arrive once more, later by as much as a message
-//! can travel. Only the first is answered. The second does the same again: where it writes, it is computed
-//! from what the first was, so that it replaces nothing that the first has not.
+//! A delivered request may leave a copy in flight for up to one more maximum delay. Only the
+//! original is answered. The copy inherits the original's read state after its execution, so
+//! repeating a write is not in itself a lost update.
 
 use fencepost_language::program::{Link, LossKind, ThreadId};
 
@@ -11,13 +11,13 @@ use super::run::{Done, Run};
 use super::state::{DeliveryStage, Value};
 
 impl Run<'_> {
-    /// Whether the adversary lets a request that arrives do so once more: one fault.
+    /// Chooses whether a request is duplicated, which costs one fault.
     pub(super) fn comes_again(&mut self, link: Link, operation: u8) -> Done<bool> {
         let only_once = self.loss(link.service, operation, 1, LossKind::Nothing)?;
         Ok(only_once == [false])
     }
 
-    /// A copy of a request gets under way, behind the first; what was sent later moves on.
+    /// Inserts a copy behind the original and renumbers later messages.
     pub(super) fn double(&mut self, at: usize, number: usize) -> Done<()> {
         self.check_room(at)?;
         let program = self.program();
@@ -37,7 +37,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// The first has done its work, and the copy still carries what it carried.
+    /// Restores the copy's arguments after the original has executed.
     pub(super) fn is_doubled(&mut self, at: usize, number: usize, carried: Vec<Value>) {
         let link = self.program().network.links[at];
         if let DeliveryStage::Asks { locals, .. } = &mut self.state.letters[at][number + 1].way {

@@ -1,4 +1,7 @@
-//! When what can happen.
+//! Enumeration and dispatch of the events that are enabled in a state.
+//!
+//! The order is deterministic and must match that of the compiled model, because a path is stored
+//! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
 
 use fencepost_language::program::{
     ClientId, Instruction, Link, PauseTarget, Program, ServerId, ServiceId, ThreadId,
@@ -15,8 +18,7 @@ use super::{Interpreter, Observation, Successor};
 use crate::cancel;
 
 impl State {
-    /// Whether a thread has a step to take in this tick and has not taken it. Such a thread holds up
-    /// time: the tick ends when there is none left.
+    /// Whether a thread must take a step before the tick can end.
     #[must_use]
     pub fn is_due(&self, program: &Program, id: ThreadId) -> bool {
         let client = program.threads[usize::from(id)].client;
@@ -26,7 +28,7 @@ impl State {
             && self.can_act(program, id)
     }
 
-    /// Whether a thread rests where it may stay as long as it likes.
+    /// Whether a thread is at an unbounded wait.
     fn is_free(&self, program: &Program, id: ThreadId) -> bool {
         matches!(
             self.line(program, id),
@@ -40,7 +42,6 @@ impl State {
         program.codes[usize::from(code)].lines.get(usize::from(pc))
     }
 
-    /// Whether a thread can take a step.
     fn can_act(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[usize::from(id)];
         if !thread.running || thread.acted || self.pause_of(program, id).is_some() {
@@ -68,8 +69,8 @@ impl State {
         }
     }
 
-    /// Whether a thread has nothing that it could do if it were not slow: it rests where it may stay, is
-    /// paused, or waits for something else than time.
+    /// Whether a thread is exempt from fairness: stopped, paused, at an unbounded wait, or blocked
+    /// on something other than time.
     pub fn has_nothing_to_do(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[usize::from(id)];
         if !thread.running || self.is_free(program, id) || self.pause_of(program, id).is_some() {
@@ -113,8 +114,7 @@ impl State {
         }
     }
 
-    /// Whether a condition of a thread is so. One that is a mistake of the model is: the step that
-    /// follows says so.
+    /// Evaluates a thread's condition. An error counts as true, so that the next step reports it.
     fn holds(
         &self,
         program: &Program,
@@ -131,7 +131,7 @@ impl State {
         evaluated(program, self, frame, condition)
     }
 
-    /// Whether an operation that waits can go on, and whether it has to.
+    /// `Some(is_urgent)` if the blocked operation at this position of a call can resume.
     fn can_proceed(&self, program: &Program, id: ThreadId, at: usize) -> Option<bool> {
         let thread = &self.threads[usize::from(id)];
         let Some(Instruction::Call(call)) = self.line(program, id) else {
@@ -144,7 +144,7 @@ impl State {
         self.can_go_on(program, call.service, call.operation, *server, id, pending)
     }
 
-    /// Whether an operation that waits at a server on behalf of a thread can go on, and whether it has to.
+    /// `Some(is_urgent)` if a blocked operation can resume.
     pub(super) fn can_go_on(
         &self,
         program: &Program,
@@ -178,7 +178,6 @@ impl State {
         }
     }
 
-    /// Whether a client's handler has a notice to take.
     fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
         let node = program.clients[usize::from(client)].node;
         let is_paused = self
@@ -189,7 +188,6 @@ impl State {
         !is_paused && box_.as_ref().is_some_and(|coming| coming.late.is_none())
     }
 
-    /// Whether nobody has taken a step in this tick.
     pub(super) fn nobody_has_acted(&self) -> bool {
         self.threads.iter().all(|thread| !thread.acted)
     }
@@ -208,13 +206,13 @@ fn evaluated(
 }
 
 impl Interpreter {
-    /// Everything that can happen in this state, always in the same order.
+    /// The enabled events, in a fixed order.
     ///
-    /// What is open at the beginning is settled before everything, and what servers do by themselves comes first
-    /// where it is due; then messages that have to arrive, and what can go wrong between two of them. Otherwise, client by client: pauses that end, the steps of its threads,
-    /// notices that it takes, operations of its calls that go on, messages that arrive, pauses that begin; then
-    /// notices that arrive late, acts of servers that may wait, declared faults, crashes and restarts, partitions, clocks
-    /// that jump; and the tick ends if nobody has a step left and nothing is due.
+    /// The first of these that applies excludes the others: initialisation; urgent internal
+    /// actions; urgent deliveries, with the faults that can occur between them. Otherwise the list
+    /// has, per client: resumptions, thread steps, handlers, blocked operations, deliveries and
+    /// pauses. Then follow delayed notifications and internal actions, declared faults, crashes,
+    /// partitions, clock jumps, and the tick if nothing is urgent.
     #[must_use]
     pub fn events(&self, state: &State, highest: &[u16]) -> Vec<Event> {
         self.guarded_events(state, highest, &Cutoffs::default()).0
@@ -269,11 +267,11 @@ impl Interpreter {
         (list.events, list.is_cut)
     }
 
-    /// Makes the event happen, and adds what was seen of it to `seen`. `highest` are the highest numbers
-    /// of the classes of counters, monitors included.
+    /// Executes an event and appends its observations to `seen`. `highest` holds the maximum of
+    /// each counter class, monitors included.
     ///
     /// # Errors
-    /// If the model does what is a mistake of the model.
+    /// On a run-time error in the model.
     pub fn apply(
         &self,
         state: &State,
@@ -313,7 +311,7 @@ impl Interpreter {
 }
 
 impl Event {
-    /// What was chosen freely in it.
+    /// The nondeterministic choices of the event.
     #[must_use]
     pub fn choices(&self) -> Option<&Choices> {
         match self {
@@ -406,7 +404,6 @@ impl Event {
 }
 
 impl Run<'_> {
-    /// Makes the event happen.
     pub(super) fn happen(&mut self, event: &Event) -> Done<()> {
         match event {
             Event::Resume(of) => self.resume(*of),
@@ -473,7 +470,7 @@ impl Run<'_> {
     }
 }
 
-/// The first rule by which this may be paused once more.
+/// The first matching pause rule with budget left.
 fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize> {
     let rules = program.adversary.pauses.iter().zip(&state.pauses_left);
     rules
@@ -496,8 +493,7 @@ impl List<'_> {
         &self.world.program
     }
 
-    /// An event with each of the ways in which free choices can turn out in it. Ways in which a number is
-    /// raised above its bound do not exist.
+    /// Adds an event once per combination of its choices, except those that exceed a bound.
     fn with_choices(&mut self, event: &Event) {
         let mut script = Some(Choices::new());
         while let Some(next) = script {
@@ -505,7 +501,7 @@ impl List<'_> {
             let mut state = self.state.clone();
             let mut seen = Vec::new();
             let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);
-            // A mistake of the model is an event like any other, until it happens.
+            // A failing event is listed like any other; applying it reports the error.
             let _ = run.happen(&event.clone().with(run.chooser.script.clone()));
             run.cutoff.into_iter().for_each(|it| self.cutoffs.note(it));
             if !run.is_beyond {
@@ -537,7 +533,7 @@ impl List<'_> {
         check(&mut run).unwrap_or(true)
     }
 
-    /// The acts that have to happen before anything else.
+    /// The urgent internal actions.
     fn due_acts(&self) -> Vec<Instance> {
         let all = self.instances(|program, service| acts(program, service).collect());
         all.into_iter()
@@ -590,8 +586,7 @@ impl List<'_> {
         }
     }
 
-    /// What of a client there are rules about: its node, if it is the first client of it, and its
-    /// threads.
+    /// A client's pause targets that have a rule. A node is listed with its first client.
     fn pausable(&self, client: ClientId) -> Vec<PauseTarget> {
         let program = self.program();
         let it = &program.clients[usize::from(client)];
@@ -671,7 +666,6 @@ impl List<'_> {
         }
     }
 
-    /// The messages of a client that can arrive.
     fn letters(&mut self, client: ClientId) {
         let program = self.program();
         let own = program.clients[usize::from(client)].threads.clone();
@@ -792,7 +786,7 @@ impl List<'_> {
         }
     }
 
-    /// Whether the tick can end: nobody has a step left, and nothing is due.
+    /// Whether nothing urgent is left in this tick.
     fn can_tick(&self) -> bool {
         let program = self.program();
         let threads = (0..).take(program.threads.len());

@@ -1,4 +1,4 @@
-//! Expressions, and the places of variables.
+//! Expression evaluation, and bounds-checked loads and stores of variables.
 
 use fencepost_language::program::{
     Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, Type,
@@ -10,7 +10,6 @@ use super::domain::size;
 use super::run::{Done, Frame, ModelError, Run, Who};
 use super::state::{Value, absent, from_value};
 
-/// The members of a domain, in order.
 pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
     let position = |at: usize| u8::try_from(at).unwrap_or(u8::MAX);
     (0..size(program, domain))
@@ -24,7 +23,6 @@ pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
         .collect()
 }
 
-/// The position of a value in its domain.
 fn position(domain: &Domain, value: &Value) -> Option<usize> {
     match (domain, value) {
         (Domain::Client, held) => holder(held).map(usize::from),
@@ -40,7 +38,6 @@ fn position(domain: &Domain, value: &Value) -> Option<usize> {
 }
 
 impl Run<'_> {
-    /// What an expression amounts to.
     pub(super) fn eval(&mut self, frame: &mut Frame, expr: &Expr) -> Done<Value> {
         Ok(match expr {
             Expr::Value(value) => from_value(self.program(), value, &untyped(value)),
@@ -131,12 +128,10 @@ impl Run<'_> {
         })
     }
 
-    /// Whether it is so.
     pub(super) fn is_so(&mut self, frame: &mut Frame, expr: &Expr) -> Done<bool> {
         Ok(self.eval(frame, expr)? == Value::YesNo(true))
     }
 
-    /// A number of ticks.
     pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Done<u16> {
         match self.eval(frame, expr)? {
             Value::Number(ticks) => u16::try_from(ticks).map_err(|_| {
@@ -147,7 +142,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether the first comes before the second. To order `none` is a mistake of the model.
+    /// Compares two values. Ordering `none` is a model error.
     fn less(&self, one: &Value, other: &Value) -> Done<bool> {
         match (one, other) {
             (Value::Number(one), Value::Number(other)) => Ok(one < other),
@@ -189,7 +184,7 @@ impl Run<'_> {
 
     fn fresh_id(&mut self, who: Who) -> Value {
         let pool = self.client_of(who).unwrap_or_else(|| self.pool_of_nobody());
-        // One that was made in this event may stand nowhere yet.
+        // An id created in this event may not be stored anywhere yet.
         let highest = self
             .highest_ids
             .get(usize::from(pool))
@@ -215,7 +210,6 @@ impl Run<'_> {
         }
     }
 
-    /// The members for which the condition is so.
     pub(super) fn those(
         &mut self,
         frame: &mut Frame,
@@ -252,7 +246,6 @@ impl Run<'_> {
         Ok(those[choice].clone())
     }
 
-    /// What is kept at a place.
     pub(super) fn load(&mut self, frame: &mut Frame, place: &Place) -> Done<Value> {
         let path = self.path(frame, place)?;
         let mut held = &self.base(frame, place.base)[..][0];
@@ -265,7 +258,7 @@ impl Run<'_> {
         Ok(held.clone())
     }
 
-    /// Keeps something at a place, if its type allows it.
+    /// Stores a value, checking it against the type of the place.
     pub(super) fn store(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Done<()> {
         let value = self.fitting(&place.ty, value)?;
         let path = self.path(frame, place)?;
@@ -280,7 +273,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// The value as the type keeps it. To leave a bound is a mistake of the model.
+    /// Coerces a value to a type. A value out of bounds is a model error.
     pub(super) fn fitting(&mut self, ty: &Type, value: Value) -> Done<Value> {
         match (ty, &value) {
             (Type::Number { low, high, .. }, Value::Number(number))
@@ -298,7 +291,7 @@ impl Run<'_> {
             ) => Err(self.error(format!(
                 "`none` is put where a number has to be, such as {low}"
             ))),
-            // A lock that is kept as a client is who holds it now, and no clock runs on it.
+            // Storing a lock as a client keeps the holder and drops the lease.
             (Type::Client, Value::Grant { to, .. }) => Ok(to.map_or(Value::None, Value::Client)),
             (Type::Instant { past, ahead }, Value::Instant(at)) => {
                 if *at > i32::from(*ahead) {
@@ -320,7 +313,7 @@ impl Run<'_> {
         }
     }
 
-    /// The way from a variable to a part of it.
+    /// Evaluates the indices and fields of a place.
     fn path(&mut self, frame: &mut Frame, place: &Place) -> Done<Vec<usize>> {
         let mut path = Vec::with_capacity(place.path.len());
         for step in &place.path {
@@ -359,7 +352,6 @@ impl Run<'_> {
         &variables[usize::from(at)..]
     }
 
-    /// The declaration of what stands there.
     pub(super) fn declared(&self, frame: &Frame, base: Base) -> Option<&Variable> {
         let program = self.program();
         let (variables, at) = match base {
@@ -407,7 +399,6 @@ impl Run<'_> {
         usize::from(self.program().clients[client].node)
     }
 
-    /// Which protected value is meant.
     pub(super) fn data(&mut self, frame: &mut Frame, place: &DataPlace) -> Done<DataId> {
         let index = match &place.index {
             None => 0,
@@ -435,7 +426,7 @@ fn server_of(who: Who) -> (usize, usize) {
     }
 }
 
-/// Who is promised a lock, as a client.
+/// The client that a value names: itself, or a lock's holder.
 pub(super) fn holder(held: &Value) -> Option<ClientId> {
     match held {
         Value::Grant { to, .. } => *to,
@@ -444,7 +435,7 @@ pub(super) fn holder(held: &Value) -> Option<ClientId> {
     }
 }
 
-/// Equality: a lock is who holds it, and `nobody` is `none`.
+/// Equality, where a lock equals its holder and `nobody` equals `none`.
 fn is_same(one: &Value, other: &Value) -> bool {
     let plain = |held: &Value| match held {
         Value::Grant {
@@ -467,7 +458,7 @@ fn left_of(held: &Value) -> Value {
     }
 }
 
-/// The type that a constant has by itself.
+/// The default type of a literal.
 fn untyped(value: &fencepost_language::program::Literal) -> Type {
     use fencepost_language::program::Literal;
     match value {
@@ -477,7 +468,6 @@ fn untyped(value: &fencepost_language::program::Literal) -> Type {
     }
 }
 
-/// The server that a number names.
 pub(super) fn server(held: &Value) -> Option<ServerId> {
     match held {
         Value::Server(server) => Some(*server),

@@ -1,70 +1,68 @@
-//! What can happen next.
+//! Events: the transition labels of the interpreter. A state and an event determine the successor.
 
 use fencepost_language::program::{Machine, PauseTarget, ServerId, ServiceId, ThreadId};
 use smallvec::SmallVec;
 
-/// The free choices that were made in one event, in the order in which they came up: each the position
-/// of what was chosen among what could be.
+/// The nondeterministic choices of one event, as indices in order of occurrence.
 pub type Choices = SmallVec<[u8; 4]>;
 
-/// One transition of the world.
+/// One transition of the interpreter.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Event {
     /// A pause ends. Happens at the start of a tick, before any step.
     Resume(PauseTarget),
     /// A thread takes its next step.
     Act {
-        /// Which.
+        /// The thread.
         thread: ThreadId,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A pause begins: in place of a step.
+    /// A pause begins, in place of a step.
     Pause(PauseTarget),
-    /// An operation that waits at a server goes on.
+    /// A blocked operation resumes.
     Proceed {
-        /// Whose call it is.
+        /// The caller.
         thread: ThreadId,
-        /// At which server.
+        /// The server.
         server: ServerId,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// The next thing happens to a message: the request arrives, the operation that it asked for goes on,
-    /// or the answer arrives.
+    /// A message advances: the request arrives, its operation resumes, or the reply arrives.
     Deliver {
-        /// Which, as if it were a thread.
+        /// The message's pseudo-thread id.
         letter: ThreadId,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A client's handler takes a notice.
+    /// A client's handler takes a notification.
     Handle {
         /// The client.
         client: u8,
-        /// Which of its handlers, by its position in its kind.
+        /// The handler's index in the client kind.
         handler: u8,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A notice that may be late arrives.
+    /// A delayed notification arrives.
     Arrive {
         /// The client.
         client: u8,
-        /// The notice.
+        /// The notification.
         notice: u8,
     },
-    /// A server acts by itself.
+    /// A server executes an internal action.
     Serve {
         /// Its service.
         service: ServiceId,
-        /// The server; 0 for an act of the whole service.
+        /// The server; 0 for a service-wide action.
         server: ServerId,
-        /// Which of its acts.
+        /// The action's index.
         act: u8,
-        /// What the binders stand for, each the position in its domain.
+        /// The value of each binder, as an index into its domain.
         bound: Choices,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
     /// A declared fault happens.
@@ -73,39 +71,39 @@ pub enum Event {
         service: ServiceId,
         /// The server; 0 for a fault of the whole service.
         server: ServerId,
-        /// Which of its faults.
+        /// The fault's index.
         fault: u8,
-        /// What the binders stand for.
+        /// The value of each binder, as an index into its domain.
         bound: Choices,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A server or a node begins anew after a crash. Happens at the start of a tick, before any step.
+    /// A crashed machine recovers. Happens at the start of a tick, before any step.
     Recover {
-        /// Which.
+        /// The machine.
         machine: Machine,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A server or a node stops and begins anew at once.
+    /// A machine crashes and recovers at once.
     Restart {
-        /// Which.
+        /// The machine.
         machine: Machine,
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
     /// A server or a node crashes, and is down.
     Crash(Machine),
-    /// The network falls into two sides: who is on which is chosen freely.
+    /// A partition begins; the choice selects its sides.
     Part {
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// The two sides reach one another again. Happens at the start of a tick, before any step.
+    /// The partition heals. Happens at the start of a tick, before any step.
     Heal,
-    /// Before anything else: what variables begin with, how clocks run and how far they are off.
+    /// The first event: chooses initial values, clock rates and clock offsets.
     Begin {
-        /// What was chosen freely in it.
+        /// Its nondeterministic choices.
         choices: Choices,
     },
     /// A clock jumps.

@@ -1,4 +1,5 @@
-//! What is settled before anything else happens: what variables begin with, and how clocks run.
+//! The initial state, and the `Begin` event that chooses nondeterministic initial values and clock
+//! rates.
 
 use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::Type;
@@ -8,21 +9,21 @@ use super::state::{State, Value, from_value};
 use super::{Choices, Interpreter};
 
 impl Interpreter {
-    /// The state before anything has happened.
+    /// The initial state.
     #[must_use]
     pub fn initial(&self) -> State {
         let mut state = State::initial(&self.program);
         let mut seen = Vec::new();
         let mut run = Run::new(self, &mut state, &mut seen, Choices::new(), &[]);
-        // What servers do by themselves can be due from the beginning. A condition that cannot be worked out is a
-        // mistake at the first step, which looks at it too.
+        // Internal actions can be enabled initially. An error in a guard is reported by the first
+        // step, which evaluates it again.
         let _ = run.count_down();
         state
     }
 }
 
 impl Run<'_> {
-    /// Settles what is open at the beginning, in any way that it can be.
+    /// Makes all initial choices.
     pub(super) fn settle_all(&mut self) -> Done<()> {
         let program = self.program();
         self.settle(&program.open_variables(&program.homes()))?;
@@ -31,7 +32,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Variables begin with any of their values.
+    /// Chooses the initial values of these variables.
     pub(super) fn settle(&mut self, variables: &[(VariableOwner, usize)]) -> Done<()> {
         let program = self.program();
         for (home, at) in variables {

@@ -1,27 +1,25 @@
-//! What servers can do by themselves, one by one: each act and each fault, at each server, for everything
-//! that its binders can stand for.
+//! Enumerates the instances of internal actions and declared faults: one per server and binder
+//! valuation.
 
 use fencepost_language::program::{Domain, Program, ServerId, ServiceId};
 
 use super::Choices;
 use super::domain::size;
 
-/// An act or a fault with its server and what its binders stand for.
+/// An internal action or fault with its server and binder values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Instance {
     pub(super) service: ServiceId,
     pub(super) server: ServerId,
-    /// Which act or fault of the service.
+    /// Its index in the service.
     pub(super) number: u8,
     pub(super) bound: Choices,
 }
 
-/// How many countdowns a service needs: one for each instance of its acts.
 pub(super) fn countdowns(program: &Program, service: ServiceId) -> usize {
     acts(program, service).count()
 }
 
-/// Every instance of the acts of a service, in order.
 pub(super) fn acts(program: &Program, service: ServiceId) -> impl Iterator<Item = Instance> + '_ {
     let it = &program.services[usize::from(service)];
     (0..).zip(&it.acts).flat_map(move |(number, act)| {
@@ -30,7 +28,6 @@ pub(super) fn acts(program: &Program, service: ServiceId) -> impl Iterator<Item 
     })
 }
 
-/// Every instance of the declared faults of a service, in order.
 pub(super) fn faults(program: &Program, service: ServiceId) -> impl Iterator<Item = Instance> + '_ {
     let it = &program.services[usize::from(service)];
     (0..).zip(&it.faults).flat_map(move |(number, fault)| {

@@ -1,4 +1,4 @@
-//! What servers do by themselves, and declared faults.
+//! Guards, execution and deadlines of internal server actions (`when`) and declared faults.
 
 use fencepost_language::program::{Domain, Expr, Machine};
 
@@ -31,7 +31,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether the server is up; for an act or a fault of the whole service, whether any is.
+    /// Whether the server is up; for a service-wide instance, whether any is.
     fn is_up(&self, instance: &Instance, of_each_server: bool) -> bool {
         let is_up = |server| self.state.is_up(Machine::Server(instance.service, server));
         let servers = self.program().services[usize::from(instance.service)].servers;
@@ -41,7 +41,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether the condition of an act is so. A server that is down does nothing.
+    /// Whether an internal action is enabled.
     pub(super) fn can_serve(&mut self, instance: &Instance) -> Done<bool> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
@@ -52,7 +52,7 @@ impl Run<'_> {
         self.is_so(&mut frame, &act.condition)
     }
 
-    /// Whether the condition of a fault is so. Nothing happens to a server that is down.
+    /// Whether a declared fault is enabled.
     pub(super) fn can_fault(&mut self, instance: &Instance) -> Done<bool> {
         let service = &self.program().services[usize::from(instance.service)];
         let fault = &service.faults[usize::from(instance.number)];
@@ -64,7 +64,6 @@ impl Run<'_> {
         condition.map_or(Ok(true), |condition| self.is_so(&mut frame, condition))
     }
 
-    /// A server acts by itself.
     pub(super) fn serve_by_itself(&mut self, instance: &Instance) -> Done<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
@@ -77,7 +76,6 @@ impl Run<'_> {
         self.go_on(&mut frame, None, 0, false).map(|_| ())
     }
 
-    /// A declared fault happens.
     pub(super) fn fault(&mut self, instance: &Instance) -> Done<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let fault = &service.faults[usize::from(instance.number)];
@@ -94,7 +92,7 @@ impl Run<'_> {
         self.go_on(&mut frame, None, 0, false).map(|_| ())
     }
 
-    /// Countdowns of acts that may be late run while their conditions are so.
+    /// Starts the deadline of each newly enabled action, and clears those of disabled ones.
     pub(super) fn count_down(&mut self) -> Done<()> {
         for service in 0..self.state.services.len() {
             let id = u8::try_from(service).unwrap_or(u8::MAX);

@@ -1,10 +1,11 @@
-//! Messages that travel.
+//! In-flight messages of services with a `delay`.
 //!
-//! A call of a service with a delay is a letter to each server that it asks. The request travels, the
-//! operation is executed when it arrives, and may wait there; then the answer travels. The thread goes on
-//! when it has heard enough, or its time is over. What nobody waits for any more goes its way all the same.
+//! A call sends one request per target server. The operation executes on delivery and may block;
+//! then the reply travels back. The caller resumes when enough replies have arrived or it times
+//! out. A request stays in flight after its caller has stopped waiting.
 //!
-//! To an onlooker a letter is a thread of the client that has sent it (see [`fencepost_language::network`]).
+//! Observations identify a message as a pseudo-thread of its client (see
+//! [`fencepost_language::network`]). Each link keeps its messages in sending order, without gaps.
 
 use fencepost_language::program::{
     Call, Instruction, Link, LossKind, Machine, Program, ReplyMode, Sender, ServerId, ThreadId,
@@ -17,7 +18,7 @@ use super::run::{Done, Frame, ModelError, Run, Who};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value};
 
 impl DeliveryStage {
-    /// What a letter carries.
+    /// The payload.
     pub(super) fn held(&self) -> Option<&Vec<Value>> {
         match self {
             DeliveryStage::Asks { locals, .. }
@@ -29,7 +30,6 @@ impl DeliveryStage {
         }
     }
 
-    /// Likewise, to change it.
     pub(super) fn held_mut(&mut self) -> Option<&mut Vec<Value>> {
         match self {
             DeliveryStage::Asks { locals, .. }
@@ -41,7 +41,7 @@ impl DeliveryStage {
         }
     }
 
-    /// A tick ends: what travels does so in true time.
+    /// Counts down the delay, in true time.
     pub(super) fn tick(&mut self) {
         if let DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } = self {
             *left = left.saturating_sub(1);
@@ -50,7 +50,7 @@ impl DeliveryStage {
 }
 
 impl Message {
-    /// For how many more ticks at most something travels.
+    /// The maximum remaining delay, if the message is in flight.
     fn travels(&self) -> Option<Ticks> {
         match self.way {
             DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } => Some(left),
@@ -62,14 +62,14 @@ impl Message {
         matches!(self.way, DeliveryStage::Asks { .. })
     }
 
-    /// Whether its sender waits, and has not heard.
+    /// Whether the caller still waits for the reply.
     fn is_open(&self) -> bool {
         self.is_awaited && !matches!(self.way, DeliveryStage::Answered(_))
     }
 }
 
 impl State {
-    /// The letters to the servers of a call, for whose answers the thread waits.
+    /// The messages of a call whose replies the thread awaits.
     fn awaited<'a>(
         &'a self,
         program: &'a Program,
@@ -82,13 +82,11 @@ impl State {
             .filter(|letter| letter.is_awaited)
     }
 
-    /// Whether a thread waits for answers that travel.
     pub(super) fn is_under_way(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
         self.awaited(program, thread, call).next().is_some()
     }
 
-    /// Whether the answers that are there are enough, or can no longer be enough. Who counts answers, or
-    /// wants each of them, waits for all.
+    /// Whether the quorum is reached or unreachable. `Count` and `Each` wait for all replies.
     pub(super) fn has_heard(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
         let awaited = || self.awaited(program, thread, call);
         let positive =
@@ -104,7 +102,7 @@ impl State {
         }
     }
 
-    /// Whether a thread rests at a call to which enough positive answers have arrived.
+    /// Whether a thread is at a call that has enough positive replies.
     pub fn has_positive_answer(&self, program: &Program, thread: ThreadId) -> bool {
         let state = &self.threads[usize::from(thread)];
         let Some(Instruction::Call(call)) =
@@ -123,7 +121,7 @@ impl State {
         replies.count() + letters.count() >= usize::from(call.enough)
     }
 
-    /// Whether something has to arrive before anybody acts in this tick.
+    /// Whether a delivery must precede all steps of this tick.
     pub(super) fn has_to_arrive(&self, program: &Program) -> bool {
         let mut links = program.network.links.iter().zip(&self.letters);
         links.any(|(link, letters)| {
@@ -135,7 +133,7 @@ impl State {
         })
     }
 
-    /// Whether a letter can arrive, or its operation go on, in this tick, and whether it has to.
+    /// `Some(is_urgent)` if a message can advance now.
     pub(super) fn can_deliver(&self, program: &Program, letter: ThreadId) -> Option<bool> {
         let at = program.network.link_of(letter)?;
         let link = &program.network.links[at];
@@ -163,12 +161,11 @@ impl State {
     }
 }
 
-/// Whether a link is between this thread and a server of the call.
 fn is_of(link: &Link, thread: ThreadId, call: &Call) -> bool {
     (link.from, link.service) == (Sender::of(thread), call.service)
 }
 
-/// Whether no request is under way before this one on the same connection. A copy has a way of its own.
+/// Whether a request is first in its connection's FIFO order. Duplicates are unordered.
 fn is_next(letters: &[Message], number: usize) -> bool {
     let earlier = letters[..number].iter().rev();
     let mut same = earlier
@@ -178,12 +175,12 @@ fn is_next(letters: &[Message], number: usize) -> bool {
 }
 
 impl Run<'_> {
-    /// Whether messages to the service of a call travel.
+    /// Whether the called service has a `delay`.
     pub(super) fn is_far(&self, call: &Call) -> bool {
         self.program().network.delay(call.service).is_some()
     }
 
-    /// A thread, or a handler on its behalf, sends something and waits for nothing.
+    /// Executes a client's `send`.
     pub(super) fn send_from(
         &mut self,
         thread: ThreadId,
@@ -199,7 +196,6 @@ impl Run<'_> {
             .map(|_| ())
     }
 
-    /// Sends a letter to each of these servers.
     pub(super) fn post(
         &mut self,
         who: Who,
@@ -252,8 +248,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// There has to be room for one more message on a link. Where the model says how much there is, executions
-    /// that need more are left out.
+    /// Checks a link's capacity. Exceeding an explicit `under-way` bound is a cutoff; exceeding the
+    /// computed one is an error.
     pub(super) fn check_room(&mut self, at: usize) -> Done<()> {
         let program = self.program();
         let (link, number) = (program.network.links[at], self.state.letters[at].len());
@@ -282,14 +278,14 @@ impl Run<'_> {
         })
     }
 
-    /// The variables of an operation as they are when it begins.
+    /// The initial locals of an operation, arguments included.
     fn carried(&mut self, call: &Call, args: &[Value]) -> Done<Vec<Value>> {
         let service = &self.program().services[usize::from(call.service)];
         let code = service.operations[usize::from(call.operation)].code;
         self.begun(code, args)
     }
 
-    /// The next thing happens to a letter: the request arrives, the operation goes on, the answer arrives.
+    /// Advances a message by one stage.
     pub(super) fn deliver(&mut self, id: ThreadId) -> Done<()> {
         let program = self.program();
         let Some(at) = program.network.link_of(id) else {
@@ -378,7 +374,7 @@ impl Run<'_> {
         Ok(is_lost)
     }
 
-    /// The operation that a letter has asked for has come so far.
+    /// Updates a message with the outcome of its operation.
     fn worked(&mut self, at: usize, number: usize, outcome: Outcome) -> Done<()> {
         let program = self.program();
         let delay = program.network.delay(program.network.links[at].service);
@@ -403,7 +399,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// A letter is no more; those behind it move up.
+    /// Removes a message and renumbers later ones.
     pub(super) fn remove(&mut self, at: usize, number: usize) {
         let first = self.program().network.links[at].first;
         self.state.letters[at].remove(number);
@@ -417,8 +413,8 @@ impl Run<'_> {
         }
     }
 
-    /// A thread goes on with the answers that are there. The others will be dropped when they arrive. If it
-    /// has given up waiting, it has ended its connections to those who have not answered.
+    /// Takes the replies that have arrived; later ones are discarded. A timeout closes the
+    /// connections with outstanding requests.
     pub(super) fn hear(&mut self, thread: ThreadId, call: &Call) -> Vec<(ServerId, Outcome)> {
         let program = self.program();
         let gives_up = !self.state.has_heard(program, thread, call);
@@ -433,7 +429,7 @@ impl Run<'_> {
         outcomes
     }
 
-    /// What has become of the letter on a link for whose answer a thread waits, and waits no more.
+    /// Stops awaiting the message on a link, and returns its outcome.
     fn hear_of(&mut self, at: usize, thread: ThreadId, gives_up: bool) -> Option<Outcome> {
         let letters = &mut self.state.letters[at];
         let number = letters.iter().position(|letter| letter.is_awaited)?;
@@ -459,7 +455,7 @@ impl Run<'_> {
         Some(outcome)
     }
 
-    /// A thread that is stopped waits for nothing.
+    /// Abandons the calls of a stopped thread.
     pub(super) fn give_up_all(&mut self, thread: ThreadId) {
         for at in 0..self.state.letters.len() {
             if self.program().network.links[at].from == Sender::of(thread) {

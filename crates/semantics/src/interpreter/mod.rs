@@ -1,19 +1,11 @@
-//! The world: what a program means.
+//! The reference interpreter: the operational semantics of the language, on structured states.
 //!
-//! A [`Interpreter`] holds what stays the same during an execution, a [`State`] what changes.
-//! [`Interpreter::events`] says what can happen next, [`Interpreter::apply`] makes it happen and reports what an
-//! onlooker would have seen, as [`Observation`]s. It is the naive meaning of the language, on whole
-//! states, and the reference that everything faster is held against. Everything here is pure and
-//! deterministic: no I/O, no clock, no randomness, and no knowledge of properties or of how the space is
-//! searched.
+//! [`Interpreter::events`] lists the enabled events of a [`State`]. [`Interpreter::apply`] executes
+//! one and emits [`Observation`]s. Both are pure and deterministic, and independent of properties
+//! and search. The compiled engines are tested against them. [`Product`] adds the monitors and the
+//! normalisation that makes the state space finite.
 //!
-//! Reading order: `state` (what there is), `event` (what can happen), `events` (when it can), `step` (a
-//! thread's step, line by line), `operation` and `call` (what servers do, and what answers amount to),
-//! `letter` and `relay` (messages that travel), `express` (expressions), `change` (what lines change), `act`
-//! (what servers do by themselves), `endless` (stopped time), `time` (ticks and pauses), `beginning` (what is settled
-//! first), `clockwork` (clocks that differ from true time), `crash` (who begins anew), `partition` (who
-//! reaches whom), `forget` (what nothing can read any more), `rename` (why a world whose clients loop for
-//! ever has finitely many states), `checked` (the world together with its monitors).
+//! Start reading at `state`, `event`, `enabled` and `step`.
 
 mod call;
 mod clock_state;
@@ -63,15 +55,15 @@ pub use zeno::{StoppedTime, is_progress, may_stop_time};
 
 use fencepost_language::program::ClassId;
 
-/// What an event leads to.
+/// The result of an event.
 #[derive(Clone, Debug)]
 pub struct Successor {
     /// The state after it.
     pub state: State,
-    /// How many faults it costs.
+    /// Its cost in faults.
     pub faults: u32,
-    /// A class of counters of which one was raised that was behind another: its numbers cannot be
-    /// renamed to ranks.
+    /// A counter class in which a counter below the maximum was raised, which makes rank
+    /// normalisation unsound for it.
     pub lagged: Option<ClassId>,
     /// What was executed.
     pub taken: ExecutedCode,

@@ -1,12 +1,12 @@
-//! Counters and ids by rank: why clients that loop for ever need finitely many states.
+//! Normalisation of counters, ids, instants and snapshots, which keeps the state space finite.
 //!
-//! Counters are only ever compared, and a new number is higher than all of its class that exist. So
-//! nothing that can happen later changes if the numbers that exist are renamed to 1, 2, 3, … in their
-//! order; 0 stays below all. Ids are only equal or not, and are renamed pool by pool in the order in which
-//! they were made. A snapshot is only compared with what is current.
+//! Counters are only compared, and a raised one exceeds all of its class, so replacing the live
+//! values by their ranks 1, 2, 3, … preserves behaviour; 0 stays lowest. Ids are only tested for
+//! equality, and are renumbered per pool in order of creation. A snapshot records only whether it
+//! is current.
 //!
-//! Where a counter is raised that is behind another one of its class, a new number can equal an old one,
-//! and the renaming would change what can happen. That is noticed when it happens.
+//! Raising a counter that lags behind its class breaks this argument. That is detected at run time
+//! and reported in [`Successor::lagged`](super::Successor::lagged).
 
 use fencepost_language::program::{ClassId, DataId, Program, Type, Variable};
 
@@ -15,7 +15,7 @@ use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
 use crate::next_state::{IDS_PER_POOL, SlotType};
 
 impl State {
-    /// Shows everything that is held, with its type.
+    /// Visits every scalar value with its type.
     fn for_each(&mut self, program: &Program, visit: &mut impl FnMut(&Type, &mut Value)) {
         fn all(
             variables: &[Variable],
@@ -95,7 +95,6 @@ impl State {
         }
     }
 
-    /// The highest number of each class.
     pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
         let mut highest = vec![0; program.classes.len()];
         self.clone().for_each(program, &mut |ty, held| {
@@ -107,8 +106,8 @@ impl State {
         highest
     }
 
-    /// Renames counters and ids in this state and in what monitors remember of it, whose numbers mean
-    /// this.
+    /// Normalises the counters and ids of this state and of the monitor `memory`, whose slot types
+    /// are `meanings`.
     pub fn rename(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
         for (class, it) in (0..).zip(&program.classes) {
             if it.ranks {
@@ -150,8 +149,7 @@ impl State {
         }
     }
 
-    /// Forgets what is remembered only while its number stands somewhere, as the renaming would, and renames
-    /// nothing: for people, who want to see real numbers.
+    /// Clears dead weak references as normalisation would, but keeps the real numbers for traces.
     pub(super) fn forget_unknown(
         &mut self,
         program: &Program,
@@ -186,7 +184,7 @@ impl State {
         }
     }
 
-    /// The numbers of a class that stand somewhere, in their order; 0 is none.
+    /// The live non-zero values of a class, sorted.
     fn numbers(
         &mut self,
         program: &Program,
@@ -206,7 +204,7 @@ impl State {
             .iter()
             .zip(meanings)
             .filter_map(|(slot, meaning)| match meaning {
-                // The first that was raised is 1 here, and `offset` there.
+                // Counter value 1 is stored as `offset`.
                 SlotType::Rank(of, offset) if *of == class => {
                     slot.checked_sub(*offset).map(|number| number + 1)
                 }
@@ -242,7 +240,7 @@ impl State {
 
     fn rename_ids(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
         let ids = self.ids(memory, meanings);
-        // The position of an id among those of its pool, from 1; 0 if it stands nowhere.
+        // The rank of an id in its pool, from 1; 0 if it is dead.
         let rename = |pool: u16, number: u16| -> u16 {
             let Ok(place) = ids.binary_search(&(pool, number)) else {
                 return 0;
@@ -275,7 +273,7 @@ impl State {
     }
 }
 
-/// Everything that a thing is made of, and itself.
+/// Visits the scalars within a value.
 fn parts(ty: &Type, held: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
     match (ty, &mut *held) {
         (Type::Table(_, of), Value::Table(all)) => {
@@ -287,7 +285,7 @@ fn parts(ty: &Type, held: &mut Value, visit: &mut impl FnMut(&Type, &mut Value))
         }
         (Type::Queue(of, _) | Type::Set(of, _), Value::List(all)) => {
             all.iter_mut().for_each(|part| parts(of, part, visit));
-            // A set is sorted by what its members are called.
+            // The visit may have changed the order of a set's members.
             if matches!(ty, Type::Set(..)) {
                 all.sort_unstable();
             }
@@ -297,7 +295,6 @@ fn parts(ty: &Type, held: &mut Value, visit: &mut impl FnMut(&Type, &mut Value))
 }
 
 impl State {
-    /// The highest id of each pool that has any.
     pub(super) fn highest_ids(&self) -> Vec<u16> {
         let mut highest = Vec::new();
         self.look_at_all(&mut |held| {
@@ -330,7 +327,7 @@ impl State {
         });
     }
 
-    /// Looks at everything that is held, whatever its type.
+    /// Visits every scalar value.
     fn look_at_all(&self, look: &mut impl FnMut(&Value)) {
         fn deep(held: &Value, look: &mut impl FnMut(&Value)) {
             match held {
@@ -380,7 +377,7 @@ pub(super) fn outdate_in(held: &mut Value, data: DataId) {
     }
 }
 
-/// Every kept snapshot and version of a value is an old one now.
+/// Marks every stored snapshot and version of a value as outdated.
 pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
     let services = state
         .services

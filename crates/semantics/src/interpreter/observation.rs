@@ -1,4 +1,4 @@
-//! What an onlooker sees: the only thing that properties and drawings know of an execution.
+//! Observations: the visible actions of an execution, from which monitors and traces are computed.
 
 use fencepost_language::clocks::Rate;
 use fencepost_language::program::{
@@ -6,7 +6,7 @@ use fencepost_language::program::{
 };
 use smallvec::SmallVec;
 
-/// A value that is shown to people: what a call carried or an answer brought.
+/// An argument, result or job in an observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ObservedValue {
     /// `none`, `nobody`.
@@ -29,23 +29,23 @@ pub enum ObservedValue {
     Timer(Ticks),
     /// A snapshot or a version: whether it is the current one.
     Snapshot(bool),
-    /// Something of several parts.
+    /// A compound value.
     Whole,
 }
 
-/// Values that are shown.
+/// A list of observed values.
 pub type Values = SmallVec<[ObservedValue; 2]>;
 
-/// Something that was seen to happen. The order of observations is the order of events.
+/// A visible action. An event emits them in execution order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Observation {
     /// A client opened an attempt to get the lock, or asks again in one that is open.
     Wanted(ClientId, LockId),
-    /// The client wants no lock any more: it rests at `wait any`, or has stopped.
+    /// The client's attempts end: it is at `wait any`, or has stopped.
     Rests(ClientId),
     /// An operation was called at one server.
     Called {
-        /// The thread, on whose behalf it was called.
+        /// The calling thread.
         thread: ThreadId,
         /// The service.
         service: ServiceId,
@@ -53,52 +53,52 @@ pub enum Observation {
         operation: u8,
         /// The server.
         server: ServerId,
-        /// What it carried.
+        /// The arguments.
         args: Values,
         /// The answer that the server gave.
         answer: Response,
-        /// What the answer brought.
+        /// The returned values.
         values: Values,
         /// Whether the caller waits for nothing (`send`).
         sent: bool,
     },
-    /// A server promised the lock for `lease` ticks of true time from now, or until it is given back.
+    /// A server granted the lock for `lease` ticks of true time, or until its release.
     Granted {
         /// The lock.
         lock: LockId,
         /// The server.
         server: ServerId,
-        /// To whom.
+        /// The holder.
         client: ClientId,
-        /// For how long it is promised.
+        /// The promised duration.
         lease: Option<Ticks>,
-        /// On behalf of which thread; none if the server did it by itself.
+        /// The calling thread; `None` for an internal action or fault.
         thread: Option<ThreadId>,
     },
-    /// A server joined a promise that runs.
+    /// A server replicated a live lease of another server.
     Joined {
         /// The lock.
         lock: LockId,
         /// The server.
         server: ServerId,
-        /// Whose promise it is.
+        /// The holder.
         client: ClientId,
     },
-    /// A server has nobody in this lock's field any more, because of something other than its time.
+    /// A lock field was cleared, other than by expiry.
     Cleared {
         /// The lock.
         lock: LockId,
         /// The server.
         server: ServerId,
-        /// Who stood in the field.
+        /// The previous holder.
         client: ClientId,
-        /// Because of whom.
+        /// The cause.
         by: ClearedBy,
-        /// On behalf of which thread, if it was a call.
+        /// The calling thread, if any.
         thread: Option<ThreadId>,
     },
-    /// An operation that clears the field was called by this client where the field was free already, as
-    /// after a restart: it gives its promise back all the same.
+    /// A client released a lock whose field was already free, as after a restart. This still ends
+    /// its lease.
     GivenBack {
         /// The lock.
         lock: LockId,
@@ -106,19 +106,19 @@ pub enum Observation {
         server: ServerId,
         /// The client.
         client: ClientId,
-        /// On behalf of which thread.
+        /// The calling thread or message.
         thread: ThreadId,
     },
-    /// The time of a grant field was over by its server's clock.
+    /// A lock field expired on its server's clock.
     Expired {
         /// The lock.
         lock: LockId,
         /// The server.
         server: ServerId,
-        /// Who stood in the field.
+        /// The previous holder.
         client: ClientId,
     },
-    /// A client acts as holder from now on, and will show this token.
+    /// A client executed `hold`.
     Held {
         /// The client.
         client: ClientId,
@@ -126,10 +126,10 @@ pub enum Observation {
         lock: LockId,
         /// The token.
         token: Option<u16>,
-        /// Whether it believes now; not if that depends on a timer that is over already.
+        /// Whether the belief starts now; false if its timer has already expired.
         now: bool,
     },
-    /// A client's belief that it holds the lock began again or ended, with the timer that it depends on.
+    /// A belief resumed or ended with its timer.
     Believes {
         /// The client.
         client: ClientId,
@@ -138,57 +138,57 @@ pub enum Observation {
         /// Whether it believes now.
         now: bool,
     },
-    /// A client acts as holder no more.
+    /// A client stopped acting as holder.
     Dropped(ClientId, LockId),
-    /// A client can do nothing more under its grant: no call that could write or give it back.
+    /// A client can no longer write or release under its current grant.
     Idle(ClientId, LockId),
-    /// A thread's read was answered: it has the current value.
+    /// An operation read the current value for a thread.
     Read(ThreadId, DataId),
-    /// An operation that could read ended without.
+    /// An operation that can read ended without reading.
     ReadRefused(ThreadId, DataId),
     /// A write was accepted.
     Wrote {
-        /// On behalf of which thread.
+        /// The calling thread or message.
         thread: ThreadId,
         /// The protected value.
         data: DataId,
         /// What it was computed from.
         from: Provenance,
     },
-    /// An operation that could write ended without.
+    /// An operation that can write ended without writing.
     WriteRefused(ThreadId, DataId),
-    /// A thread can use its last read no more.
+    /// A thread's last read became dead.
     Forgot(ThreadId, DataId),
-    /// A thread showed a snapshot to the world.
+    /// A thread served a snapshot.
     Served(ThreadId, DataId, Provenance),
-    /// An act outside.
+    /// An external effect.
     Effect {
-        /// By which thread.
+        /// The thread.
         thread: ThreadId,
-        /// Which.
+        /// The effect's index.
         effect: u8,
         /// For which job.
         job: ObservedValue,
     },
-    /// A node or a thread stopped between two steps.
+    /// A node or thread was paused.
     Paused(PauseTarget),
-    /// It went on.
+    /// It resumed.
     Resumed(PauseTarget),
     /// A server or a node crashed, and is down.
     Crashed(Machine),
-    /// A server or a node begins anew: after a crash, or at once.
+    /// A server or node restarted.
     Restarted(Machine),
-    /// A partition began, and this is on the side that is cut off.
+    /// A partition cut this machine off.
     CutOff(Machine),
-    /// The partition is over, and this reaches the others again.
+    /// The partition that cut this machine off healed.
     Rejoined(Machine),
-    /// A server acted by itself.
+    /// A server executed an internal action.
     Acted {
         /// The service.
         service: ServiceId,
         /// The server.
         server: ServerId,
-        /// Which act.
+        /// The action's index.
         act: u8,
     },
     /// A declared fault happened.
@@ -197,63 +197,61 @@ pub enum Observation {
         service: ServiceId,
         /// The server.
         server: ServerId,
-        /// Which fault.
+        /// The fault's index.
         fault: u8,
     },
     /// A request did not arrive, or its answer was lost.
     Lost {
-        /// Whose.
+        /// The calling thread or message.
         thread: ThreadId,
         /// The server.
         server: ServerId,
         /// Whether it was the answer.
         answer: bool,
     },
-    /// A message was sent: from now on it is a thread of the same client, which knows what its sender
-    /// knows, and acts when it arrives.
+    /// A message was sent. It acts as a pseudo-thread with its sender's grant and reads.
     Sent {
         /// The message.
         letter: ThreadId,
-        /// Who has sent it.
+        /// The sender.
         thread: ThreadId,
         /// The service.
         service: ServiceId,
-        /// The operation that it asks for.
+        /// The requested operation.
         operation: u8,
         /// The server.
         server: ServerId,
-        /// What it carries.
+        /// The arguments.
         args: Values,
         /// Whether its sender waits for the answer.
         awaited: bool,
     },
-    /// A thread goes on with a positive answer: it knows what the message knows.
+    /// A thread took a positive reply, and with it the reads of that message.
     Heard {
         /// The message.
         letter: ThreadId,
-        /// Who has heard.
+        /// The caller.
         thread: ThreadId,
     },
-    /// A request that has arrived is still under way, and will arrive once more: the copy knows what the first
-    /// knows now.
+    /// A delivered request was duplicated. The copy inherits its grant and reads.
     Doubled {
         /// The message that has arrived.
         letter: ThreadId,
-        /// The one that is still under way.
+        /// The one that is still in flight.
         copy: ThreadId,
     },
-    /// A message is no more.
+    /// A message was removed.
     Gone(ThreadId),
-    /// A message has another number from now on.
+    /// A message's id changed.
     Renumbered {
-        /// The one that it had.
+        /// The old id.
         from: ThreadId,
-        /// The one that it has.
+        /// The new id.
         to: ThreadId,
     },
-    /// A thread looked at a timer of its own: whether it still runs.
+    /// A thread tested a timer; true if it was running.
     LookedAtTimer(ThreadId, bool),
-    /// How a clock runs from the beginning on, and how many ticks it is ahead of true time.
+    /// A clock's rate and initial offset were chosen.
     ClockSet {
         /// The clock.
         clock: u8,
@@ -262,16 +260,16 @@ pub enum Observation {
         /// How far ahead it is.
         ahead: i32,
     },
-    /// A clock jumped by so many ticks; it was set back if they are less than 0.
+    /// A clock jumped.
     Jumped {
         /// The clock.
         clock: u8,
-        /// By how many ticks.
+        /// The distance in ticks; negative if backwards.
         by: i32,
     },
-    /// A notice was sent to a client.
+    /// A notification was sent to a client.
     Notified(ClientId, u8),
-    /// A client took a notice.
+    /// A client took a notification.
     TookNotice(ClientId, u8),
     /// A thread was started.
     Started(ThreadId),
@@ -290,18 +288,18 @@ pub enum Response {
     No,
     /// None at all.
     Silence,
-    /// It waits: the answer comes later.
+    /// The operation is blocked and replies later.
     Later,
 }
 
-/// Because of whom a field was cleared.
+/// The cause of clearing a lock field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ClearedBy {
     /// A call of this client.
     Client(ClientId),
     /// The contract of the service (`revoke`).
     Contract,
-    /// Nobody's call: an act of the server, a fault.
+    /// An internal action, fault or crash.
     Nobody,
 }
 

@@ -1,4 +1,5 @@
-//! Operations: what servers do when they are called, and what they do by themselves.
+//! Executes server code (operations, internal actions, faults) atomically until it ends or blocks.
+//! A `send` is deferred until then.
 
 use fencepost_language::program::{
     Call, CodeId, DataId, Instruction, Pc, ServerId, ServiceId, ThreadId,
@@ -11,30 +12,24 @@ use super::state::{BlockedOperation, Value};
 /// How an operation ended at one server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// Positively, with these values.
     Yes(Vec<Value>),
-    /// Negatively.
     No,
-    /// With silence.
     Silence,
-    /// It has not ended: it waits.
     Waits(BlockedOperation),
 }
 
-/// What an operation has done so far.
 #[derive(Default)]
 struct Progress {
     read: Vec<DataId>,
     written: Vec<DataId>,
-    /// What the server sends once the operation has ended: the line, the call, its arguments, its servers.
+    /// Deferred sends: instruction, call, arguments and targets.
     sends: Vec<(Pc, Call, Vec<Value>, Vec<ServerId>)>,
 }
 
-/// How deep sends can be in one another.
+/// The maximum nesting of sends on the instant network.
 const MOST_SENDS: u32 = 64;
 
 impl Run<'_> {
-    /// Executes an operation of a server from its beginning.
     pub(super) fn operate(
         &mut self,
         service: ServiceId,
@@ -58,7 +53,7 @@ impl Run<'_> {
         self.go_on(&mut frame, Some(operation), 0, false)
     }
 
-    /// The variables of an operation when it begins with these arguments.
+    /// The initial locals of an operation, arguments included.
     pub(super) fn begun(&mut self, code: CodeId, args: &[Value]) -> Done<Vec<Value>> {
         let code = &self.program().codes[usize::from(code)];
         let mut locals = super::state::initials(self.program(), &code.locals);
@@ -68,7 +63,7 @@ impl Run<'_> {
         Ok(locals)
     }
 
-    /// Executes the code of a server from a line on, until it ends or waits.
+    /// Executes server code from an instruction until it ends or blocks.
     pub(super) fn go_on(
         &mut self,
         frame: &mut Frame,
@@ -182,7 +177,7 @@ impl Run<'_> {
         }
     }
 
-    /// The operation waits at this line; it forgets what it needs no more.
+    /// Suspends an operation and resets its dead locals.
     fn rest(&self, frame: &Frame, pc: Pc, left: u16) -> BlockedOperation {
         let code = &self.program().codes[usize::from(frame.code)];
         let mut locals = frame.locals.clone();
@@ -196,7 +191,7 @@ impl Run<'_> {
         BlockedOperation { pc, left, locals }
     }
 
-    /// Where it goes on after a branch.
+    /// Evaluates a branch and returns the next instruction.
     pub(super) fn branch(
         &mut self,
         frame: &mut Frame,
@@ -214,7 +209,7 @@ impl Run<'_> {
         Ok(if is_so { pc + 1 } else { otherwise })
     }
 
-    /// For how long: a free choice if there is one; the least if there is no end.
+    /// Chooses the length of a wait; the minimum if it is unbounded.
     pub(super) fn length(
         &mut self,
         frame: &mut Frame,
@@ -233,7 +228,7 @@ impl Run<'_> {
         Ok(least + u16::try_from(choice).unwrap_or(0))
     }
 
-    /// What could have been read or written at this server, and was not.
+    /// Emits a refusal for each value that the operation could have accessed here and did not.
     fn refused(
         &mut self,
         service: ServiceId,
@@ -262,7 +257,7 @@ impl Run<'_> {
     }
 }
 
-/// Whether a condition only asks whether a timer runs: the answer that means that it does.
+/// If a condition only tests a timer, the result that means "running".
 fn looks_at_timer(condition: &fencepost_language::program::Expr) -> Option<bool> {
     use fencepost_language::program::Expr;
     match condition {
@@ -272,7 +267,7 @@ fn looks_at_timer(condition: &fencepost_language::program::Expr) -> Option<bool>
     }
 }
 
-/// What an answer takes with it: of a lock who holds it now, and no clock that runs on.
+/// A returned lock is reduced to its holder.
 fn answered(value: Value) -> Value {
     match value {
         Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),

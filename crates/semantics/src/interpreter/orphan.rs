@@ -1,4 +1,4 @@
-//! Messages under way whose sender or receiver fails.
+//! The effect of a crash on the in-flight messages of the sender or receiver.
 
 use fencepost_language::program::{Sender, ServerId, ServiceId, ThreadId};
 
@@ -6,8 +6,7 @@ use super::run::Run;
 use super::state::{DeliveryStage, Message};
 
 impl Run<'_> {
-    /// The process of a thread ends, and with it its connections: what it sends when it begins anew can
-    /// overtake what it has left under way.
+    /// Closes a thread's connections, so that requests after a restart can overtake earlier ones.
     pub(super) fn hang_up(&mut self, thread: ThreadId) {
         self.give_up_all(thread);
         for (link, letters) in (self.program().network.links.iter()).zip(&mut self.state.letters) {
@@ -20,7 +19,7 @@ impl Run<'_> {
         }
     }
 
-    /// A server is no more what it was: operations that wait at it never end.
+    /// Discards the operations that are blocked at a crashed server.
     pub(super) fn leave_undone(&mut self, service: ServiceId, server: ServerId) {
         for (at, link) in self.program().network.links.iter().enumerate() {
             if (link.service, link.server) != (service, server) {

@@ -1,8 +1,8 @@
-//! Partitions: who reaches whom.
+//! Network partitions.
 //!
-//! The network falls into two sides, and nothing gets from one to the other: no request, no answer, no
-//! notice. Who sends does not learn of it. There is one partition at a time; it ends at the start of a tick,
-//! after its time at the latest, if it has one.
+//! A partition has two sides and silently drops all requests, replies and notifications between
+//! them. At most one exists at a time. It heals at the start of a tick, at the latest when its
+//! length is reached.
 
 use fencepost_language::program::{CodeId, Machine, Program, ServerId, ServiceId};
 
@@ -11,7 +11,7 @@ use super::run::{Done, Run, Who};
 use super::state::{Partition, State};
 
 impl State {
-    /// Whether what one machine sends gets to another.
+    /// Whether no partition separates two machines.
     #[must_use]
     pub fn reaches(&self, program: &Program, from: Machine, to: Machine) -> bool {
         let is_cut_off = |it: &Partition| it.cut_off.contains(&from) != it.cut_off.contains(&to);
@@ -19,8 +19,7 @@ impl State {
             || !self.partition.as_ref().is_some_and(is_cut_off)
     }
 
-    /// Whether a server is up as its service knows it: it runs, and at least half of the others reach it, so
-    /// that it is one of a majority.
+    /// Whether a server is up and connected to a majority of its service.
     pub(super) fn seems_up(&self, program: &Program, service: ServiceId, server: ServerId) -> bool {
         let of = |server| Machine::Server(service, server);
         let servers = program.services[usize::from(service)].servers;
@@ -28,7 +27,7 @@ impl State {
         self.is_up(of(server)) && 2 * reaching.count() > usize::from(servers)
     }
 
-    /// Whether the network can fall apart now.
+    /// Whether a partition can begin.
     pub(super) fn can_part(&self, program: &Program) -> bool {
         program.adversary.partitions().is_some()
             && self.partition.is_none()
@@ -37,7 +36,7 @@ impl State {
 }
 
 impl Run<'_> {
-    /// The network falls apart: who is on which side is a free choice.
+    /// Begins a partition with nondeterministically chosen sides.
     pub(super) fn part(&mut self) -> Done<()> {
         let Some(rule) = self.program().adversary.partitions() else {
             return Ok(());
@@ -57,7 +56,6 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Everybody reaches everybody again.
     pub(super) fn heal(&mut self) {
         let ended = self.state.partition.take();
         for machine in ended.into_iter().flat_map(|it| it.cut_off) {
@@ -65,7 +63,6 @@ impl Run<'_> {
         }
     }
 
-    /// A tick ends.
     pub(super) fn tick_of_partition(&mut self) {
         let Some(partition) = &mut self.state.partition else {
             return;
@@ -77,7 +74,7 @@ impl Run<'_> {
         }
     }
 
-    /// Where code is executed; none if all servers of a service do it together, who reach everybody.
+    /// The machine that executes code; `None` for service-wide code, which reaches every machine.
     pub(super) fn home_of(&self, who: Who, code: CodeId) -> Option<Machine> {
         match who {
             Who::Thread(thread) => Some(self.program().home(thread)),
@@ -90,7 +87,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether what is sent from there gets to a machine that is up.
+    /// Whether the destination is up and reachable.
     pub(super) fn arrives(&self, from: Option<Machine>, to: Machine) -> bool {
         let reaches = |from| self.state.reaches(self.program(), from, to);
         self.state.is_up(to) && from.is_none_or(reaches)

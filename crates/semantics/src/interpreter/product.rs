@@ -1,4 +1,5 @@
-//! The world together with the monitors that watch it, as a [`stateright::Model`].
+//! The synchronous product of the interpreter and the property monitors, as a
+//! [`stateright::Model`]. The states that it gives to a search are normalised.
 
 use std::sync::Arc;
 
@@ -10,12 +11,12 @@ use super::{Event, Interpreter, ModelError, Observation, State};
 use crate::next_state::{IDS_PER_POOL, SlotType};
 use crate::property::{Monitors, Property, PropertySet, marks};
 
-/// A world and the properties asked of it.
+/// An interpreter composed with the monitors of some properties.
 #[derive(Clone, Debug)]
 pub struct Product {
-    /// The world.
+    /// The interpreter.
     pub world: Interpreter,
-    /// The properties asked of it.
+    /// The properties to check.
     pub asked: PropertySet,
     monitors: Arc<Monitors>,
     meanings: Arc<Vec<SlotType>>,
@@ -23,38 +24,39 @@ pub struct Product {
     pub cutoffs: Arc<Cutoffs>,
 }
 
-/// One state of the searched space: of the world, and of the monitors that watch it.
+/// A state of the product.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ProductState {
-    /// The state of the world.
+    /// The interpreter's state.
     pub state: State,
-    /// What the monitors remember.
+    /// The monitors' slots.
     pub memory: Vec<u16>,
     /// The properties that the last transition violated.
     pub violated: PropertySet,
-    /// Whether the last transition was a mistake of the model: nothing follows it.
+    /// Whether the last transition was a model error. Such a state has no successors.
     pub is_mistake: bool,
 }
 
-/// A step as it is told.
+/// A transition of the product, with its cost, marks and coverage.
 #[derive(Clone, Debug)]
 pub struct ObservedStep {
-    /// The node after it.
+    /// The successor state.
     pub node: ProductState,
-    /// How many faults it costs.
+    /// Its cost in faults.
     pub faults: u32,
-    /// What happens in it as far as infinite executions are concerned (see [`crate::property::marks`]).
+    /// Its liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
-    /// A class of counters whose numbers cannot be renamed to ranks.
+    /// A counter class in which a counter below the maximum was raised, which makes rank
+    /// normalisation unsound for it.
     pub lagged: Option<ClassId>,
-    /// The lines that were executed, in order.
+    /// The executed instructions, in order.
     pub lines: Vec<(CodeId, Pc)>,
-    /// Which way branches went.
+    /// The result of each branch condition.
     pub branches: Vec<(CodeId, Pc, bool)>,
 }
 
 impl Product {
-    /// Asks these properties of this program.
+    /// The product for a program and a set of properties.
     #[must_use]
     pub fn new(program: &Arc<Program>, asked: PropertySet) -> Product {
         let monitors = Monitors::new(program, asked);
@@ -68,7 +70,7 @@ impl Product {
         }
     }
 
-    /// The same world, in which nothing is forgotten.
+    /// Disables the dead-variable reset.
     #[must_use]
     pub fn keeping_everything(mut self) -> Product {
         self.world.keeps_everything = true;
@@ -81,7 +83,7 @@ impl Product {
         &self.monitors
     }
 
-    /// The state before anything has happened.
+    /// The initial state.
     #[must_use]
     pub fn initial(&self) -> ProductState {
         let mut node = ProductState {
@@ -94,7 +96,7 @@ impl Product {
         node
     }
 
-    /// Everything that can happen in this node, always in the same order.
+    /// The enabled events, in a fixed order.
     #[must_use]
     pub fn events(&self, node: &ProductState) -> Vec<Event> {
         if node.is_mistake {
@@ -105,29 +107,28 @@ impl Product {
             .0
     }
 
-    /// The node after the event, counters and ids renamed.
+    /// The normalised successor.
     ///
     /// # Errors
-    /// If the model makes a mistake.
+    /// On a run-time error in the model.
     pub fn step(&self, node: &ProductState, event: &Event) -> Result<ProductState, ModelError> {
         Ok(self.told(node, event)?.node)
     }
 
-    /// As [`Product::step`], with everything there is to tell.
+    /// As [`Product::step`], with cost, marks and coverage.
     ///
     /// # Errors
-    /// If the model makes a mistake.
+    /// On a run-time error in the model.
     pub fn told(&self, node: &ProductState, event: &Event) -> Result<ObservedStep, ModelError> {
         let mut told = self.judged(node, event, &mut Vec::new())?;
         self.rename(&mut told.node);
         Ok(told)
     }
 
-    /// The node after the event with its real numbers, as a person wants to see them. What was seen is
-    /// added to `seen`.
+    /// The successor with real counters and ids, for traces. Appends the observations to `seen`.
     ///
     /// # Errors
-    /// If the model makes a mistake.
+    /// On a run-time error in the model.
     pub fn step_for_people(
         &self,
         node: &ProductState,
@@ -141,7 +142,7 @@ impl Product {
         Ok(told)
     }
 
-    /// The node after the event, nothing renamed and nothing forgotten.
+    /// The successor before normalisation.
     fn judged(
         &self,
         node: &ProductState,
@@ -201,8 +202,7 @@ impl Product {
         })
     }
 
-    /// Facts of a node, as far as infinite executions are concerned: those of the monitors, and which slow
-    /// threads have nothing to do.
+    /// The liveness facts of a state: the monitors' own, and which `pace = "any"` threads are idle.
     #[must_use]
     pub fn facts(&self, node: &ProductState) -> u64 {
         let is_running = |client| self.is_running(node, client);
@@ -217,8 +217,7 @@ impl Product {
         idle.fold(facts, |facts, (_, _, fact)| facts | fact)
     }
 
-    /// The infinite executions that are looked for. Threads that are slow for free go on, or have nothing
-    /// to do.
+    /// The acceptance conditions, with weak fairness for `pace = "any"` threads.
     #[must_use]
     pub fn loops(&self) -> Vec<crate::next_state::AcceptanceCondition> {
         let mut loops = self.monitors.loops();
@@ -229,8 +228,8 @@ impl Product {
         loops
     }
 
-    /// The threads that are slow for free, with the mark that they have acted and the fact that they have
-    /// nothing to do; as many as there are marks and facts for.
+    /// The `pace = "any"` threads with their "acted" mark and "idle" fact, as far as bits are
+    /// available.
     fn slow(&self) -> impl Iterator<Item = (ThreadId, u32, u64)> + '_ {
         let program = &self.world.program;
         let is_slow = |thread: &ThreadId| {

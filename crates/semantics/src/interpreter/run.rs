@@ -1,4 +1,5 @@
-//! One event while it happens.
+//! The execution context of one event: the state being changed, scripted nondeterministic choices,
+//! emitted observations, and run-time errors.
 
 use fencepost_language::ast::Span;
 use fencepost_language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId};
@@ -8,19 +9,19 @@ use super::signal::Signal;
 use super::state::Value;
 use super::{Choices, Interpreter, Observation, State};
 
-/// What a model does that is an error of the model: to leave a bound, to order `none`, …
+/// A run-time error in a model, such as a number out of bounds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ModelError {
-    /// What it does, in words.
+    /// The error message.
     pub message: String,
-    /// The code, and the line of it that does it.
+    /// The failing instruction.
     pub at: Option<(CodeId, Pc)>,
-    /// What the author can do about it, where that is known.
+    /// A suggested fix.
     pub way_out: Option<&'static str>,
 }
 
 impl ModelError {
-    /// Where the line stands in its code text.
+    /// The source span of the failing instruction.
     #[must_use]
     pub fn span(&self, program: &Program) -> Option<Span> {
         let (code, pc) = self.at?;
@@ -42,28 +43,27 @@ impl std::error::Error for ModelError {}
 /// What was executed in an event, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExecutedCode {
-    /// The lines.
+    /// The executed instructions, in order.
     pub lines: Vec<(CodeId, Pc)>,
-    /// Which way each branch went: whether its condition was so.
+    /// The result of each branch condition.
     pub branches: Vec<(CodeId, Pc, bool)>,
 }
 
-/// What can go wrong with a run.
 pub(super) type Done<T> = Result<T, ModelError>;
 
-/// Replays free choices, and tells how many there were.
+/// Replays a script of choices and records the alternatives, for depth-first enumeration.
 #[derive(Debug, Default)]
 pub(super) struct Chooser {
-    /// What is to be chosen first; then always the first.
+    /// The choices to make; 0 beyond its end.
     pub(super) script: Choices,
     /// What was chosen.
     pub(super) chosen: Choices,
-    /// Among how many.
+    /// The number of alternatives at each choice.
     pub(super) among: Choices,
 }
 
 impl Chooser {
-    /// Chooses one of so many. Where there is only one there is no choice.
+    /// Chooses an index. A single alternative is not recorded.
     fn choose(&mut self, among: usize) -> usize {
         if among <= 1 {
             return 0;
@@ -85,10 +85,8 @@ impl Chooser {
     }
 }
 
-/// One event while it happens.
 pub(super) struct Run<'a> {
     program: &'a Program,
-    /// Whether nothing is forgotten.
     pub(super) keeps_everything: bool,
     pub(super) state: &'a mut State,
     pub(super) seen: &'a mut Vec<Observation>,
@@ -97,14 +95,14 @@ pub(super) struct Run<'a> {
     pub(super) highest: Vec<u16>,
     pub(super) faults: u32,
     pub(super) lagged: Option<ClassId>,
-    /// Whether a number was raised above its bound: then the event does not exist.
+    /// Whether the event exceeded a bound and must be discarded.
     pub(super) is_beyond: bool,
     pub(super) taken: ExecutedCode,
-    /// What the operation that is being executed has given back that was free.
+    /// Releases of already free locks, emitted when the operation ends or blocks.
     pub(super) given_back: Vec<Observation>,
-    /// How many servers are sending to one another.
+    /// The current nesting of sends.
     pub(super) depth: u32,
-    /// The rules about losses that this event has used.
+    /// The loss rules already charged in this event.
     pub(super) lost: Vec<usize>,
     /// The number of the latest id that was made in this event.
     pub(super) latest_id: u16,
@@ -118,7 +116,7 @@ pub(super) struct Run<'a> {
     pub(super) signals: Vec<(usize, Signal)>,
 }
 
-/// Code while it is executed: its locals, and who executes it.
+/// An activation record.
 #[derive(Clone, Debug)]
 pub(super) struct Frame {
     pub(super) code: CodeId,
@@ -133,11 +131,9 @@ pub(super) enum Who {
     Thread(ThreadId),
     /// A server, on behalf of a thread.
     Server {
-        /// The service.
         service: u8,
-        /// The server.
         server: u8,
-        /// The thread whose call it is; `None` for what servers do by themselves.
+        /// The caller; `None` for internal actions, faults and restarts.
         thread: Option<ThreadId>,
     },
 }
@@ -162,7 +158,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// As [`Run::new`], for whoever only wants to know whether something is so.
+    /// As [`Run::new`], for evaluating a condition only.
     pub(super) fn looking(
         program: &'a Program,
         state: &'a mut State,
@@ -195,7 +191,7 @@ impl<'a> Run<'a> {
         self.program
     }
 
-    /// A free choice of one among so many, there being at most 255.
+    /// Chooses among at most 255 alternatives.
     pub(super) fn choose(&mut self, among: usize) -> Done<usize> {
         if among > usize::from(u8::MAX) {
             return Err(self.error(format!(
@@ -219,7 +215,6 @@ impl<'a> Run<'a> {
         self.signals.push((self.seen.len(), signal));
     }
 
-    /// Notes the line that is executed.
     pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Done<()> {
         self.taken.lines.push((code, pc));
         if self.taken.lines.len() > MOST_LINES {
@@ -230,7 +225,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// What the model does wrong, at the line that is executed.
+    /// A model error at the current instruction.
     pub(super) fn error(&self, message: impl Into<String>) -> ModelError {
         let at = self.taken.lines.last().copied();
         let place = at.map(|(code, _)| &self.program().codes[usize::from(code)].name);
@@ -251,11 +246,10 @@ impl<'a> Run<'a> {
         Some(self.program().client_of(thread))
     }
 
-    /// The locks of the program.
     pub(super) fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
         (0..).take(self.program().locks.len())
     }
 }
 
-/// A step of more lines than this does not end.
+/// A step that executes more instructions is reported as non-terminating.
 const MOST_LINES: usize = 10_000;

@@ -1,7 +1,7 @@
-//! What servers send to one another where messages travel.
+//! FIFO order of server-to-server messages.
 //!
-//! Between two servers there is one connection, on behalf of whomever something is sent: a copy of the first
-//! change arrives before that of the second, and a replica becomes what its primary was.
+//! All links from one server to another share a connection, whichever client they serve, so a
+//! replica applies changes in its primary's order.
 
 use fencepost_language::program::{Link, Program, ServerId, ServiceId};
 
@@ -9,7 +9,6 @@ use super::run::Who;
 use super::state::{Message, State};
 
 impl Who {
-    /// The server that executes something, with its service.
     pub(super) fn server(self) -> Option<(ServiceId, ServerId)> {
         match self {
             Who::Server {
@@ -32,7 +31,7 @@ impl State {
         same.flat_map(|(_, letters)| letters)
     }
 
-    /// The place of a request that is sent now among those that are under way between the same servers.
+    /// The FIFO position for a new request; 0 if it is unordered.
     pub(super) fn next_turn(&mut self, program: &Program, link: Link) -> u8 {
         if link.from.server.is_none() || program.network.reorders(link.service) {
             return 0;
@@ -41,7 +40,7 @@ impl State {
         turns.max().unwrap_or(0) + 1
     }
 
-    /// A request arrives, if this is one and has waited for its turn: those behind it move up.
+    /// Removes a delivered request from the FIFO order.
     pub(super) fn takes_turn(&mut self, program: &Program, at: usize, number: usize) {
         if std::mem::take(&mut self.letters[at][number].turn) > 0 {
             for letter in self.on_connection(program, program.network.links[at]) {

@@ -12,7 +12,8 @@ pub enum Signal {
     ReadBegins(ThreadId, DataId),
     /// That call is over, and its answer has reached the thread or has not.
     ReadEnds(ThreadId, DataId, bool),
-    /// The promise that is observed next is no renewal, and completes a quorum of fields that name its client.
+    /// The lease observed next is not a renewal, and completes a quorum of fields that name its
+    /// client.
     NewGrant,
     /// The full value of the job of the effect that is observed next.
     Job(Value),

@@ -1,8 +1,7 @@
-//! What changes during an execution.
+//! The interpreter's state and run-time values.
 //!
-//! Nothing here grows for ever: leases, waits, pauses and timers are kept as *remaining* ticks, never as
-//! absolute times, and counters and ids only matter in comparison with one another (see
-//! [`super::normalise`]).
+//! Leases, waits, pauses and timers are stored as remaining ticks, never as absolute times.
+//! Together with [`super::normalise`] this keeps the state space finite.
 
 use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::{
@@ -12,7 +11,7 @@ use fencepost_language::program::{
 
 use super::clock_state::ClocksState;
 
-/// One moment of an execution.
+/// The global state of a model.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     /// The services, in the order of the program.
@@ -23,60 +22,59 @@ pub struct State {
     pub nodes: Vec<Vec<Value>>,
     /// The threads of all clients, in the order of the program.
     pub threads: Vec<ThreadState>,
-    /// For each link what is under way on it, the oldest first.
+    /// The messages on each link, oldest first.
     pub letters: Vec<Vec<Message>>,
     /// What is paused, sorted.
     pub paused: Vec<PausedState>,
-    /// For each rule about pauses how many more there may be; `None` if there is no bound.
+    /// The remaining budget of each pause rule; `None` if unbounded.
     pub pauses_left: Vec<Bound>,
-    /// For each rule about losses how many more there may be.
+    /// The remaining budget of each loss rule.
     pub losses_left: Vec<Bound>,
     /// What has crashed and is down, sorted.
     pub down: Vec<Machine>,
-    /// For each rule about crashes how many more there may be.
+    /// The remaining budget of each crash rule.
     pub crashes_left: Vec<Bound>,
     /// The partition of the network, if there is one.
     pub partition: Option<Partition>,
-    /// How many more there may be.
+    /// The remaining partition budget.
     pub partitions_left: Bound,
     /// The clocks that can differ from true time.
     pub clocks: ClocksState,
-    /// Whether it is settled what variables begin with and how clocks run. Nothing happens before.
+    /// Whether the initial choices have been made. Until then only `Begin` is enabled.
     pub has_begun: bool,
 }
 
-/// What a service knows.
+/// The state of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ServiceState {
     /// The variables of each server.
     pub servers: Vec<Vec<Value>>,
     /// The variables that all servers agree on.
     pub shared: Vec<Value>,
-    /// For each act, server and binding how many more ticks it may wait; `None` if its condition is not
-    /// so. Acts that may not be late have no countdown.
+    /// Ticks to the deadline of each internal action instance; `None` if it is disabled or
+    /// immediate.
     pub countdowns: Vec<Option<Ticks>>,
-    /// For each declared fault how often it may still happen.
+    /// The remaining budget of each declared fault.
     pub faults_left: Vec<Bound>,
 }
 
-/// What a client knows, its threads apart.
+/// The state of a client, excluding its threads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ClientState {
     /// Its variables.
     pub state: Vec<Value>,
-    /// For each notice, whether one is there or on its way, with its value.
+    /// The pending notifications.
     pub notices: Vec<Option<PendingNotification>>,
-    /// For each lock that the client holds while a timer runs: the line that says which, and whether the
-    /// timer runs.
+    /// For each lock, the `hold while` in force.
     pub holds: Vec<Option<TimedBelief>>,
 }
 
-/// A notice that was sent.
+/// A notification that was sent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingNotification {
     /// Its value; `yes` if it has none.
     pub value: Value,
-    /// How many more ticks it may be late; `None` once it is there.
+    /// The maximum remaining delay; `None` once it has arrived.
     pub late: Option<Ticks>,
 }
 
@@ -85,20 +83,20 @@ pub struct PendingNotification {
 pub struct TimedBelief {
     /// The thread whose line names the timer.
     pub thread: u8,
-    /// The first line of the client that names it, whichever began the belief.
+    /// The client's first `hold` on this timer, as a canonical reference to it.
     pub at: (CodeId, Pc),
     /// Whether the timer runs.
     pub runs: bool,
 }
 
-/// Where a thread stands, and what it knows.
+/// The state of a thread.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ThreadState {
     /// Whether it runs; otherwise it is stopped.
     pub running: bool,
-    /// The line that is next, at which it rests.
+    /// The instruction at which it is suspended.
     pub pc: Pc,
-    /// How many more ticks it waits.
+    /// The remaining ticks of its wait.
     pub left: Ticks,
     /// Whether it has used this tick.
     pub acted: bool,
@@ -108,14 +106,14 @@ pub struct ThreadState {
     pub call: Option<CallState>,
 }
 
-/// A call whose answers are not all there.
+/// An instant-network call with outstanding replies.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct CallState {
-    /// The servers that were asked, in order, and what has become of each.
+    /// The status at each target server, in order.
     pub replies: Vec<(ServerId, Reply)>,
 }
 
-/// What has become of a call at one server.
+/// The status of a call at one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Reply {
     /// It was answered with these values.
@@ -128,63 +126,60 @@ pub enum Reply {
     Waits(BlockedOperation),
 }
 
-/// An operation that waits at a server.
+/// An operation that is blocked at a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BlockedOperation {
-    /// The line that is next.
+    /// The instruction at which it is suspended.
     pub pc: Pc,
-    /// How many more ticks it waits.
+    /// The remaining ticks of its wait.
     pub left: Ticks,
     /// Its arguments and locals.
     pub locals: Vec<Value>,
 }
 
-/// A message under way, or what has become of it.
+/// A request and, later, its reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Message {
-    /// The operation that it asks for.
+    /// The requested operation.
     pub operation: u8,
     /// Whether its sender waits for the answer.
     pub is_awaited: bool,
-    /// Whether its sender has given up waiting, and ended the connection with it: later requests may
-    /// overtake it.
+    /// Whether the sender closed the connection after it, so that later requests may overtake it.
     pub is_last: bool,
-    /// Whether it is a request that has arrived already, and does so once more. It has a way of its own, and
-    /// nobody waits for its answer.
+    /// Whether it is a duplicate, which is unordered and never awaited.
     pub is_copy: bool,
-    /// The place of a request among those that its server has sent to the same server, from 1: they arrive in
-    /// this order. 0 of one that need not wait for others.
+    /// Its FIFO position between two servers, from 1; 0 if it has none.
     pub turn: u8,
-    /// How far it is.
+    /// Its delivery stage.
     pub way: DeliveryStage,
 }
 
-/// How far a letter is.
+/// The delivery stage of a message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum DeliveryStage {
-    /// The request is under way.
+    /// The request is in flight.
     Asks {
-        /// For how many more ticks at most.
+        /// The maximum remaining delay.
         left: Ticks,
-        /// What it carries: the arguments, and the other variables of the operation at their beginning.
+        /// The operation's initial locals, arguments included.
         locals: Vec<Value>,
     },
     /// The operation waits at the server.
     Works(BlockedOperation),
-    /// The answer is under way.
+    /// The answer is in flight.
     Answers {
-        /// For how many more ticks at most.
+        /// The maximum remaining delay.
         left: Ticks,
-        /// What it brings; `None` if it is no.
+        /// The returned values; `None` for a refusal.
         values: Option<Vec<Value>>,
     },
-    /// The answer is there: what it has brought; `None` if it is no.
+    /// The reply has arrived; `None` for a refusal.
     Answered(Option<Vec<Value>>),
-    /// No answer will ever come. Who waits for it does not know.
+    /// No reply will arrive, which the caller cannot detect.
     Lost,
 }
 
-/// A pause: nothing of what is paused takes a step, and it notices nothing.
+/// An active pause. Its target takes no steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PausedState {
     /// What is paused.
@@ -193,7 +188,7 @@ pub struct PausedState {
     pub left: Option<Ticks>,
 }
 
-/// A partition that is there.
+/// An active partition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Partition {
     /// One side, sorted: those that are cut off. The others are on the other side.
@@ -202,7 +197,7 @@ pub struct Partition {
     pub left: Option<Ticks>,
 }
 
-/// What a variable holds.
+/// A run-time value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Value {
     /// `none`, `nobody`.
@@ -217,11 +212,11 @@ pub enum Value {
     Client(ClientId),
     /// A server.
     Server(ServerId),
-    /// An id: whose pool it is from, and its number there, from 1.
+    /// A unique id.
     Id {
         /// The client that made it, or on whose behalf it was made.
         pool: u8,
-        /// Its number among those of the pool that exist.
+        /// Its number in the pool, from 1.
         number: u16,
     },
     /// A counter: 0 is below all that were raised.
@@ -243,20 +238,18 @@ pub enum Value {
     Record(Vec<Value>),
     /// One for each member of a domain.
     Table(Vec<Value>),
-    /// A lock: whom it is promised to, and for how many more ticks by the server's clock; `None` without
-    /// end.
+    /// A lock field.
     Grant {
-        /// Whom.
+        /// The holder.
         to: Option<ClientId>,
-        /// For how long.
+        /// The remaining ticks on the server's clock; `None` if it never expires.
         left: Option<Ticks>,
     },
-    /// A protected value. What it is no rule looks at; a person is shown it when a path is replayed.
+    /// A protected value. Its content is abstracted away, and reconstructed for traces.
     Data,
 }
 
 impl State {
-    /// The state before anything has happened.
     pub(super) fn initial(program: &Program) -> State {
         let services = (0..).zip(&program.services);
         State {
@@ -310,7 +303,7 @@ impl State {
         }
     }
 
-    /// What the variables of somebody hold.
+    /// The variables of an owner.
     #[must_use]
     pub fn of(&self, home: VariableOwner) -> &[Value] {
         match home {
@@ -323,7 +316,6 @@ impl State {
         }
     }
 
-    /// The same, to change it.
     pub(super) fn of_mut(&mut self, home: VariableOwner) -> &mut [Value] {
         match home {
             VariableOwner::Service(service) => &mut self.services[usize::from(service)].shared,
@@ -385,9 +377,9 @@ impl ThreadState {
     }
 }
 
-/// The line that jumps lead to.
+/// Follows a chain of jumps.
 pub(super) fn followed(lines: &[Instruction], mut pc: Pc) -> Pc {
-    // A circle of jumps is refused before anything runs.
+    // Jump cycles are rejected at load time.
     for _ in 0..=lines.len() {
         match lines.get(usize::from(pc)) {
             Some(Instruction::Jump(to)) => pc = *to,
@@ -397,7 +389,6 @@ pub(super) fn followed(lines: &[Instruction], mut pc: Pc) -> Pc {
     pc
 }
 
-/// What variables hold at the beginning.
 pub(super) fn initials(program: &Program, variables: &[Variable]) -> Vec<Value> {
     variables
         .iter()
@@ -405,13 +396,12 @@ pub(super) fn initials(program: &Program, variables: &[Variable]) -> Vec<Value> 
         .collect()
 }
 
-/// What a variable holds at the beginning. One that can begin with any value holds none of them until it is
-/// settled with which.
+/// The initial value of a variable; a placeholder if it is chosen nondeterministically.
 pub(super) fn initial(program: &Program, variable: &Variable) -> Value {
     from_value(program, &variable.initial, &variable.ty)
 }
 
-/// A value of a program as a variable of this type holds it.
+/// Converts a literal to a value of a type.
 pub(super) fn from_value(program: &Program, value: &Literal, ty: &Type) -> Value {
     match (ty, value) {
         (Type::Table(domain, of), Literal::Each(each)) => {
@@ -475,7 +465,7 @@ pub(super) fn from_value(program: &Program, value: &Literal, ty: &Type) -> Value
     }
 }
 
-/// What is there where nothing is: `none` where the type has that, or else its beginning.
+/// The default of a type: `none` if it has one, otherwise its lowest value.
 pub(super) fn absent(program: &Program, ty: &Type) -> Value {
     match ty {
         Type::YesNo => Value::YesNo(false),

@@ -1,4 +1,5 @@
-//! A thread's step: the lines from where it rests to where it rests next.
+//! Executes one atomic step of client code: a thread from one yield point to the next, or a whole
+//! handler. Also resumes the blocked operations of instant calls.
 
 use fencepost_language::program::{CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks};
 
@@ -7,17 +8,13 @@ use super::operation::Outcome;
 use super::run::{Done, Frame, Run, Who};
 use super::state::{CallState, Reply, Value};
 
-/// What a step does next.
 enum Next {
-    /// The line with this number.
     Line(Pc),
-    /// The thread rests here, and waits for so many ticks.
+    /// Yield at this instruction for this many ticks.
     Rest(Pc, Ticks),
-    /// The thread ends.
     Stop,
 }
 
-/// What a step has done so far.
 #[derive(Default)]
 struct Progress {
     /// Whether a line had an effect.
@@ -27,7 +24,6 @@ struct Progress {
 }
 
 impl Run<'_> {
-    /// A thread takes its next step.
     pub(super) fn act(&mut self, id: ThreadId) -> Done<()> {
         let code = self.program().threads[usize::from(id)].code;
         let thread = &mut self.state.threads[usize::from(id)];
@@ -180,7 +176,6 @@ impl Run<'_> {
         })
     }
 
-    /// The thread comes to rest.
     fn rest_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
         let code = &self.program().codes[usize::from(frame.code)];
         let thread = &mut self.state.threads[usize::from(id)];
@@ -194,7 +189,6 @@ impl Run<'_> {
         }
     }
 
-    /// Whether a notice is there for the thread's client.
     fn is_there(&self, id: ThreadId, notice: u8) -> bool {
         let client = self.program().threads[usize::from(id)].client;
         let notices = &self.state.clients[usize::from(client)].notices;
@@ -203,7 +197,7 @@ impl Run<'_> {
             .is_some_and(|coming| coming.late.is_none())
     }
 
-    /// Takes a notice if it is there: its value.
+    /// Dequeues a notification, if one has arrived.
     fn take_notice(&mut self, id: ThreadId, notice: u8) -> Option<Value> {
         if !self.is_there(id, notice) {
             return None;
@@ -219,7 +213,7 @@ impl Run<'_> {
         taken.map(|coming| coming.value)
     }
 
-    /// A client's handler takes its notice: one step.
+    /// Runs a handler on its notification, as one step.
     pub(super) fn handle(&mut self, client: u8, handler: u8) -> Done<()> {
         let it = &self.program().clients[usize::from(client)];
         let handler = &self.program().kinds[usize::from(it.kind)].handlers[usize::from(handler)];
@@ -287,7 +281,6 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// An operation that waits at a server goes on.
     pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Done<()> {
         let thread = &self.state.threads[usize::from(id)];
         let line_code = self.program().threads[usize::from(id)].code;

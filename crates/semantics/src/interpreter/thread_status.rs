@@ -1,15 +1,15 @@
-//! Where a thread stands, for whoever asks from outside.
+//! Read-only views of thread status, pauses and values, for traces and schedules.
 
 use fencepost_language::program::{Instruction, PauseTarget, Program, ThreadId, Ticks};
 
 use super::{ObservedValue, State, Value};
 
-/// Where a thread stands.
+/// The status of a thread.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ThreadStatus {
-    /// It rests, and goes on when it likes.
+    /// At `wait any`.
     Away,
-    /// It waits for its first step, for so many ticks more.
+    /// Waiting this many more ticks for its first step.
     Coming(Ticks),
     /// The step with this label is next.
     Next(String),
@@ -18,7 +18,7 @@ pub enum ThreadStatus {
 }
 
 impl State {
-    /// Where a thread stands.
+    /// The status of a thread.
     #[must_use]
     pub fn stands(&self, program: &Program, id: ThreadId) -> ThreadStatus {
         let thread = &self.threads[usize::from(id)];
@@ -39,8 +39,7 @@ impl State {
         }
     }
 
-    /// If a thread is paused, alone or with its node, for how many ticks more; `Some(None)` if only the
-    /// adversary knows.
+    /// The remaining ticks of the pause of a thread or its node; `Some(None)` if it is unbounded.
     #[must_use]
     pub fn pause_of(&self, program: &Program, id: ThreadId) -> Option<Option<Ticks>> {
         let client = program.threads[usize::from(id)].client;
@@ -55,7 +54,7 @@ impl State {
 }
 
 impl Value {
-    /// As it is shown to people.
+    /// The value as observations carry it.
     #[must_use]
     pub fn shown(&self) -> ObservedValue {
         match self {
@@ -81,5 +80,5 @@ impl Value {
     }
 }
 
-/// The numbers of ids of different pools are so far apart.
+/// The stride between id pools.
 const ID_STEP: u16 = crate::next_state::IDS_PER_POOL;

@@ -1,4 +1,5 @@
-//! Time passes, and things are stopped in it.
+//! Discrete time: the tick, which counts down timers, leases and delays, and the start and end of
+//! pauses.
 
 use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ThreadId, Ticks, Type};
 
@@ -6,7 +7,6 @@ use super::Observation;
 use super::run::{Done, Run};
 use super::state::{PausedState, Value};
 
-/// The threads that stand still while this is paused.
 pub(super) fn stopped_by(program: &Program, of: PauseTarget) -> Vec<ThreadId> {
     match of {
         PauseTarget::Thread(thread) => vec![thread],
@@ -44,13 +44,12 @@ impl Run<'_> {
         self.see(Observation::Paused(of));
     }
 
-    /// A pause ends.
     pub(super) fn resume(&mut self, of: PauseTarget) {
         self.state.paused.retain(|paused| paused.of != of);
         self.see(Observation::Resumed(of));
     }
 
-    /// The tick ends: what was remaining is less, and everybody may act again.
+    /// Ends the tick: advances all countdowns and lets every thread step again.
     pub(super) fn tick(&mut self) -> Done<()> {
         self.see(Observation::Ticked);
         self.tick_of_clocks();
@@ -85,17 +84,16 @@ impl Run<'_> {
     }
 }
 
-/// How much time has passed.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Passed {
-    /// On the clock on which something runs; less than 0 if it was set back.
+    /// Ticks on the local clock; negative for a backward jump.
     pub(super) own: i32,
-    /// In truth.
+    /// Ticks of true time.
     pub(super) real: i32,
 }
 
 impl Passed {
-    /// What is left of so many ticks. What is over stays over.
+    /// Advances a countdown. An expired one stays expired.
     pub(super) fn off(self, left: Ticks) -> Ticks {
         match left {
             0 => 0,
@@ -104,7 +102,7 @@ impl Passed {
     }
 }
 
-/// Time passes for what a variable holds; adds the locks that are over.
+/// Advances the timers within a value and collects the locks that expire.
 pub(super) fn pass(
     ty: &Type,
     held: &mut Value,
@@ -114,7 +112,7 @@ pub(super) fn pass(
     pass_in_table(ty, held, 0, passed, expired);
 }
 
-/// As [`pass`]; `offset` is that of the lock within the table that it stands in.
+/// As [`pass`]; `offset` is the value's index in the enclosing tables.
 fn pass_in_table(
     ty: &Type,
     held: &mut Value,

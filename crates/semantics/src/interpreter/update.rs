@@ -1,4 +1,5 @@
-//! What lines change: variables, locks, protected values, beliefs.
+//! Executes the instructions that update state without affecting control flow: assignments, grants,
+//! reads, writes, notifications and beliefs.
 
 use fencepost_language::program::{
     Base, Basis, ClassId, CodeId, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot,
@@ -13,7 +14,7 @@ use super::state::{PendingNotification, TimedBelief, Value};
 use super::{ClearedBy, Observation, Provenance};
 
 impl Run<'_> {
-    /// A line that changes something and goes on with the next.
+    /// Executes a straight-line instruction.
     pub(super) fn change(&mut self, frame: &mut Frame, pc: Pc, line: &Instruction) -> Done<()> {
         match line {
             Instruction::Set(place, value) => {
@@ -40,7 +41,7 @@ impl Run<'_> {
             Instruction::Remove(place, value) => {
                 let value = self.eval(frame, value)?;
                 if let Value::List(mut members) = self.load(frame, place)? {
-                    // Of several that are equal the first.
+                    // Remove the first occurrence only.
                     if let Some(at) = members.iter().position(|member| *member == value) {
                         members.remove(at);
                     }
@@ -96,13 +97,13 @@ impl Run<'_> {
                     self.stop(thread);
                 }
             }
-            // The others are no changes; whoever executes lines has looked at them before.
+            // The caller handles control flow and calls.
             _ => {}
         }
         Ok(())
     }
 
-    /// An assignment. To a lock it is a grant without end, or gives it back.
+    /// An assignment. On a lock field it grants without expiry, or releases.
     fn set(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Done<()> {
         if !matches!(place.ty, Type::Grant(_)) {
             return self.store(frame, place, value);
@@ -150,7 +151,7 @@ impl Run<'_> {
         }
     }
 
-    /// Promises a lock to a client. A promise of no ticks is none.
+    /// Grants a lock. A length of 0 clears the field.
     fn promise(
         &mut self,
         frame: &mut Frame,
@@ -187,7 +188,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Clears a lock's field: because of the caller's call, if nothing else is said.
+    /// Clears a lock field. `by` defaults to the caller.
     fn clear(&mut self, frame: &mut Frame, place: &Place, by: Option<ClearedBy>) -> Done<()> {
         let (lock, server) = self.lock(frame, place)?;
         let before = holder(&self.load(frame, place)?);
@@ -212,7 +213,7 @@ impl Run<'_> {
                 thread: thread_of(frame.who),
             });
         } else if let (None, Some(thread)) = (by, thread_of(frame.who)) {
-            // It gives its promise back all the same, when the operation has ended.
+            // The field was free, but the caller's lease still ends.
             self.given_back.push(Observation::GivenBack {
                 lock,
                 server,
@@ -223,7 +224,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Which lock a field is, and whose.
+    /// The lock and server of a field.
     pub(super) fn lock(&mut self, frame: &mut Frame, place: &Place) -> Done<(LockId, u8)> {
         let Type::Grant(first) = place.ty else {
             return Err(self.error("a promise of something that is no lock"));
@@ -246,7 +247,7 @@ impl Run<'_> {
         Ok((lock, server))
     }
 
-    /// A number above all of its class.
+    /// Increments a counter.
     fn raise(&mut self, frame: &mut Frame, place: &Place) -> Done<()> {
         let Type::Counter(class) = place.ty else {
             return Err(self.error("`raise` of something that is no counter"));
@@ -259,7 +260,7 @@ impl Run<'_> {
         self.store(frame, place, Value::Counter(number))
     }
 
-    /// The number that a counter has after this one.
+    /// The next counter value. Detects an exceeded bound or a lagging counter.
     fn raised(&mut self, class: ClassId, before: u16) -> u16 {
         let it = &self.program().classes[usize::from(class)];
         let next = before.saturating_add(1);
@@ -362,7 +363,7 @@ impl Run<'_> {
             Some(value) => self.eval(frame, value)?,
             None => Value::YesNo(true),
         };
-        // Nobody hears it while the client's node is down, or cut off from who says it.
+        // The notification is dropped if the client's node is down or unreachable.
         let from = self.home_of(frame.who, frame.code);
         let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
         if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
@@ -428,7 +429,6 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// A thread of the own client, by its number there.
     fn sibling(&self, who: Who, number: u8) -> Option<ThreadId> {
         let client = self.client_of(who)?;
         Some(self.program().clients[usize::from(client)].threads.start + number)
@@ -451,7 +451,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Stops a thread, if it runs. It knows nothing any more.
+    /// Stops a thread, resets its locals and abandons its calls.
     pub(super) fn stop(&mut self, id: ThreadId) {
         let program = self.program();
         let code = program.threads[usize::from(id)].code;
@@ -471,7 +471,6 @@ impl Run<'_> {
         }
     }
 
-    /// Whether the thread's code opens attempts.
     pub(super) fn wants(&self, id: ThreadId) -> bool {
         let code = self.program().threads[usize::from(id)].code;
         let lines = &self.program().codes[usize::from(code)].lines;
@@ -480,7 +479,7 @@ impl Run<'_> {
             .any(|line| matches!(line, Instruction::Want(_)))
     }
 
-    /// Beliefs that depend on a timer follow it.
+    /// Updates each `hold while` belief from its timer.
     pub(super) fn follow_timers(&mut self) -> Done<()> {
         for client in 0..self.state.clients.len() {
             for lock in self.locks() {
@@ -503,8 +502,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// The first line of the client that holds while the same timer runs as this one: it makes no difference
-    /// which of them began a belief. A timer that a thread has for itself is named in its code alone.
+    /// The client's first `hold` on the same timer, so that equivalent beliefs are equal states.
+    /// For a local or indexed timer only the same code is searched.
     fn first_named(&self, client: u8, thread: u8, at: (CodeId, Pc)) -> (ThreadId, (CodeId, Pc)) {
         let timer_of = |(code, pc): (CodeId, Pc)| match &self.program().codes[usize::from(code)]
             .lines[usize::from(pc)]
@@ -551,7 +550,6 @@ impl Run<'_> {
     }
 }
 
-/// What a kept snapshot says of a write.
 fn kept(copy: &Value) -> Provenance {
     match copy {
         Value::Snapshot { current, .. } => Provenance::Kept(*current),

@@ -1,4 +1,5 @@
-//! Stopped time in the interpreter: which programs can cycle within a tick, and where they do.
+//! Zeno detection for the interpreter: a static test for cycles within a tick, and the error and
+//! path for a state in a [trap](crate::trap).
 
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 use indexmap::IndexSet;
@@ -15,8 +16,8 @@ const WAY_OUT: &str =
 
 /// Whether a program can have a fault-free cycle without a tick.
 ///
-/// A thread takes one step per tick and a message travels for at least one. That leaves `when` acts, handlers
-/// that can cause another notice, and operations that wait in a loop.
+/// A thread takes one step per tick and a message travels for at least one. That leaves `when` actions, handlers
+/// that can cause another notification, and operations that wait in a loop.
 pub fn may_stop_time(program: &Program) -> bool {
     let lines = |code: CodeId| program.codes[usize::from(code)].lines.iter();
     let sends = |line: &Instruction| {

@@ -1,4 +1,5 @@
-//! Where a property can be asked at all.
+//! Static applicability of properties: one that nothing in a program could violate is reported as
+//! *not asked*, with a reason, instead of *proved*.
 
 use fencepost_language::program::{
     Basis, ClientId, DataId, Instruction, LockId, PauseTarget, Program,
@@ -12,10 +13,9 @@ use super::uses::Uses;
 use super::{Property, control_flow, late_calls, marks};
 
 impl Property {
-    /// Why it says nothing about this program, or `None` if it does.
+    /// Why the property does not apply to a program; `None` if it does.
     ///
-    /// A property that nothing in the program could violate is not "proved"; it is not asked. That is
-    /// worked out from the text of the code: where it is not plain, the property is asked.
+    /// The analysis is conservative: in doubt, the property applies.
     #[must_use]
     pub fn not_asked(self, program: &Program) -> Option<String> {
         let asked = Questions {
@@ -78,13 +78,11 @@ impl Property {
     }
 }
 
-/// What there can be reasons for.
 struct Questions<'a> {
     program: &'a Program,
     uses: Uses<'a>,
 }
 
-/// The reason, if it is one.
 fn because(is_so: bool, reason: &str) -> Option<String> {
     is_so.then(|| reason.to_owned())
 }
@@ -221,8 +219,8 @@ impl Questions<'_> {
         because(!wants, "no client's program has a `want`")
     }
 
-    /// An attempt is over at the next `hold`, `drop`, `wait any` or end of the code, so it is enough to
-    /// look at the ways up to there.
+    /// An attempt ends at the next `hold`, `drop`, `wait any` or end of code, so paths are cut
+    /// there.
     fn attempt_can_stay_open(&self) -> bool {
         self.uses.client_codes().into_iter().any(|(code, _)| {
             self.locks().any(|lock| {

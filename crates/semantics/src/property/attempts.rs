@@ -1,4 +1,4 @@
-//! Who wants which lock: attempts that are open.
+//! Ghost state: which clients have an open attempt to acquire which lock.
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
@@ -9,7 +9,7 @@ use super::uses::Uses;
 use super::{Property, PropertySet};
 use crate::interpreter::observation::Observation;
 
-/// Who wants a lock: from its `want` until it is granted, holds, drops or rests.
+/// An attempt lasts from `want` until a grant, `hold`, `drop`, `wait any` or stop.
 #[derive(Clone, Debug)]
 pub(crate) struct Attempts(Marked);
 
@@ -25,17 +25,14 @@ impl Attempts {
         Attempts(Marked::new(layout, program, "wants the lock", can_be))
     }
 
-    /// Who can ever want which lock.
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
         self.0.all()
     }
 
-    /// Whether a client's attempt to get a lock is open.
     pub(crate) fn wants(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
         self.0.is_set(memory, client, lock)
     }
 
-    /// Says that it is looked at whether a client's attempt is open.
     pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
         self.0.looks_at(client, lock, touched);
     }

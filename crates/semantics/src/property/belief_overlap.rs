@@ -8,7 +8,7 @@ use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
 
-/// Stateless: it is known who believes when another client begins to.
+/// Stateless: checks the other clients' beliefs when one begins.
 #[derive(Debug)]
 pub(super) struct BeliefOverlap;
 

@@ -1,4 +1,4 @@
-//! Who acts as holder of which lock.
+//! Ghost state: which clients believe that they hold which lock.
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
@@ -9,8 +9,7 @@ use super::uses::Uses;
 use super::{Property, PropertySet};
 use crate::interpreter::observation::Observation;
 
-/// Who believes that it holds a lock: from its `hold` until it drops, or the timer of its belief is
-/// over.
+/// A belief lasts from `hold` until `drop` or the expiry of its timer.
 #[derive(Clone, Debug)]
 pub(crate) struct Beliefs(Marked);
 
@@ -37,17 +36,14 @@ impl Beliefs {
         ))
     }
 
-    /// Who can ever believe to hold which lock.
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
         self.0.all()
     }
 
-    /// Whether a client believes that it holds a lock.
     pub(crate) fn believes(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
         self.0.is_set(memory, client, lock)
     }
 
-    /// Says that it is looked at whether a client believes.
     pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
         self.0.looks_at(client, lock, touched);
     }
@@ -65,7 +61,7 @@ impl Beliefs {
     }
 }
 
-/// What a client believes of a lock from now on, if the observation says so.
+/// The belief that an observation sets or clears.
 pub(crate) fn turns(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
     match *seen {
         Observation::Held {

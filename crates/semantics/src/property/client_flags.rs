@@ -1,4 +1,4 @@
-//! One bit for some of the clients and locks: who wants which, who believes it holds which.
+//! A sparse table of one-bit slots by client and lock, used for attempts and beliefs.
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
@@ -6,16 +6,13 @@ use super::count::count;
 use super::layout::{At, Footprint, Layout, get, of_lock, set};
 use crate::next_state::Owner;
 
-/// The bits.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Marked {
-    /// For whom there is one, and where.
     bits: Vec<(ClientId, LockId, At)>,
 }
 
 impl Marked {
-    /// A bit for each client and lock for which it can be set, called by this word behind the client's
-    /// name.
+    /// Allocates a slot named "CLIENT `word`" for each pair that `can_be` admits.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
@@ -32,43 +29,36 @@ impl Marked {
         Marked { bits }
     }
 
-    /// For whom there is a bit.
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
         self.bits.iter().map(|(client, lock, _)| (*client, *lock))
     }
 
-    /// Whether the bit is set.
     pub(crate) fn is_set(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
         self.at(client, lock).is_some_and(|at| get(memory, at) == 1)
     }
 
-    /// Sets the bit, or clears it.
     pub(crate) fn put(&self, memory: &mut [u16], client: ClientId, lock: LockId, value: bool) {
         self.at(client, lock)
             .into_iter()
             .for_each(|at| set(memory, at, value.into()));
     }
 
-    /// Clears a client's bits for every lock.
     pub(crate) fn clear_all(&self, memory: &mut [u16], client: ClientId) {
         self.of_client(client).for_each(|at| set(memory, at, 0));
     }
 
-    /// Says that the bit is looked at.
     pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
         self.at(client, lock)
             .into_iter()
             .for_each(|at| touched.read(at));
     }
 
-    /// Says that the bit is set or cleared, whatever it was.
     pub(crate) fn puts(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
         self.at(client, lock)
             .into_iter()
             .for_each(|at| touched.write(at));
     }
 
-    /// Says that a client's bits are cleared for every lock.
     pub(crate) fn clears_all(&self, client: ClientId, touched: &mut Footprint) {
         self.of_client(client).for_each(|at| touched.write(at));
     }

@@ -1,13 +1,14 @@
-//! Ways through code: which lines can follow which, and which ways have no end.
+//! Control-flow analyses that decide whether a property applies: reachability, loop termination (by
+//! strongly connected components and monotonic counters), and owner checks before a release.
+//!
+//! Every `can_*` function over-approximates.
 
 use fencepost_language::program::{Base, Code, Expr, Instruction, Literal, Place, Program};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-/// A place in code, as an index.
 type Pc = usize;
 
-/// The lines that can follow a line.
 fn successors(code: &Code, pc: Pc) -> Vec<Pc> {
     match &code.lines[pc] {
         Instruction::Jump(to) => vec![usize::from(*to)],
@@ -18,7 +19,6 @@ fn successors(code: &Code, pc: Pc) -> Vec<Pc> {
     }
 }
 
-/// Whether code ends with this line.
 fn ends(line: &Instruction) -> bool {
     matches!(
         line,
@@ -30,7 +30,7 @@ fn ends(line: &Instruction) -> bool {
     )
 }
 
-/// The lines that can be reached from some, these included, on ways that end where `is_cut` says so.
+/// The instructions reachable from `from`, inclusive, without continuing past `is_cut`.
 fn reached(code: &Code, from: Vec<Pc>, is_cut: impl Fn(&Instruction) -> bool) -> Vec<Pc> {
     let mut is_reached = vec![false; code.lines.len()];
     let mut todo = from;
@@ -45,7 +45,7 @@ fn reached(code: &Code, from: Vec<Pc>, is_cut: impl Fn(&Instruction) -> bool) ->
     (0..is_reached.len()).filter(|pc| is_reached[*pc]).collect()
 }
 
-/// Whether code can come to its end without a line of a kind.
+/// Whether code can end without executing a matching instruction.
 pub(crate) fn can_end_without(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
     let lines = reached(code, vec![0], &is_kind);
     lines
@@ -53,7 +53,7 @@ pub(crate) fn can_end_without(code: &Code, is_kind: impl Fn(&Instruction) -> boo
         .any(|pc| ends(&code.lines[*pc]) && !is_kind(&code.lines[*pc]))
 }
 
-/// Whether a line of a kind can come after another one of it.
+/// Whether one path can execute two matching instructions.
 pub fn can_come_twice(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
     let lines = 0..code.lines.len();
     let after = lines.filter(|pc| is_kind(&code.lines[*pc]));
@@ -62,7 +62,7 @@ pub fn can_come_twice(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bo
     later.iter().any(|pc| is_kind(&code.lines[*pc]))
 }
 
-/// Whether a way from the line after one of a kind can go on for ever, before a line that cuts it.
+/// Whether a path after a matching instruction can loop or block for ever before `is_cut`.
 pub(crate) fn can_stay_after(
     program: &Program,
     code: &Code,
@@ -82,13 +82,13 @@ pub(crate) fn can_stay_after(
         || !endless_rounds(code, open).is_empty()
 }
 
-/// Whether a line of a kind can be executed again and again for ever.
+/// Whether a matching instruction can be executed infinitely often.
 pub(crate) fn can_come_again(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
     let rounds = endless_rounds(code, reached(code, vec![0], |_| false));
     rounds.iter().flatten().any(|pc| is_kind(&code.lines[*pc]))
 }
 
-/// Whether what executes this line can stay there for ever, although nothing is paused.
+/// Whether an instruction can block for ever without a pause.
 fn can_rest_for_ever(program: &Program, line: &Instruction) -> bool {
     match line {
         Instruction::WaitUntil(_) | Instruction::WaitAny => true,
@@ -102,10 +102,10 @@ fn can_rest_for_ever(program: &Program, line: &Instruction) -> bool {
     }
 }
 
-/// The sets of lines among these that can follow one another for ever.
+/// The loops among these instructions that may not terminate.
 ///
-/// A round that counts in one direction has an end, as numbers are bounded: where no other line of the
-/// round sets the number, the lines that count it can be taken out.
+/// Numbers are bounded, so the updates of a monotonic counter run finitely often and can be
+/// removed.
 fn endless_rounds(code: &Code, lines: Vec<Pc>) -> Vec<Vec<Pc>> {
     let mut endless = Vec::new();
     for round in rounds(code, &lines) {
@@ -123,7 +123,7 @@ fn endless_rounds(code: &Code, lines: Vec<Pc>) -> Vec<Vec<Pc>> {
     endless
 }
 
-/// The strongly connected sets of these lines that have a way round.
+/// The strongly connected components that contain a cycle.
 fn rounds(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
     let mut graph = DiGraph::<Pc, ()>::new();
     let nodes: Vec<NodeIndex> = lines.iter().map(|pc| graph.add_node(*pc)).collect();
@@ -148,7 +148,7 @@ fn rounds(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
         .collect()
 }
 
-/// The lines of a round that count a local in one direction, if nothing else in the round sets it.
+/// The updates of some local that is monotonic within a loop.
 fn counting(code: &Code, round: &[Pc]) -> Vec<Pc> {
     let set = |local: u16| {
         round
@@ -182,7 +182,6 @@ fn counts(line: &Instruction) -> Option<(u16, bool)> {
     (is_step && is_same).then_some((local, is_up))
 }
 
-/// Whether a line can set a local.
 fn sets(line: &Instruction, number: u16) -> bool {
     let is_it = |place: &Place| local(place) == Some(number);
     match line {
@@ -196,7 +195,6 @@ fn sets(line: &Instruction, number: u16) -> bool {
     }
 }
 
-/// The local that a place is part of.
 fn local(place: &Place) -> Option<u16> {
     match place.base {
         Base::Local(number) => Some(number),
@@ -204,8 +202,8 @@ fn local(place: &Place) -> Option<u16> {
     }
 }
 
-/// Whether an operation can clear a field of a lock although it has not seen in the same step that its
-/// caller stands there.
+/// Whether an operation can clear a lock without checking in the same step that its caller holds
+/// it.
 pub(crate) fn can_clear_others(
     code: &Code,
     is_clear: impl Fn(&Instruction) -> Option<Place>,
@@ -215,7 +213,7 @@ pub(crate) fn can_clear_others(
     })
 }
 
-/// Whether a line can be reached without a branch that has seen that the caller stands in the field.
+/// Whether `target` is reachable without an owner check.
 fn is_reached_unseen(code: &Code, target: Pc, place: &Place) -> bool {
     let is_plain = place.path.is_empty(); // An index could have been changed in between.
     let blocks = |pc: Pc, next: Pc| match &code.lines[pc] {
@@ -226,7 +224,7 @@ fn is_reached_unseen(code: &Code, target: Pc, place: &Place) -> bool {
         }
         _ => false,
     };
-    // What was seen is forgotten where others can act, or the field is set.
+    // A wait or an assignment to the field invalidates the check.
     let forgets = |line: &Instruction| match line {
         Instruction::Wait { .. } | Instruction::WaitUntil(_) | Instruction::NextTick => true,
         Instruction::Set(other, _) | Instruction::Grant { place: other, .. } => {
@@ -253,7 +251,7 @@ fn is_reached_unseen(code: &Code, target: Pc, place: &Place) -> bool {
     is_reached[target]
 }
 
-/// Whether a condition that turned out so means that the caller stands in the field.
+/// Whether this result of a condition implies that the caller holds the lock.
 fn says_caller(condition: &Expr, place: &Place, outcome: bool) -> bool {
     let is_field = |expr: &Expr| matches!(expr, Expr::Load(other) if other == place);
     match condition {

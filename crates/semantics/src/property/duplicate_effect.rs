@@ -1,4 +1,4 @@
-//! `duplicate-effect`: an act outside happens a second time for the same job.
+//! `duplicate-effect`: an external effect happens twice for the same job.
 
 use std::ops::Range;
 
@@ -14,26 +14,24 @@ use super::{Monitor, Ruling};
 use crate::interpreter::observation::{Observation, ObservedValue};
 use crate::next_state::{IDS_PER_POOL, Owner, SlotType};
 
-/// How many ids, or counters, are remembered of one effect at once.
+/// The most live ids, or ranked counters, tracked per effect.
 const MOST_NAMES: u16 = 8;
 
-/// Remembers for which jobs each effect has happened.
+/// Records the completed jobs of each effect.
 ///
-/// Jobs that are numbers, words, clients or servers have one bit each, for ever. Jobs that are ids stand
-/// in a short list, and are forgotten once they stand nowhere else: then nobody can do the same job
-/// again. An id is kept as the world shows it, [`IDS_PER_POOL`] times its pool and its number there, so
-/// that it can be renamed with all others ([`SlotType::WeakId`]); counters likewise. Renaming leaves zeros
-/// behind, and another order: the lists have to be sorted anew ([`super::Monitors::sort`]).
+/// Numbers, words, clients and servers take one bit each. Ids and counters are kept in short sorted
+/// lists of weak references ([`SlotType::WeakId`]): a job that nothing else refers to cannot be
+/// repeated. Normalisation must be followed by [`super::Monitors::sort`].
 #[derive(Debug)]
 pub(super) struct DuplicateEffect {
     effects: Vec<Option<Done>>,
 }
 
-/// Where the jobs of one effect are remembered.
+/// The slots of one effect.
 #[derive(Debug, Default)]
 struct Done {
     none: Option<At>,
-    /// `no`, and behind it `yes`.
+    /// The bit for `no`; that for `yes` follows.
     yes_no: Option<At>,
     /// The lowest number, and the bits from there.
     numbers: Option<(i32, Range<At>)>,
@@ -59,7 +57,6 @@ impl DuplicateEffect {
         DuplicateEffect { effects }
     }
 
-    /// The sorted lists.
     pub(super) fn lists(&self) -> impl Iterator<Item = Range<At>> {
         let done = self.effects.iter().flatten();
         let lists = done.flat_map(|done| [done.ids.clone(), done.counters.clone()]);
@@ -185,8 +182,7 @@ impl Done {
         }
     }
 
-    /// The list in which a job stands, if it is of that kind, and how it stands there. The counter
-    /// below all others is as good as none.
+    /// The list and entry of an id or counter. Counter 0 is treated as `none`.
     fn name(&self, job: ObservedValue) -> Option<(&Range<At>, u16)> {
         match job {
             ObservedValue::Id(id) => Some((&self.ids, id)),
@@ -215,7 +211,7 @@ impl Done {
     }
 }
 
-/// The range that these slots are, which are next to each other.
+/// The range of some consecutive slots.
 fn range(slots: impl Iterator<Item = At>) -> Range<At> {
     slots.fold(0..0, |range, at| {
         if range.is_empty() {

@@ -6,7 +6,7 @@ use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use crate::interpreter::signal::Activity;
 
-/// The most facts that monitors have: as many bits are left to others.
+/// The most fact bits that monitors use. The rest are reserved for thread fairness.
 pub const MOST_FACTS: usize = 44;
 
 /// A predicate over one state.
@@ -20,7 +20,7 @@ pub(crate) enum Fact {
     HolderHung(LockId, Vec<ThreadId>),
     /// A holder of the first lock has an attempt open for the second.
     HolderAsks(LockId, LockId),
-    /// The client is running, acts as holder of the lock, and no promise to it runs.
+    /// The client is running and acts as holder without any live lease.
     BelievesInVain(ClientId, LockId),
 }
 
@@ -90,7 +90,7 @@ impl View<'_> {
 }
 
 impl Fact {
-    /// Says which slots of the monitors are read.
+    /// Adds the slots that the fact reads.
     pub(crate) fn touches(&self, books: &GhostState, touched: &mut Footprint) {
         if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted) = self {
             books

@@ -8,7 +8,7 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: the ledger knows the newest grant and whose promises are live.
+/// Stateless: the ledger knows the newest grant and whose leases are live.
 #[derive(Debug)]
 pub(super) struct FalseRejection;
 

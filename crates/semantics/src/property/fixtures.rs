@@ -1,8 +1,7 @@
-//! Small programs for tests, made by hand.
+//! Test fixtures: a minimal lock service, store and worker, built directly as a [`Program`].
 
 use fencepost_language::program::*;
 
-/// Places and names of the small programs.
 pub(crate) const LOCK: ServiceId = 0;
 pub(crate) const STORE: ServiceId = 1;
 pub(crate) const ACQUIRE: u8 = 0;
@@ -10,7 +9,6 @@ pub(crate) const RELEASE: u8 = 1;
 pub(crate) const READ: u8 = 0;
 pub(crate) const WRITE: u8 = 1;
 
-/// A place of the code that has this variable.
 pub(crate) fn place(base: Base, ty: Type) -> Place {
     Place {
         base,
@@ -34,12 +32,10 @@ pub(crate) fn owner_is(who: Expr) -> Expr {
     Expr::Is(Box::new(Expr::Load(owner())), Box::new(who))
 }
 
-/// A number.
 pub(crate) fn number(number: i32) -> Expr {
     Expr::Value(Literal::Number(number))
 }
 
-/// The value of the store.
 pub(crate) fn value() -> DataPlace {
     DataPlace {
         first: 0,
@@ -87,7 +83,7 @@ pub(crate) fn grant() -> Instruction {
     }
 }
 
-/// `loop`: waits, asks until it is granted the lock, reads, writes, shows, pays, releases.
+/// A loop that waits, acquires with retries, reads, writes, serves, pays and releases.
 pub(crate) fn worker() -> Vec<Instruction> {
     vec![
         Instruction::WaitAny,
@@ -151,7 +147,7 @@ pub(crate) fn write() -> Vec<Instruction> {
     ]
 }
 
-/// Codes of the small program.
+/// The configurable parts of the test program.
 #[derive(Clone, Debug)]
 pub(crate) struct Small {
     pub(crate) servers: u8,
@@ -161,7 +157,7 @@ pub(crate) struct Small {
     pub(crate) acquire: Vec<Instruction>,
     pub(crate) release: Vec<Instruction>,
     pub(crate) write: Vec<Instruction>,
-    /// The locks, by their longest promise; one is the server's `owner`.
+    /// The locks, by their longest lease; one is the server's `owner`.
     pub(crate) longest: Vec<Option<Ticks>>,
     /// The data, by their guard.
     pub(crate) data: Vec<Option<LockId>>,
@@ -184,7 +180,6 @@ impl Default for Small {
 }
 
 impl Small {
-    /// The whole program.
     pub(crate) fn program(&self) -> Program {
         let codes = vec![
             code("worker", self.worker.clone()),

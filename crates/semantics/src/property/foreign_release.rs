@@ -1,4 +1,5 @@
-//! `foreign-release`: a call that does not mean a grant that is live ends it.
+//! `foreign-release`: a live lease is cleared by another client's call, or by a late call of its
+//! own.
 
 use super::context::Moment;
 use super::ghost_state::GhostState;
@@ -6,10 +7,7 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::{ClearedBy, Observation};
 
-/// Stateless: the ledger knows whose promises run, and which calls are late. A call of another client does
-/// not mean the grant, and neither does one that its client had sent before it asked for this grant: an
-/// unlock that was under way for too long. That a server forgets by itself is nobody's call, and that the
-/// service breaks a lock by its contract is what it is for.
+/// Stateless: reads the ledger. A crash, an internal action or a `revoke` is not a violation.
 #[derive(Debug)]
 pub(super) struct ForeignRelease;
 

@@ -1,4 +1,5 @@
-//! What monitors share: who is who, and books that are kept from observations alone.
+//! Ghost state shared by the monitors: leases, beliefs, attempts and reads. It is computed from
+//! observations and signals alone, and never affects the model.
 
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
 
@@ -12,27 +13,22 @@ use super::ledger::{Bearer, Ledger};
 use super::snapshots::Snapshots;
 use super::uses::Uses;
 
-/// The books. One that no monitor looks into that is asked is empty and costs nothing.
+/// A component that no checked property reads has no slots.
 #[derive(Clone, Debug)]
 pub(crate) struct GhostState {
-    /// Whose each thread is, and each message.
+    /// The client of each thread and message.
     clients: Vec<ClientId>,
     /// The threads of each client.
     threads: Vec<std::ops::Range<ThreadId>>,
     /// Which lock guards each protected value.
     guards: Vec<Option<LockId>>,
-    /// Who was promised what.
     pub(crate) ledger: Ledger,
-    /// Who acts as holder.
     pub(crate) beliefs: Beliefs,
-    /// Who wants a lock.
     pub(crate) attempts: Attempts,
-    /// Who has read what.
     pub(crate) snapshots: Snapshots,
 }
 
 impl GhostState {
-    /// Books in which nothing stands yet.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
@@ -56,27 +52,23 @@ impl GhostState {
         }
     }
 
-    /// The threads of a client.
     pub(crate) fn threads(&self, client: ClientId) -> std::ops::Range<ThreadId> {
         self.threads[usize::from(client)].clone()
     }
 
-    /// Whose a thread is.
     pub(crate) fn client(&self, thread: ThreadId) -> ClientId {
         self.clients[usize::from(thread)]
     }
 
-    /// Under whose grant a thread acts: its client's, or the one under which a message was sent.
+    /// A thread acts under its client's grant, a message under the grant at the time of sending.
     pub(crate) fn bearer(&self, thread: ThreadId) -> Bearer {
         self.ledger.bearer(thread)
     }
 
-    /// The lock that guards a protected value.
     pub(crate) fn guard(&self, data: DataId) -> Option<LockId> {
         self.guards[usize::from(data)]
     }
 
-    /// Writes down what was observed.
     pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
         self.ledger.record(memory, moment);
         self.beliefs.record(memory, moment);
@@ -84,7 +76,7 @@ impl GhostState {
         self.snapshots.record(memory, moment);
     }
 
-    /// Says what finding out whether a grant begins, and writing an observation down, can touch.
+    /// Adds the footprint of detecting a grant and of [`GhostState::record`].
     pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
         self.ledger.touches(moment, touched);
         self.beliefs.touches(moment, touched);

@@ -6,11 +6,9 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: a grant overlaps if the ledger has a promise of that server to another client which
-/// still counts.
+/// Stateless: looks for a live lease of the same server to another client.
 ///
-/// A lease granted at `t` and given back at `t` is empty and overlaps nothing; the ledger forgets it
-/// in the same instant (study guide, 5.5).
+/// A lease granted and released at `t` is empty and overlaps nothing (study guide, 5.5).
 #[derive(Debug)]
 pub(super) struct GrantOverlap;
 

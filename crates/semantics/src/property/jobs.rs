@@ -1,4 +1,5 @@
-//! For which jobs an effect can happen: the types of what stands behind its `for`.
+//! Static analysis of the values that `effect … for` can take, which sizes the `duplicate-effect`
+//! monitor. It over-approximates, and flags what cannot be tracked.
 
 use fencepost_language::program::{ClassId, Expr, Instruction, Literal, Place, ServiceId, Type};
 
@@ -6,25 +7,24 @@ use super::uses::Uses;
 
 /// The kinds of jobs of one effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Jobs {
-    /// Whether it can be for no job in particular: `none`.
+    /// Whether the job can be `none`.
     pub none: bool,
-    /// Whether it can be for `yes` or `no`.
+    /// Whether it can be a boolean.
     pub yes_no: bool,
-    /// For which numbers, from the lowest to the highest.
+    /// The inclusive range of numbers.
     pub numbers: Option<(i32, i32)>,
-    /// For how many words of choices.
+    /// The number of choice words.
     pub words: u8,
-    /// Whether it can be for clients.
+    /// Whether it can be a client.
     pub clients: bool,
-    /// For servers of which service.
+    /// The service, if it can be a server.
     pub servers: Option<ServiceId>,
-    /// Whether it can be for ids.
+    /// Whether it can be an id.
     pub ids: bool,
-    /// For counters of which class.
+    /// The class, if it can be a counter.
     pub counters: Option<ClassId>,
-    /// Whether it can be for something that a monitor cannot remember.
+    /// Whether it can be a value that the monitor cannot track.
     pub others: bool,
 }
 
@@ -148,7 +148,7 @@ impl Jobs {
     }
 }
 
-/// The lowest and the highest number that an expression can be, if its types tell.
+/// The range of an expression, by interval arithmetic over its types.
 fn range(expr: &Expr) -> Option<(i32, i32)> {
     match expr {
         Expr::Value(Literal::Number(number)) => Some((*number, *number)),

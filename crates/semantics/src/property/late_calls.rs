@@ -1,7 +1,7 @@
-//! Late calls: messages that their client has sent before it asked for the promise that runs.
+//! Ghost state: which lease each in-flight release is meant for.
 //!
-//! Who gives a lock back means the promise that it has, or one that it has asked for. An unlock that was
-//! under way for too long can arrive when its client has the lock anew, and end what it does not mean.
+//! A release targets the lease that its client has, or has requested. It is *late* if it arrives
+//! after the client has acquired a newer one. Only links on which that can happen have slots.
 
 use std::ops::Range;
 
@@ -12,31 +12,31 @@ use fencepost_language::program::{
 use super::layout::{At, Footprint, Layout, get, letter_name, of_lock, owner_of_letter, set};
 use super::uses::Uses;
 
-/// There is no such message, or it can give nothing back.
+/// No message, or not a release.
 const NONE: u16 = 0;
-/// It was sent without a promise, and means the next that its client gets.
+/// Sent without a lease: targets the client's next one.
 const NEXT: u16 = 1;
-/// It means the promise that runs, or the last that did.
+/// Targets the current or most recent lease.
 const THIS: u16 = 2;
-/// It means one that a newer has followed.
+/// Targets a superseded lease.
 const EARLIER: u16 = 3;
 
-/// For one lock, the messages that can give it back, and what they mean.
+/// The in-flight releases of one lock.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LateCalls {
     calls: Vec<Call>,
-    /// Whether what begins and ends at one server does so at all.
+    /// Whether leases are replicated, and so begin and end at all servers together.
     joins: bool,
 }
 
-/// A message that can give the lock back.
+/// A message that can release the lock.
 #[derive(Clone, Debug)]
 struct Call {
     letter: ThreadId,
     client: ClientId,
-    /// The server that it can clear, as the ledger counts them; any if another service hands it on.
+    /// The server that it can clear; `None` (any) if another service forwards it.
     server: Option<ServerId>,
-    /// The messages of the same thread to the same server, in the order in which they were sent.
+    /// The messages of its link, in sending order.
     link: Range<ThreadId>,
     /// The operations that can clear the field.
     clearing: Vec<u8>,
@@ -80,20 +80,19 @@ impl LateCalls {
         }
     }
 
-    /// Whether this thread is a message that means another promise than the one that runs.
+    /// Whether `thread` is a message that targets a superseded lease.
     pub(super) fn is_late(&self, memory: &[u16], thread: Option<ThreadId>) -> bool {
         self.at(thread).is_some_and(|at| get(memory, at) == EARLIER)
     }
 
-    /// Where it stands whether a thread is late; nowhere if it cannot be.
+    /// The slot of a message that can be late.
     pub(super) fn at(&self, thread: Option<ThreadId>) -> Option<At> {
         let thread = thread?;
         let call = self.calls.iter().find(|call| call.letter == thread);
         call.map(|call| call.at)
     }
 
-    /// Whose promise a message can give back that asks for this, and of which server, if only of one; none if it
-    /// cannot.
+    /// The server and client whose lease a message for this operation can release.
     pub(super) fn means(
         &self,
         letter: ThreadId,
@@ -104,8 +103,7 @@ impl LateCalls {
         can_clear.then_some((call.server, call.client))
     }
 
-    /// A message is sent that can give the lock back, while its client has a promise or not. What a server hands on
-    /// means what its client meant.
+    /// Records a release being sent. A forwarded one inherits the target of the original.
     pub(super) fn sent(
         &self,
         memory: &mut [u16],
@@ -119,8 +117,8 @@ impl LateCalls {
         self.put(memory, letter, means);
     }
 
-    /// A client gets a promise that it did not have, by a call of this thread or message. What the same
-    /// thread has sent before means another; so does what others have sent under another.
+    /// Records a new lease requested by `by`. Releases become late if they precede it on the same
+    /// link, or were sent on another link under an older lease.
     pub(super) fn begins(
         &self,
         memory: &mut [u16],
@@ -141,7 +139,7 @@ impl LateCalls {
         }
     }
 
-    /// Says what the beginning of a promise touches, and whether that is anything.
+    /// Adds the footprint of [`LateCalls::begins`]; returns whether it is non-empty.
     pub(super) fn touches(
         &self,
         server: ServerId,
@@ -152,7 +150,7 @@ impl LateCalls {
         calls.map(|call| touched.change(call.at)).count() > 0
     }
 
-    /// The messages that can end this promise.
+    /// The messages that can end this lease.
     fn of(&self, server: ServerId, client: ClientId) -> impl Iterator<Item = &Call> {
         let all = self.calls.iter();
         all.filter(move |call| {
@@ -161,18 +159,15 @@ impl LateCalls {
         })
     }
 
-    /// A message is no more.
     pub(super) fn gone(&self, memory: &mut [u16], letter: ThreadId) {
         self.put(memory, letter, NONE);
     }
 
-    /// A message has another number.
     pub(super) fn renumbered(&self, memory: &mut [u16], from: ThreadId, to: ThreadId) {
         self.doubled(memory, from, to);
         self.put(memory, from, NONE);
     }
 
-    /// A copy of a message means the same promise.
     pub(super) fn doubled(&self, memory: &mut [u16], letter: ThreadId, copy: ThreadId) {
         let means = self.at(Some(letter)).map_or(NONE, |at| get(memory, at));
         self.put(memory, copy, means);
@@ -184,7 +179,7 @@ impl LateCalls {
     }
 }
 
-/// The connections on which a call that gives this lock back can arrive when its client has it anew.
+/// The links on which a release can arrive after its client has reacquired the lock.
 pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&'a Link> {
     let clearing = uses.clearing(lock);
     let service = program.locks[usize::from(lock)].service;
@@ -203,7 +198,7 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
     };
     let is_overtaken = |link: &Link| {
         let client = program.client_of(link.from.thread);
-        // What a server sends comes by a longer way, and others can be faster.
+        // A forwarded message can be overtaken by a direct one.
         let is_other = |other: &Link| {
             other.from != link.from && program.client_of(other.from.thread) == client
         };
@@ -223,7 +218,7 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
         .collect()
 }
 
-/// Whether any call can be late that gives a lock back.
+/// Whether any release of a lock can be late.
 pub(super) fn are_there(program: &Program, uses: &Uses<'_>, lock: LockId) -> bool {
     !can_be_late(program, uses, lock).is_empty()
 }

@@ -1,4 +1,8 @@
-//! The ledger: what the lock services promised, written down from observations alone.
+//! Ghost state: the leases that servers have promised, and the order of grants.
+//!
+//! A *lease* is one server's promise to one client. It is live until it expires in true time, its
+//! owner releases it or the service revokes it, even if the server has forgotten it. A *grant*
+//! begins when a client's live leases reach the quorum. Grant ranks are dense, starting at 1.
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
 
@@ -13,43 +17,37 @@ use super::{Property, PropertySet};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::next_state::{Owner, TickPart};
 
-/// Who was promised what, and in which order; lock by lock.
-///
-/// A promise counts until its time is over or its owner gives it back. That the server has forgotten
-/// it, or has freed it for somebody else, does not end it.
+/// The leases and grant order of every lock.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ledger {
-    /// One for each lock, or none at all if no monitor that is asked looks into the ledger.
+    /// One per lock; empty if no checked property reads the ledger.
     locks: Vec<LockBook>,
     clients: u8,
-    /// Whose each thread is.
+    /// The client of each thread.
     clients_of: Vec<ClientId>,
 }
 
-/// What is written down of one lock.
 #[derive(Clone, Debug)]
 struct LockBook {
     quorum: u8,
     servers: u8,
-    /// Whether servers join promises of others: then what ends a promise at one ends it at all.
+    /// Whether leases are replicated, so that ending one ends it at all servers.
     joins: bool,
-    /// Server by server and there client by client; none for clients that are never promised it.
+    /// Indexed by server, then client; `None` for clients that are never granted the lock.
     promises: Vec<Option<Promise>>,
     order: Option<Order>,
-    /// What is under way that can give the lock back.
+    /// The in-flight releases.
     late: LateCalls,
 }
 
-/// That a server promises the lock to a client.
+/// The slots of one lease.
 #[derive(Clone, Debug)]
 struct Promise {
-    /// What people call it.
     name: String,
-    /// Whether it runs.
     runs: At,
-    /// For how many more ticks; 0 if it has no end, or does not run. No slot if none has an end.
+    /// The remaining ticks; 0 if unlimited or not live. No slot if leases never expire.
     left: Option<At>,
-    /// Whether every such promise has an end, so that `left` alone tells whether it runs.
+    /// Whether every lease expires, so that `runs` can be derived from `left`.
     has_an_end: bool,
 }
 
@@ -65,16 +63,15 @@ pub(crate) enum Bearer {
 /// The order in which clients were granted a lock.
 #[derive(Clone, Debug)]
 struct Order {
-    /// For each client, and each message that can write what the lock guards, the rank of its grant, from
-    /// 1 for the oldest; 0 without one. Not for clients that are never promised the lock.
+    /// The grant rank of each client that can be granted the lock and each message that can write
+    /// guarded data: 1 for the oldest, 0 for none.
     ranks: Vec<(Bearer, At)>,
-    /// Whether the grant with the highest rank is the newest of all. It is not once the client of the
-    /// newest can no longer use it.
+    /// Whether the highest rank is the latest grant. False once that grant has no bearer left.
     newest: At,
 }
 
 impl Ledger {
-    /// An empty ledger, with room for what the monitors need that are asked.
+    /// Allocates the slots that the checked properties need.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
@@ -106,8 +103,8 @@ impl Ledger {
         }
     }
 
-    /// The lock and the client whose grant begins at this observation, if one does: its promises that
-    /// run reach the quorum, or it acquires the lock again (`is_new`) while promises run that the servers have forgotten.
+    /// The grant that an observation begins: the client's live leases reach the quorum, or it
+    /// reacquires the lock (`is_new`) while leases that the servers have forgotten are still live.
     pub(crate) fn begins(
         &self,
         memory: &[u16],
@@ -146,12 +143,11 @@ impl Ledger {
         }
     }
 
-    /// As [`Ledger::begins`], whatever is remembered.
+    /// The grant that [`Ledger::begins`] can return in some state.
     pub(crate) fn could_begin(&self, seen: &Observation) -> Option<(LockId, ClientId)> {
         self.may_begin(seen).map(|(lock, _, client)| (lock, client))
     }
 
-    /// Whether this promise runs.
     pub(crate) fn runs(
         &self,
         memory: &[u16],
@@ -163,7 +159,6 @@ impl Ledger {
             .is_some_and(|promise| get(memory, promise.runs) == 1)
     }
 
-    /// How many servers' promises to this client run.
     pub(crate) fn running(&self, memory: &[u16], lock: LockId, client: ClientId) -> u8 {
         count(
             self.promises_to(lock, client)
@@ -172,7 +167,6 @@ impl Ledger {
         )
     }
 
-    /// Whether a server has promised the lock to another client than this, and the promise runs.
     pub(crate) fn is_promised_to_another(
         &self,
         memory: &[u16],
@@ -184,7 +178,6 @@ impl Ledger {
             .any(|other| self.runs(memory, lock, server, other))
     }
 
-    /// Whether a quorum of servers has promised the lock to this client, and the promises run.
     pub(crate) fn holds_quorum(&self, memory: &[u16], lock: LockId, client: ClientId) -> bool {
         self.book(lock)
             .is_some_and(|book| self.running(memory, lock, client) >= book.quorum)
@@ -196,32 +189,27 @@ impl Ledger {
             .map_or(0, |order| order.rank(memory, bearer))
     }
 
-    /// Whether this grant is the newest of all.
     pub(crate) fn is_newest(&self, memory: &[u16], lock: LockId, bearer: Bearer) -> bool {
         self.order(lock)
             .is_some_and(|order| order.is_newest(memory, bearer))
     }
 
-    /// Under whose grant a thread acts: its client's, or the one under which a message was sent.
     pub(crate) fn bearer(&self, thread: ThreadId) -> Bearer {
         let client = self.clients_of.get(usize::from(thread));
         client.map_or(Bearer::Letter(thread), |client| Bearer::Client(*client))
     }
 
-    /// Whether a call of this thread means another promise than the one that runs: its client has sent it
-    /// before it asked for that.
+    /// Whether a call targets a superseded lease.
     pub(crate) fn is_late(&self, memory: &[u16], lock: LockId, thread: Option<ThreadId>) -> bool {
         let book = self.book(lock);
         book.is_some_and(|book| book.late.is_late(memory, thread))
     }
 
-    /// Whether a call of this thread can ever be late.
     pub(crate) fn can_be_late(&self, lock: LockId, thread: Option<ThreadId>) -> bool {
         let at = self.book(lock).and_then(|book| book.late.at(thread));
         at.is_some()
     }
 
-    /// Says that it is looked at whether a call is late.
     pub(crate) fn looks_at_call(
         &self,
         lock: LockId,
@@ -232,7 +220,6 @@ impl Ledger {
         at.into_iter().for_each(|at| touched.read(at));
     }
 
-    /// Says that it is looked at whether this promise runs.
     pub(crate) fn looks_at(
         &self,
         lock: LockId,
@@ -245,13 +232,11 @@ impl Ledger {
             .for_each(|promise| touched.read(promise.runs));
     }
 
-    /// Says that it is looked at whether the client holds a quorum, or is promised the lock at all.
     pub(crate) fn looks_at_all_of(&self, lock: LockId, client: ClientId, touched: &mut Footprint) {
         self.promises_to(lock, client)
             .for_each(|promise| touched.read(promise.runs));
     }
 
-    /// Says that the order of grants is looked at.
     pub(crate) fn looks_at_order(&self, lock: LockId, touched: &mut Footprint) {
         if let Some(order) = self.order(lock) {
             order.all().for_each(|rank| touched.read(rank));
@@ -259,12 +244,10 @@ impl Ledger {
         }
     }
 
-    /// All clients but this.
     pub(crate) fn others(&self, client: ClientId) -> impl Iterator<Item = ClientId> + use<> {
         (0..self.clients).filter(move |other| *other != client)
     }
 
-    /// Writes down what was observed.
     pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
         match *moment.seen {
             Observation::Granted {
@@ -353,7 +336,6 @@ impl Ledger {
         }
     }
 
-    /// Says what writing an observation down can touch.
     pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
         match *moment.seen {
             Observation::Granted {
@@ -459,7 +441,7 @@ impl Ledger {
         }
     }
 
-    /// A server joins the promise of others that ends last, if there is one.
+    /// Copies the client's longest live lease, if any, to a server.
     fn join(&self, memory: &mut [u16], lock: LockId, server: ServerId, client: ClientId) {
         let lefts = self
             .promises_to(lock, client)
@@ -470,7 +452,7 @@ impl Ledger {
         }
     }
 
-    /// Whether a client has a promise that this server could end.
+    /// Whether a client has a lease that this server could end.
     fn is_promised(
         &self,
         memory: &[u16],
@@ -482,7 +464,7 @@ impl Ledger {
             .any(|promise| get(memory, promise.runs) == 1)
     }
 
-    /// The promises that a message can end which asks for this.
+    /// The leases that a message for this operation can release.
     fn given_back_by(
         &self,
         letter: ThreadId,
@@ -495,7 +477,6 @@ impl Ledger {
         })
     }
 
-    /// Says what it changes for messages that a promise begins.
     fn touches_calls(
         &self,
         lock: LockId,
@@ -510,7 +491,7 @@ impl Ledger {
         }
     }
 
-    /// The promises that end where that of a server does, or of any.
+    /// The leases that a release at this server (`None`: any) ends.
     fn ended_by(
         &self,
         lock: LockId,
@@ -524,7 +505,7 @@ impl Ledger {
             .filter_map(move |server| self.promise(lock, server, client))
     }
 
-    /// What time changes by itself: the promises that have an end.
+    /// One tick part per lease that can expire.
     pub(crate) fn parts(&self) -> Vec<TickPart> {
         let part = |promise: &Promise| {
             let slots = vec![promise.runs, promise.left?];
@@ -536,14 +517,14 @@ impl Ledger {
         self.all_promises().filter_map(part).collect()
     }
 
-    /// The slots that say nothing new, and the slots that say it: the first is 1 if the second is not 0.
+    /// Pairs `(runs, left)` where `runs` is 1 exactly if `left` is non-zero.
     pub(crate) fn derived(&self) -> Vec<(At, At)> {
         let pair =
             |promise: &Promise| Some((promise.runs, promise.left.filter(|_| promise.has_an_end)?));
         self.all_promises().filter_map(pair).collect()
     }
 
-    /// Where it stands whether this promise runs, and for how long if that is written down.
+    /// The `runs` and `left` slots of a lease.
     pub(crate) fn place(
         &self,
         lock: LockId,
@@ -585,8 +566,7 @@ impl Ledger {
     }
 }
 
-/// The promise that an observation ends, if it ends one: its owner gave it back, by a call of this thread
-/// that is not late, or the service broke it by its contract.
+/// The lease that an observation releases or revokes, with the call, which may still be late.
 fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<ThreadId>)> {
     match *seen {
         Observation::GivenBack {
@@ -679,8 +659,7 @@ impl Promise {
         }
     }
 
-    /// Promises the lock from now on; if it is promised already, the later end counts. A promise for no
-    /// time at all is none.
+    /// Starts or extends the lease, never shortening it. A length of 0 has no effect.
     fn begin(&self, memory: &mut [u16], lease: Option<Ticks>) {
         if lease == Some(0) {
             return;
@@ -703,7 +682,7 @@ impl Promise {
         }
     }
 
-    /// For how many more ticks it runs, `Some(None)` if without end; `None` if it does not run.
+    /// The remaining ticks: `Some(None)` if unlimited, `None` if not live.
     fn lease(&self, memory: &[u16]) -> Option<Option<Ticks>> {
         let left = self.left.map_or(0, |left| get(memory, left));
         (get(memory, self.runs) == 1).then_some((left > 0).then_some(left))
@@ -714,7 +693,6 @@ impl Promise {
         self.left.into_iter().for_each(|left| touched.change(left));
     }
 
-    /// Says that it is set whatever it was.
     fn is_set(&self, touched: &mut Footprint) {
         touched.write(self.runs);
         self.left.into_iter().for_each(|left| touched.write(left));
@@ -732,7 +710,6 @@ impl Promise {
     }
 }
 
-/// Lets a promise get a tick older.
 pub(crate) fn tick(memory: &mut [u16], runs: At, left: At) {
     match get(memory, left) {
         0 => {}
@@ -744,7 +721,7 @@ pub(crate) fn tick(memory: &mut [u16], runs: At, left: At) {
     }
 }
 
-/// The later of two ends; `None` is without end.
+/// The later of two expiries; `None` is unlimited.
 fn later(one: Option<Ticks>, other: Option<Ticks>) -> Option<Ticks> {
     Some(one?.max(other?))
 }
@@ -786,7 +763,6 @@ impl Order {
         Order { ranks, newest }
     }
 
-    /// Where the ranks are.
     fn all(&self) -> impl Iterator<Item = At> {
         self.ranks.iter().map(|(_, at)| *at)
     }
@@ -820,7 +796,7 @@ impl Order {
         set(memory, self.newest, 1);
     }
 
-    /// Somebody is under a grant no more. If nobody else is under it, those after it move up.
+    /// Removes a bearer, and closes the gap if it was the last of its rank.
     fn remove(&self, memory: &mut [u16], bearer: Bearer) {
         let own = self.rank(memory, bearer);
         if own == 0 {

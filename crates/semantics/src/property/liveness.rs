@@ -5,7 +5,7 @@
 //!
 //! - `stuck-lock`: a client asks for ever, nobody is granted the lock, and no live holder has it.
 //! - `work-done`: a client asks for ever and no write is accepted, unless it only waits for a live holder.
-//! - `belief-without-end`: a running client acts as holder for ever, and no promise to it runs.
+//! - `belief-without-end`: a running client acts as holder for ever, and it has no live lease.
 //!
 //! Marks, and the facts in [`AcceptanceCondition::fair`], do not depend on the names of clients, as symmetry reduction requires.
 
@@ -211,7 +211,7 @@ impl Liveness {
         Some(bit)
     }
 
-    /// The marks that a moment can have, with its client and lock.
+    /// The marks that an input can have, with their client and lock.
     fn possible(&self, moment: &Moment<'_>) -> impl Iterator<Item = (ClientId, LockId, Mark, u32)> {
         self.marks.iter().filter_map(|(&(lock, mark), &bit)| {
             let (it, client) = match (mark, moment.seen) {
@@ -229,7 +229,7 @@ impl Liveness {
         })
     }
 
-    /// The marks of a moment. The books are as they were before it.
+    /// The marks of an input, given the ghost state before it.
     pub(super) fn marks(&self, books: &GhostState, memory: &[u16], moment: &Moment<'_>) -> u32 {
         let fixed = match moment.seen {
             Observation::Ticked => marks::TICK,
@@ -254,7 +254,7 @@ impl Liveness {
         applying.fold(fixed, |all, (.., bit)| all | bit)
     }
 
-    /// Says what [`Liveness::marks`] reads.
+    /// Adds the slots that [`Liveness::marks`] reads.
     pub(super) fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
         for (client, lock, mark, _) in self.possible(moment) {
             match mark {

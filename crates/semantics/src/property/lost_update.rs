@@ -7,7 +7,7 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: it is known whose last read was replaced.
+/// Stateless: reads the snapshot ghost state.
 #[derive(Debug)]
 pub(super) struct LostUpdate;
 

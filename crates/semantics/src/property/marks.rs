@@ -1,4 +1,4 @@
-//! Marks: what happens in a transition, one bit each, as far as infinite executions are concerned.
+//! Transition marks: the fixed bits from which liveness acceptance conditions are built.
 
 use fencepost_language::program::{LockId, ThreadId};
 
@@ -20,8 +20,7 @@ pub fn granted(lock: LockId) -> Option<u32> {
     (lock < LOCKS).then(|| 1 << (3 + lock))
 }
 
-/// This thread takes a step. Only threads that are slow for free need it. `None` for threads from
-/// [`THREADS`] on.
+/// This thread takes a step; used for fairness under `pace = "any"`. `None` from [`THREADS`] on.
 #[must_use]
 pub fn acted(thread: ThreadId) -> Option<u32> {
     (thread < THREADS).then(|| 1 << (3 + LOCKS + thread))

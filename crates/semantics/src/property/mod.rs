@@ -1,12 +1,11 @@
-//! Properties: small state machines that judge observations.
+//! The built-in properties: safety monitors and liveness acceptance conditions.
 //!
-//! A monitor sees [`Observation`](crate::interpreter::observation::Observation)s and the books that are kept
-//! from them, never a variable of a program. So the audit is independent of the decisions it audits,
-//! and shares no code with them. What monitors remember is a region of small numbers, so that whoever
-//! carries it, an interpreter beside its states or a compiled world in its slots, uses the same ones.
+//! A monitor is a state machine over [`Observation`](crate::interpreter::Observation)s and the
+//! ghost state derived from them. It never reads a model's variables, so it is independent of the
+//! protocol that it checks. Its state is a slice of slots, which lets the interpreter and the
+//! compiled model use the same monitors.
 //!
-//! Properties of infinite executions have no monitor: they say which loops the search has to look for
-//! in the graph that it explored.
+//! A liveness property has no monitor; it describes cycles for the search to find.
 
 mod attempts;
 mod belief_overlap;
@@ -62,29 +61,26 @@ use ghost_state::GhostState;
 use context::Moment;
 use layout::At;
 
-/// Judges one observation after another.
+/// A safety monitor.
 trait Monitor: Debug + Send + Sync {
-    /// What the property says of this moment. The books are as they were before it. What the monitor
-    /// itself remembers is brought up to date.
+    /// Judges an input against the ghost state before it, and updates the monitor's own slots.
     fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling;
 
-    /// Says what [`Monitor::judge`] can touch at such a moment.
+    /// Adds every slot that [`Monitor::judge`] can read or write for such an input.
     fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint);
 
-    /// Lists in its memory that have to be sorted anew once what stands in them was renamed.
+    /// Slot ranges that must be sorted again after normalisation.
     fn lists(&self) -> Vec<Range<At>> {
         Vec::new()
     }
 }
 
-/// What a monitor says of a moment.
+/// A monitor's result for one input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Ruling {
-    /// Nothing is violated.
     Holds,
-    /// The property is violated.
     Violated,
-    /// There is more to remember than there is room for.
+    /// The monitor's capacity is exceeded.
     Full,
 }
 

@@ -1,4 +1,6 @@
-//! All monitors together, as one region of the searched state.
+//! The composition of all monitors and their ghost state into one slice of the state vector.
+//!
+//! Every monitor judges an observation before the ghost state records it.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -27,10 +29,9 @@ use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
 use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 
-/// The monitors of the properties that were asked for, and the books they share.
+/// The monitors of the checked properties and their shared ghost state.
 ///
-/// A monitor that was not asked for costs no slots; neither does a book that no monitor looks into that
-/// was asked for. A property of which [`Property::not_asked`] says why it is not should not be asked.
+/// Other properties cost no slots. Callers should omit those that [`Property::not_asked`] rejects.
 #[derive(Clone, Debug)]
 pub struct Monitors {
     asked: PropertySet,
@@ -46,18 +47,17 @@ pub struct Monitors {
     lists: Vec<Range<At>>,
 }
 
-/// What an observation amounts to.
+/// The result of one observation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MonitorOutput {
     /// What it violates.
     pub violated: PropertySet,
-    /// What happens in it as far as infinite executions are concerned: see [`super::marks`].
+    /// Its liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
-    /// The lock and the client whose grant begins. Only known if a monitor that is asked looks into the
-    /// ledger.
+    /// The grant that begins, if a checked property reads the ledger.
     pub grant: Option<(LockId, ClientId)>,
-    /// Whether there is more to remember than there is room for: one effect has happened for more than
-    /// eight jobs whose ids still stand somewhere. `duplicate-effect` can then no longer be proved.
+    /// Whether an effect has more than eight live jobs, so that `duplicate-effect` cannot be
+    /// proved.
     pub is_full: bool,
 }
 
@@ -97,32 +97,31 @@ impl Monitors {
         }
     }
 
-    /// The properties that are asked.
+    /// The properties to check.
     #[must_use]
     pub fn asked(&self) -> PropertySet {
         self.asked
     }
 
-    /// The slots that the monitors remember things in. Those of counters that are renamed to ranks
-    /// ([`crate::next_state::SlotType::Rank`]) take any number: whoever knows the whole state knows
-    /// how many ranks there can be.
+    /// The monitors' slots. Rank slots are unbounded here, as their range depends on the whole
+    /// state.
     #[must_use]
     pub fn slots(&self) -> &[Slot] {
         &self.slots
     }
 
-    /// What they remember before anything has happened.
+    /// The initial values of the slots.
     #[must_use]
     pub fn initial(&self) -> Vec<u16> {
         vec![0; self.slots.len()]
     }
 
-    /// Shows an observation to the monitors; `memory` is what they remember, and is brought up to date.
+    /// Judges an observation and updates `memory`.
     pub fn observe(&self, memory: &mut [u16], seen: &Observation) -> MonitorOutput {
         self.observe_with(memory, seen, false)
     }
 
-    /// Shows a signal to the monitors.
+    /// Records a signal in `memory`.
     pub fn signal(&self, memory: &mut [u16], signal: &Signal) {
         self.books.snapshots.signal(memory, signal);
     }
@@ -188,10 +187,8 @@ impl Monitors {
         judged
     }
 
-    /// Which slots [`Monitors::observe`] can touch for an observation of this shape: with these clients,
-    /// locks, servers, threads, protected values, effects and [`By`](crate::interpreter::observation::ClearedBy).
-    /// What else it carries (the length of a lease, a token, a job, the kind of a snapshot) does not
-    /// matter.
+    /// The footprint of [`Monitors::observe`]. It does not depend on an observation's lease length,
+    /// token, job or provenance.
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Footprint {
         let mut touched = self.touched_by(seen);
@@ -220,29 +217,28 @@ impl Monitors {
         touched
     }
 
-    /// What time changes by itself: one part for each promise that can have an end.
+    /// One tick part per lease that can expire.
     #[must_use]
     pub fn parts(&self) -> Vec<TickPart> {
         self.parts.clone()
     }
 
-    /// Lets time pass for one of the [`Monitors::parts`]. All of them together are what the monitors
-    /// remember of [`Observation::Ticked`].
+    /// Ticks one of the [`Monitors::parts`]. Ticking all equals observing [`Observation::Ticked`].
     pub fn tick_part(&self, part: usize, memory: &mut [u16]) {
         if let [runs, left] = self.parts[part].slots[..] {
             ledger::tick(memory, runs, left);
         }
     }
 
-    /// Slots that say nothing new, each with the slot that says it: the first is 1 if the second is not
-    /// 0, and 0 otherwise. They are there because few steps look at the second.
+    /// Pairs of slots where the first is 1 if the second is non-zero, and 0 otherwise. Most steps
+    /// read only the first, which keeps their read projections small.
     #[must_use]
     pub fn derived(&self) -> Vec<(u16, u16)> {
         self.books.ledger.derived()
     }
 
-    /// The slot that says whether a server's promise to a client runs, and the slot that says for how long
-    /// if there is one. `None` if no monitor that is asked looks into the ledger.
+    /// The slots for whether a lease is live and for its remaining ticks; `None` if it is not
+    /// tracked.
     #[must_use]
     pub fn promise(
         &self,
@@ -253,21 +249,21 @@ impl Monitors {
         self.books.ledger.place(lock, server, client)
     }
 
-    /// Ranges of slots that are sorted lists. Whoever renames what stands in them sorts them anew.
+    /// Slot ranges that must be sorted again after normalisation.
     #[must_use]
     pub fn lists(&self) -> &[Range<u16>] {
         &self.lists
     }
 
-    /// Sorts the [`Monitors::lists`] anew.
+    /// Sorts the [`Monitors::lists`].
     pub fn sort(&self, memory: &mut [u16]) {
         for list in &self.lists {
             memory[usize::from(list.start)..usize::from(list.end)].sort_unstable();
         }
     }
 
-    /// Facts of a state, one bit each, as far as infinite executions are concerned. A client is running
-    /// if neither its node nor all of its threads are paused.
+    /// The liveness facts of a state, one bit each. A client is running unless its node or all its
+    /// threads are paused.
     #[must_use]
     pub fn facts(&self, memory: &[u16], is_running: &dyn Fn(ClientId) -> bool) -> u64 {
         self.facts_with(memory, is_running, &|_| Activity::Active)
@@ -295,14 +291,13 @@ impl Monitors {
         bits.fold(0, |all, bit| all | bit)
     }
 
-    /// How many facts there are: bits from there on are free for others. At most
-    /// [`super::MOST_FACTS`].
+    /// The number of fact bits in use, at most [`super::MOST_FACTS`].
     #[must_use]
     pub fn facts_used(&self) -> usize {
         self.liveness.facts.len()
     }
 
-    /// Which slots [`Monitors::facts`] looks at.
+    /// The read set of [`Monitors::facts`].
     #[must_use]
     pub fn facts_read(&self) -> Vec<u16> {
         let mut touched = Footprint::default();
@@ -313,15 +308,14 @@ impl Monitors {
         touched.finish().reads
     }
 
-    /// The infinite executions that violate a property. Whoever knows of slow threads adds what is fair
-    /// to each ([`AcceptanceCondition::fair`]).
+    /// The acceptance conditions. The caller adds thread fairness to [`AcceptanceCondition::fair`].
     #[must_use]
     pub fn loops(&self) -> Vec<AcceptanceCondition> {
         self.liveness.loops.clone()
     }
 }
 
-/// The monitor of a property, if single observations violate it.
+/// The monitor of a safety property.
 fn monitor(
     layout: &mut Layout,
     program: &Program,

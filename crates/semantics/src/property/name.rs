@@ -1,6 +1,6 @@
-//! The properties by name: what each means, and where it lives.
+//! The list of built-in properties with their names, levels and report sentences, and sets of them.
 
-/// A property that can be asked for.
+/// A built-in property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Property {
     /// Two leases of one server overlap.
@@ -17,15 +17,15 @@ pub enum Property {
     StaleOverwrite,
     /// An accepted write was computed from a snapshot that another accepted write had replaced.
     LostUpdate,
-    /// A client shows a snapshot to the world that an accepted write has replaced.
+    /// A client serves a snapshot that an accepted write has replaced.
     StaleRead,
-    /// An act outside happens a second time for the same job.
+    /// An external effect happens twice for the same job.
     DuplicateEffect,
     /// The write of the newest holder, with a live lease, was refused.
     FalseRejection,
     /// A write is accepted from a client that holds no live quorum. A note, not a failure.
     UnlockedWrite,
-    /// From some point on a running client acts as holder and no promise to it runs.
+    /// From some point on a running client acts as holder without a live lease.
     BeliefWithoutEnd,
     /// From some point on a running client asks and nobody is ever granted.
     StuckLock,
@@ -33,7 +33,7 @@ pub enum Property {
     WorkDone,
 }
 
-/// At which of the three levels a property lives, or that it is about progress.
+/// The category of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Level {
     /// What the lock service promised.
@@ -42,7 +42,7 @@ pub enum Level {
     Beliefs,
     /// What the resource accepted.
     Effects,
-    /// What happens in infinite executions.
+    /// Liveness.
     Progress,
 }
 
@@ -65,7 +65,7 @@ impl Property {
         Property::WorkDone,
     ];
 
-    /// The word for it in model files, on the command line and in reports.
+    /// Its name in model files, on the command line and in reports.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -94,7 +94,7 @@ impl Property {
             .find(|property| property.name() == name)
     }
 
-    /// At which level it lives.
+    /// Its category.
     #[must_use]
     pub fn level(self) -> Level {
         match self {
@@ -189,14 +189,13 @@ impl Property {
         }
     }
 
-    /// Whether it is a note: something worth knowing that is no failure in itself.
+    /// Whether a violation is informational rather than a failure.
     #[must_use]
     pub fn is_note(self) -> bool {
         self == Property::UnlockedWrite
     }
 
-    /// Whether it is about infinite executions: no single transition violates it, and the search looks
-    /// for a loop.
+    /// Whether it is a liveness property, whose counterexamples are lassos.
     #[must_use]
     pub fn is_about_loops(self) -> bool {
         matches!(
@@ -205,8 +204,7 @@ impl Property {
         )
     }
 
-    /// Whether its monitor looks into the ledger. That of `work-done` has to know that an attempt is
-    /// over when a grant begins.
+    /// Whether it needs the ledger. `work-done` does, because a grant ends an attempt.
     pub fn reads_ledger(self) -> bool {
         !matches!(
             self,
@@ -223,7 +221,7 @@ impl Property {
 pub struct PropertySet(u16);
 
 impl PropertySet {
-    /// The set without any.
+    /// The empty set.
     pub const EMPTY: PropertySet = PropertySet(0);
 
     /// Adds a property.
@@ -239,7 +237,7 @@ impl PropertySet {
         self.0 >> (property as u16) & 1 == 1
     }
 
-    /// The properties that are in this set, in the other one, or in both.
+    /// The union of two sets.
     #[must_use]
     #[inline]
     pub fn union(self, other: PropertySet) -> PropertySet {

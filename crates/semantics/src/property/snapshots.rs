@@ -68,7 +68,7 @@ impl Reader {
         self.call.filter(|at| get(memory, *at) >= FLAG)
     }
 
-    /// Says what [`Reader::learn`] touches, if it is called only in some states or in all.
+    /// Adds the footprint of [`Reader::learn`]; `is_certain` if it is called in every state.
     fn learns(&self, is_certain: bool, touched: &mut Footprint) {
         for at in self.slots() {
             match is_certain && self.call.is_none() {
@@ -167,7 +167,7 @@ impl Snapshots {
         Snapshots { readers }
     }
 
-    /// Whether what a value was computed from, or what was shown, had been replaced.
+    /// Whether the basis of a write or `serve` is outdated.
     pub(crate) fn is_replaced(
         &self,
         memory: &[u16],
@@ -184,7 +184,6 @@ impl Snapshots {
         }
     }
 
-    /// Says what [`Snapshots::is_replaced`] reads.
     pub(crate) fn looks_at(&self, thread: ThreadId, data: DataId, touched: &mut Footprint) {
         self.reader(thread, data)
             .into_iter()

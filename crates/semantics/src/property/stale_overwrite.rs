@@ -66,7 +66,6 @@ impl StaleOverwrite {
         StaleOverwrite { overtaken }
     }
 
-    /// What is remembered of values that this lock guards.
     fn guarded_by(&self, lock: LockId) -> impl Iterator<Item = &Overtaken> {
         self.overtaken
             .iter()
@@ -79,14 +78,12 @@ impl StaleOverwrite {
             .find(|overtaken| overtaken.data == data)
     }
 
-    /// Where it is remembered whether a client was overtaken in writing values that this lock guards.
     fn bits(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = At> {
         self.guarded_by(lock)
             .filter_map(move |value| value.at(Bearer::Client(client)))
     }
 
-    /// What is known of one that is known of another from now on: from where to where, and whether it is
-    /// forgotten there.
+    /// The bits that an observation copies: source, destination, and whether the source is cleared.
     fn passed_on(&self, books: &GhostState, seen: &Observation) -> Vec<(At, At, bool)> {
         let (from, to, moves) = match *seen {
             Observation::Sent { letter, thread, .. } => {
@@ -107,7 +104,6 @@ impl StaleOverwrite {
         both.collect()
     }
 
-    /// What is remembered of a message.
     fn of_letter(&self, letter: ThreadId) -> impl Iterator<Item = At> {
         self.overtaken
             .iter()
@@ -116,7 +112,7 @@ impl StaleOverwrite {
 }
 
 impl Overtaken {
-    /// A write is applied: all whose grant is older are overtaken. Whether the writer was itself.
+    /// Marks the bearers of older grants as overtaken, and returns whether the writer is.
     fn write(&self, books: &GhostState, memory: &mut [u16], bearer: Bearer) -> bool {
         let own = books.ledger.rank(memory, self.guard, bearer);
         for (other, at) in &self.bearers {
@@ -134,7 +130,7 @@ impl Overtaken {
     }
 }
 
-/// The lock and the client whose grant is over, or is a new one from now on.
+/// The grant that an input ends or replaces.
 fn over(moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
     match *moment.seen {
         Observation::Idle(client, lock) => Some((lock, client)),

@@ -1,4 +1,4 @@
-//! `stale-read`: a client shows a snapshot to the world that an accepted write has replaced.
+//! `stale-read`: a client serves a snapshot that an accepted write has replaced.
 
 use super::context::Moment;
 use super::ghost_state::GhostState;
@@ -6,7 +6,7 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: it is known whose last read was replaced.
+/// Stateless: reads the snapshot ghost state.
 #[derive(Debug)]
 pub(super) struct StaleRead;
 

@@ -21,7 +21,6 @@ pub(super) struct TokenOrder {
     locks: Vec<Tokens>,
 }
 
-/// The tokens of one lock.
 #[derive(Debug)]
 struct Tokens {
     lock: LockId,
@@ -102,7 +101,7 @@ impl TokenOrder {
     }
 }
 
-/// What clients can show as tokens of a lock.
+/// The token expressions of a lock's `hold`s.
 pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = &'a Expr> {
     uses.lines().filter_map(move |line| match line {
         Instruction::Hold {
@@ -112,9 +111,7 @@ pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = 
     })
 }
 
-/// The highest number that a token can be, and what it means. Counters are renamed together with all of
-/// their class: then the slot takes any number, and how many there are at once is for those to say who
-/// know the whole state.
+/// The maximum and type of a token slot. Ranks are unbounded here; the compiler sizes them.
 fn kind(program: &Program, tokens: &[&Expr]) -> (u16, SlotType) {
     let mut counters = tokens.iter().filter_map(|token| token.counter_class());
     let Some(class) = counters.next() else {

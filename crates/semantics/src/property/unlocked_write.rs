@@ -10,7 +10,7 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: the ledger knows whose promises are live.
+/// Stateless: the ledger knows whose leases are live.
 #[derive(Debug)]
 pub(super) struct UnlockedWrite;
 

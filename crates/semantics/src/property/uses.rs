@@ -1,4 +1,6 @@
-//! What the code of a program can do at all, as far as properties are concerned.
+//! Flow-insensitive analysis of reachable code: who can acquire, hold, release, read or write what.
+//!
+//! It decides which slots the monitors allocate, so every answer must over-approximate.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -11,7 +13,7 @@ use fencepost_language::program::{
 use super::control_flow;
 use super::count::count;
 
-/// What the code can do that can ever be executed.
+/// Queries over the reachable code of a program.
 #[derive(Debug)]
 pub struct Uses<'a> {
     program: &'a Program,
@@ -20,7 +22,6 @@ pub struct Uses<'a> {
 }
 
 impl<'a> Uses<'a> {
-    /// Looks through a program.
     pub fn of(program: &'a Program) -> Uses<'a> {
         Uses {
             program,
@@ -66,14 +67,12 @@ impl<'a> Uses<'a> {
         &self.program.codes[usize::from(code)]
     }
 
-    /// The lines of a client's own threads and handlers.
     pub(crate) fn client_lines(&self, client: ClientId) -> impl Iterator<Item = &'a Instruction> {
         client_codes(self.program, client)
             .into_iter()
             .flat_map(|code| &self.code(code).lines)
     }
 
-    /// Whether a client can ever want a lock.
     pub(crate) fn can_want(&self, client: ClientId, lock: LockId) -> bool {
         self.client_lines(client)
             .any(|line| *line == Instruction::Want(lock))
@@ -85,7 +84,6 @@ impl<'a> Uses<'a> {
             .any(|line| matches!(line, Instruction::Hold { lock: held, .. } if *held == lock))
     }
 
-    /// Whether the lock is ever promised to anybody.
     pub(crate) fn is_granted(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
             Instruction::Grant {
@@ -97,7 +95,7 @@ impl<'a> Uses<'a> {
         })
     }
 
-    /// Whether the lock can be promised to a client without a call of its own.
+    /// Whether the lock can be granted to a client other than the caller.
     pub(crate) fn is_granted_to_others(&self, lock: LockId) -> bool {
         let is_to_caller = |line: &Instruction| match line {
             Instruction::Grant { place, to, .. } | Instruction::Set(place, to)
@@ -110,7 +108,7 @@ impl<'a> Uses<'a> {
         !self.lines().all(is_to_caller)
     }
 
-    /// Whether a server can join a promise of others.
+    /// Whether a server can join a lease of others.
     pub fn joins(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
             Instruction::Grant { place, joins, .. } => {
@@ -120,7 +118,7 @@ impl<'a> Uses<'a> {
         })
     }
 
-    /// The most ticks that a promise which has an end can have left.
+    /// The maximum length of a lease that expires.
     pub fn longest_promise(&self, program: &Program, lock: LockId) -> Ticks {
         if let Some(longest) = program.locks[usize::from(lock)].longest {
             return longest;
@@ -189,7 +187,7 @@ impl<'a> Uses<'a> {
         clearing.map(|(operation, _)| operation).collect()
     }
 
-    /// The operations of a service that can do so, themselves or by what they send.
+    /// The operations of a service that can clear a lock, directly or through a `send`.
     pub fn clearing_by(&self, service: ServiceId, lock: LockId) -> Vec<u8> {
         let of = self.program.locks[usize::from(lock)].service;
         let known = &self.program.services[usize::from(of)].operations;
@@ -233,7 +231,7 @@ impl<'a> Uses<'a> {
         })
     }
 
-    /// Whether the last read of this value can be shown to the world.
+    /// Whether the last read of this value can be served.
     pub fn is_served_from_last_read(&self, data: DataId) -> bool {
         let service = |data: DataId| {
             self.program
@@ -268,7 +266,7 @@ impl<'a> Uses<'a> {
         })
     }
 
-    /// Whether a message on a link can write this value when it arrives, or read it.
+    /// Whether a message on a link can write this value or, unless `writes`, read it.
     pub fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
         let known = &self.program.data[usize::from(data)];
         let service = &self.program.services[usize::from(link.service)];
@@ -299,8 +297,7 @@ impl<'a> Uses<'a> {
         })
     }
 
-    /// Whether the lock can ever be promised to a client: it has called, or whoever it is for is worked
-    /// out in another way.
+    /// Whether the lock can be granted to a client, as the caller or otherwise.
     pub(crate) fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
         let can_be = |line: &Instruction, caller: bool| match line {
             Instruction::Grant { place, to, .. } if self.locks_of(place).contains(&lock) => {
@@ -317,7 +314,7 @@ impl<'a> Uses<'a> {
             || self.lines().any(|line| can_be(line, false))
     }
 
-    /// Whether an operation that can write a value can end without.
+    /// Whether an operation that can write a value can end without writing it.
     pub(crate) fn can_refuse_writes(&self) -> bool {
         let can_refuse = |code: &Code, place: &DataPlace| {
             let values = self.data_of(place);
@@ -336,7 +333,6 @@ impl<'a> Uses<'a> {
     }
 }
 
-/// The code of a client's threads and handlers.
 fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
     let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
     let threads = program
@@ -349,7 +345,7 @@ fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
         .collect()
 }
 
-/// The highest number that an expression can be, if its types tell.
+/// An upper bound of an expression, from its types.
 pub(crate) fn highest(expr: &Expr) -> Option<u16> {
     let number = match expr {
         Expr::Value(Literal::Number(number)) => *number,

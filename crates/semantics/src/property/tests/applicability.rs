@@ -1,4 +1,4 @@
-//! Where each property can be asked.
+//! Tests of which properties apply to which programs.
 
 use fencepost_language::program::{Base, Basis, Expr, Instruction, Type};
 
@@ -7,7 +7,6 @@ use crate::property::fixtures::{
     LOCK, RELEASE, Small, call, careful_release, hold, number, place, value,
 };
 
-/// The properties that are not asked of a program, with the reason.
 fn not_asked(small: &Small) -> Vec<(&'static str, String)> {
     let program = small.program();
     let reason = |property: Property| Some((property.name(), property.not_asked(&program)?));
@@ -18,7 +17,7 @@ fn names(small: &Small) -> Vec<&'static str> {
     not_asked(small).into_iter().map(|(name, _)| name).collect()
 }
 
-/// A program whose worker does without some lines.
+/// A program with some of the worker's instructions removed.
 fn without(is_left_out: impl Fn(&Instruction) -> bool) -> Small {
     let mut small = Small::default();
     for line in small.worker.iter_mut().filter(|line| is_left_out(line)) {
@@ -113,7 +112,7 @@ fn a_release_that_looks_at_the_owner_releases_no_others() {
         })
     };
     assert_eq!(small(careful_release()), ["foreign-release"]);
-    // What was seen does not last over a wait.
+    // A wait invalidates the owner check.
     let mut slow = careful_release();
     slow.insert(
         1,

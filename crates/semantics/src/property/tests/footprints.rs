@@ -1,4 +1,4 @@
-//! What monitors say that they touch, held against what they touch.
+//! Tests that the monitors' declared read/write sets and slot bounds cover their actual behaviour.
 
 use fencepost_language::program::{Base, Expr, Instruction, Type};
 use fencepost_test_support::effort::cases;
@@ -146,7 +146,7 @@ fn observations() -> impl Strategy<Value = Observation> {
     ]
 }
 
-/// The same program, and messages travel.
+/// The same program with message delays.
 fn far() -> Program {
     let mut program = program(false);
     let delay = fencepost_language::program::Delay::new(1, 2);
@@ -156,7 +156,7 @@ fn far() -> Program {
     program
 }
 
-/// What is seen of messages, and what they do when they arrive.
+/// Observations about messages and their operations.
 fn messages() -> impl Strategy<Value = Observation> {
     let last = u8::try_from(far().threads_and_letters()).expect("there are few");
     let (letter, thread, data) = (move || CLIENTS..last, || 0..CLIENTS, || 0..2_u8);
@@ -212,7 +212,7 @@ fn some_properties(bits: u16) -> PropertySet {
         .collect()
 }
 
-/// Numbers for the slots, as good as any.
+/// Arbitrary in-range slot values.
 fn memory(monitors: &Monitors, numbers: &[u16]) -> Vec<u16> {
     let slots = monitors.slots().iter().zip(numbers.iter().cycle());
     slots
@@ -220,7 +220,7 @@ fn memory(monitors: &Monitors, numbers: &[u16]) -> Vec<u16> {
         .collect()
 }
 
-/// Shows an observation to monitors that remember different things, and agree in what it reads.
+/// Checks the footprint on two memories that agree only on the read set.
 fn touches_what_it_says(
     program: &Program,
     bits: u16,
@@ -270,7 +270,7 @@ proptest! {
         touches_what_it_says(&program(joins), bits, &seen, &one, &other)?;
     }
 
-    /// So it is of messages that travel.
+    /// The same for in-flight messages.
     #[test]
     fn messages_touch_nothing_else(
         bits in any::<u16>(),
@@ -295,7 +295,7 @@ proptest! {
         prop_assert_eq!(judged, MonitorOutput { marks: marks::TICK, ..MonitorOutput::default() });
     }
 
-    /// Facts depend on no other slots than they say.
+    /// Facts depend only on their declared read set.
     #[test]
     fn facts_read_what_they_say(
         one in proptest::collection::vec(any::<u16>(), 97),
@@ -312,7 +312,7 @@ proptest! {
         prop_assert_eq!(monitors.facts(&before, &is_running), monitors.facts(&alike, &is_running));
     }
 
-    /// What is remembered stays within its bounds, and is the same for the same story.
+    /// Slots stay in range, derived slots consistent and lists sorted.
     #[test]
     fn bounds_are_kept(
         joins in any::<bool>(),

@@ -1,4 +1,4 @@
-//! Properties of infinite executions: facts, marks and loops.
+//! Tests of the liveness facts, marks and acceptance conditions.
 
 use super::*;
 use crate::interpreter::observation::ClearedBy;
@@ -9,7 +9,7 @@ use crate::property::fixtures::Small;
 const EVERYBODY: &dyn Fn(ClientId) -> bool = &|_| true;
 const ONLY_B: &dyn Fn(ClientId) -> bool = &|client| client == B;
 
-/// The loops of a property that can stay in the story's last state without another `want`.
+/// The loops of a property that can stay in the history's last state without another `want`.
 fn could_be_in(
     property: Property,
     story: &[Observation],

@@ -1,4 +1,4 @@
-//! Monitors on short stories, on random ones, and where each can be asked.
+//! Unit tests of the monitors, and helpers that feed them observation histories.
 
 mod applicability;
 mod footprints;
@@ -14,7 +14,6 @@ use crate::interpreter::observation::Observation;
 const A: ClientId = 0;
 const B: ClientId = 1;
 
-/// A server promises the first lock.
 fn granted_by(server: u8, client: ClientId, lease: Option<Ticks>) -> Observation {
     Observation::Granted {
         lock: 0,
@@ -25,12 +24,10 @@ fn granted_by(server: u8, client: ClientId, lease: Option<Ticks>) -> Observation
     }
 }
 
-/// The only server promises the lock.
 fn granted(client: ClientId, lease: Ticks) -> Observation {
     granted_by(0, client, Some(lease))
 }
 
-/// A client begins to act as holder, with a token.
 fn held(client: ClientId, token: u16) -> Observation {
     Observation::Held {
         client,
@@ -40,7 +37,6 @@ fn held(client: ClientId, token: u16) -> Observation {
     }
 }
 
-/// A write is accepted that was computed from the last read.
 fn wrote(thread: ThreadId) -> Observation {
     Observation::Wrote {
         thread,
@@ -49,7 +45,7 @@ fn wrote(thread: ThreadId) -> Observation {
     }
 }
 
-/// Monitors of all properties, and what they remember.
+/// The monitors of all properties, with their memory.
 struct Watched {
     monitors: Monitors,
     memory: Vec<u16>,
@@ -62,7 +58,6 @@ impl Watched {
         Watched { monitors, memory }
     }
 
-    /// What each observation of a story amounts to.
     fn watch(&mut self, story: &[Observation]) -> Vec<MonitorOutput> {
         story
             .iter()
@@ -70,7 +65,6 @@ impl Watched {
             .collect()
     }
 
-    /// What is remembered under this name.
     fn remembered(&self, name: &str) -> u16 {
         let at = self
             .monitors
@@ -81,7 +75,7 @@ impl Watched {
     }
 }
 
-/// What a story violates, with every property asked.
+/// What a history violates, with every property asked.
 fn violated_in(program: &Program, story: &[Observation]) -> Vec<&'static str> {
     let judged = Watched::new(program).watch(story);
     let found = judged

@@ -1,4 +1,4 @@
-//! Each monitor on a short story: what violates it, and the nearest thing that does not.
+//! Tests each safety monitor on short histories: a violation, and the nearest non-violation.
 
 use fencepost_language::program::{Base, Expr, Instruction, Type};
 
@@ -7,7 +7,7 @@ use crate::interpreter::observation::Observation::*;
 use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
 use crate::property::fixtures::{ACQUIRE, LOCK, RELEASE, Small, owner, place};
 
-/// What the story violates, with one server.
+/// What the history violates, with one server.
 fn violated(story: &[Observation]) -> Vec<&'static str> {
     violated_in(&Small::default().program(), story)
 }
@@ -240,7 +240,7 @@ fn another_clients_call_ends_a_live_grant() {
 
 #[test]
 fn a_late_call_ends_no_newer_grant_of_its_own_client() {
-    // Calls of the lock service travel, and A gives up waiting for their answers.
+    // The lock service has a delay, and A's calls time out.
     let mut program = Small::default().program();
     let delay = fencepost_language::program::Delay::new(1, 3);
     program.network.delays = vec![Some(delay), None];
@@ -295,7 +295,7 @@ fn a_late_call_ends_no_newer_grant_of_its_own_client() {
     };
     let (grant, release) = (granted(A, 2), cleared(A, ClearedBy::Client(A)));
     let violated = |story: &[Observation]| violated_in(&program, story);
-    // The unlock is sent, the lease ends, and A has the lock anew when the unlock arrives.
+    // A has reacquired the lock by the time its unlock arrives.
     let unlock_first = [sent(0, RELEASE), sent(1, ACQUIRE), by(1, grant.clone())];
     let late = [&unlock_first[..], &[by(0, release.clone())]].concat();
     assert_eq!(violated(&late), ["foreign-release"]);
@@ -304,7 +304,7 @@ fn a_late_call_ends_no_newer_grant_of_its_own_client() {
         violated(&runs_on),
         ["grant-overlap", "double-grant", "foreign-release"]
     );
-    // Who asks for the lock and then gives it back means just that, in whatever order it is answered.
+    // A release sent after an acquire targets the lease of that acquire.
     let unlock_last = [
         sent(0, ACQUIRE),
         sent(1, RELEASE),
@@ -488,7 +488,7 @@ fn the_newest_grant_stays_the_newest_until_its_client_is_idle() {
     assert_eq!(order(&watched), [0, 0, 0]);
 }
 
-/// What the story violates where `pay` is for what is kept in such a variable.
+/// The outputs for a sequence of `pay` effects whose job has this type.
 fn paying_for(ty: Type, jobs: &[ObservedValue]) -> Vec<MonitorOutput> {
     let mut small = Small::default();
     let job = Expr::Load(place(Base::Local(0), ty));
