@@ -9,8 +9,8 @@ use crate::property::Property;
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 
 const EXECUTED: u8 = 1;
-const WAS_SO: u8 = 2;
-const WAS_NOT_SO: u8 = 4;
+const WAS_TRUE: u8 = 2;
+const WAS_FALSE: u8 = 4;
 
 /// Coverage bits per instruction, shared by all search threads.
 #[derive(Debug)]
@@ -36,8 +36,8 @@ impl CoverageRecorder {
         for (code, pc) in lines {
             self.add(*code, *pc, EXECUTED);
         }
-        for (code, pc, was_so) in branches {
-            self.add(*code, *pc, if *was_so { WAS_SO } else { WAS_NOT_SO });
+        for (code, pc, was_true) in branches {
+            self.add(*code, *pc, if *was_true { WAS_TRUE } else { WAS_FALSE });
         }
     }
 
@@ -86,7 +86,7 @@ impl Trigger {
                 (Trigger::Grant, "no lock is ever granted")
             }
             Property::TokenOrder => (Trigger::Token, "no token is ever shown"),
-            Property::ForeignRelease => (Trigger::Release, "no lock is ever given back"),
+            Property::ForeignRelease => (Trigger::Release, "no lock is ever released"),
             Property::BeliefOverlap | Property::BeliefWithoutEnd => {
                 (Trigger::Hold, "no client ever acts as holder")
             }
@@ -103,7 +103,7 @@ impl Trigger {
     }
 }
 
-fn deeds(line: &Instruction) -> &'static [Trigger] {
+fn triggers(line: &Instruction) -> &'static [Trigger] {
     match line {
         Instruction::Grant { .. } => &[Trigger::Grant],
         Instruction::Clear(_) => &[Trigger::Release],
@@ -146,14 +146,14 @@ impl Coverage {
     #[must_use]
     pub fn new(program: &Program, was: impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Coverage {
         let of_this = was;
-        let written = Written::of(program, &of_this);
+        let written = SourceCoverage::of(program, &of_this);
         let was = |code: CodeId, pc: Pc| {
             written
                 .was(program, code, pc)
                 .unwrap_or_else(|| of_this(code, pc))
         };
         let mut never = Vec::new();
-        let mut all_deeds = BTreeSet::new();
+        let mut occurred = BTreeSet::new();
         for (code, it) in (0..).zip(&program.codes) {
             let lines = (0..).zip(&it.lines);
             let is_written = |pc: Pc| {
@@ -171,9 +171,9 @@ impl Coverage {
             }
             let mut before_was_taken = true;
             for (pc, line) in lines {
-                let (executed, so, not_so) = was(code, pc);
+                let (executed, was_true, was_false) = was(code, pc);
                 if executed {
-                    all_deeds.extend(deeds(line));
+                    occurred.extend(triggers(line));
                 }
                 if !executed && before_was_taken && is_written(pc) && !is_glue(line) {
                     never.push(Uncovered {
@@ -184,10 +184,10 @@ impl Coverage {
                 }
                 if executed
                     && matches!(line, Instruction::Branch(..))
-                    && so != not_so
+                    && was_true != was_false
                     && is_written(pc)
                 {
-                    let what = if so {
+                    let what = if was_true {
                         UncoveredKind::AlwaysSo
                     } else {
                         UncoveredKind::NeverSo
@@ -201,14 +201,14 @@ impl Coverage {
         }
         // Report each instruction, and then each source location, once.
         never.dedup_by(|later, earlier| later.code == earlier.code && later.pc == earlier.pc);
-        let mut told = BTreeSet::new();
-        never.retain(|untaken: &Uncovered| {
-            let place = place(program, untaken.code, untaken.pc);
-            untaken.what == UncoveredKind::Code || place.is_none_or(|place| told.insert(place))
+        let mut reported = BTreeSet::new();
+        never.retain(|gap: &Uncovered| {
+            let place = place(program, gap.code, gap.pc);
+            gap.what == UncoveredKind::Code || place.is_none_or(|place| reported.insert(place))
         });
         Coverage {
             never,
-            deeds: all_deeds,
+            deeds: occurred,
         }
     }
 
@@ -219,8 +219,8 @@ impl Coverage {
             let bits = taken.lines[usize::from(code)][usize::from(pc)].load(Ordering::Relaxed);
             (
                 bits & EXECUTED != 0,
-                bits & WAS_SO != 0,
-                bits & WAS_NOT_SO != 0,
+                bits & WAS_TRUE != 0,
+                bits & WAS_FALSE != 0,
             )
         })
     }
@@ -238,22 +238,22 @@ fn place(program: &Program, code: CodeId, pc: Pc) -> Option<Place> {
 
 /// Coverage per source location. Procedures, `repeat` bodies and client code can be instantiated
 /// several times, and a line is unreached only if every copy is.
-struct Written(HashMap<(Place, Discriminant<Instruction>), (bool, bool, bool)>);
+struct SourceCoverage(HashMap<(Place, Discriminant<Instruction>), (bool, bool, bool)>);
 
-impl Written {
-    fn of(program: &Program, was: &impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Written {
+impl SourceCoverage {
+    fn of(program: &Program, was: &impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> SourceCoverage {
         let mut all = HashMap::new();
         for (code, it) in (0..).zip(&program.codes) {
             for (pc, line) in (0..).zip(&it.lines) {
                 if let Some(place) = place(program, code, pc) {
                     let known: &mut (bool, bool, bool) =
                         all.entry((place, discriminant(line))).or_default();
-                    let (executed, so, not_so) = was(code, pc);
-                    *known = (known.0 | executed, known.1 | so, known.2 | not_so);
+                    let (executed, was_true, was_false) = was(code, pc);
+                    *known = (known.0 | executed, known.1 | was_true, known.2 | was_false);
                 }
             }
         }
-        Written(all)
+        SourceCoverage(all)
     }
 
     fn was(&self, program: &Program, code: CodeId, pc: Pc) -> Option<(bool, bool, bool)> {

@@ -27,21 +27,21 @@ pub type Transition = (TransitionLabel, Vec<u16>);
 
 /// The normalised transitions of a state, in order. A model error ends the list.
 #[must_use]
-pub fn each_transition(rules: &dyn NextState, state: &Slots) -> Vec<Result<Transition, String>> {
+pub fn each_transition(model: &dyn NextState, state: &Slots) -> Vec<Result<Transition, String>> {
     let mut all: Vec<Result<Transition, String>> = Vec::new();
     let mut before = state.to_vec();
-    if let Some((slot, _)) = rules.violated() {
-        before[usize::from(slot)] = 0; // What the transition before has violated.
+    if let Some((slot, _)) = model.violated() {
+        before[usize::from(slot)] = 0; // Clear the previous transition's violations.
     }
-    rules.derive(&mut before);
+    model.derive(&mut before);
     let renamed = |mut after: Vec<u16>| {
-        rename(rules, &mut after);
-        rules.derive(&mut after);
+        rename(model, &mut after);
+        model.derive(&mut after);
         after
     };
-    for group in 0..rules.groups().len() {
+    for group in 0..model.groups().len() {
         let mut found = Vec::new();
-        let fired = rules.fire(group, &before, &mut |kind, after| {
+        let fired = model.fire(group, &before, &mut |kind, after| {
             found.push((kind, after.to_vec()));
         });
         all.extend(
@@ -49,15 +49,15 @@ pub fn each_transition(rules: &dyn NextState, state: &Slots) -> Vec<Result<Trans
                 .into_iter()
                 .map(|(kind, after)| Ok((kind, renamed(after)))),
         );
-        if let Err(mistake) = fired {
-            all.push(Err(mistake));
+        if let Err(error) = fired {
+            all.push(Err(error));
             return all;
         }
     }
-    if rules.can_tick(&before) {
+    if model.can_tick(&before) {
         let mut after = before.clone();
-        (0..rules.parts().len()).for_each(|part| rules.tick(part, &mut after));
-        all.push(Ok((rules.tick_kind(), renamed(after))));
+        (0..model.parts().len()).for_each(|part| model.tick(part, &mut after));
+        all.push(Ok((model.tick_kind(), renamed(after))));
     }
     all
 }
@@ -66,56 +66,56 @@ pub fn each_transition(rules: &dyn NextState, state: &Slots) -> Vec<Result<Trans
 ///
 /// # Errors
 /// On a run-time error in the model.
-pub fn transitions(rules: &dyn NextState, state: &Slots) -> Result<Vec<Transition>, String> {
-    each_transition(rules, state).into_iter().collect()
+pub fn transitions(model: &dyn NextState, state: &Slots) -> Result<Vec<Transition>, String> {
+    each_transition(model, state).into_iter().collect()
 }
 
 /// Explores at most `most` states.
 ///
 /// # Errors
 /// On a run-time error in the model.
-pub fn walk(rules: &dyn NextState, most: usize) -> Result<SearchSummary, String> {
-    let mut initial = rules.initial();
-    rename(rules, &mut initial);
-    let mut walked = SearchSummary {
+pub fn walk(model: &dyn NextState, most: usize) -> Result<SearchSummary, String> {
+    let mut initial = model.initial();
+    rename(model, &mut initial);
+    let mut summary = SearchSummary {
         states: 1,
         is_complete: true,
         ..SearchSummary::default()
     };
-    let mut known: HashSet<Vec<u16>> = HashSet::from([initial.clone()]);
+    let mut visited: HashSet<Vec<u16>> = HashSet::from([initial.clone()]);
     let mut level = vec![initial];
     while !level.is_empty() {
         let mut next = Vec::new();
         for state in &level {
-            for (_, after) in transitions(rules, state)? {
-                walked.transitions += 1;
-                if let Some((slot, _)) = rules.violated() {
-                    walked.violated |= after[usize::from(slot)];
+            for (_, after) in transitions(model, state)? {
+                summary.transitions += 1;
+                if let Some((slot, _)) = model.violated() {
+                    summary.violated |= after[usize::from(slot)];
                 }
-                if known.contains(&after) {
+                if visited.contains(&after) {
                     continue;
                 }
-                if known.len() == most {
-                    walked.is_complete = false;
+                if visited.len() == most {
+                    summary.is_complete = false;
                     continue;
                 }
-                known.insert(after.clone());
+                visited.insert(after.clone());
                 next.push(after);
             }
         }
-        walked.states = known.len();
-        walked.depth += usize::from(!next.is_empty());
+        summary.states = visited.len();
+        summary.depth += usize::from(!next.is_empty());
         level = next;
     }
-    Ok(walked)
+    Ok(summary)
 }
 
 /// Normalises counters and ids to their ranks.
-pub fn rename(rules: &dyn NextState, state: &mut Slots) {
-    let slots = rules.slots();
+pub fn rename(model: &dyn NextState, state: &mut Slots) {
+    let slots = model.slots();
     let names = names(slots, state);
     for (slot, value) in slots.iter().zip(state.iter_mut()) {
-        let Some((class, moved, number)) = number(slot, *value) else {
+        let Some((class, offset, number)) = number(slot, *value) else {
             continue;
         };
         *value = match names
@@ -125,15 +125,15 @@ pub fn rename(rules: &dyn NextState, state: &mut Slots) {
             Some(rank) => {
                 let rank = u16::try_from(rank).unwrap_or(u16::MAX);
                 match class {
-                    Class::Counter(_) => moved + rank,
-                    Class::Pool(pool) => moved + pool * IDS_PER_POOL + rank + 1,
+                    Class::Counter(_) => offset + rank,
+                    Class::Pool(pool) => offset + pool * IDS_PER_POOL + rank + 1,
                 }
             }
             // A weak reference to a dead value.
             None => 0,
         };
     }
-    for list in rules.lists() {
+    for list in model.lists() {
         state[usize::from(list.start)..usize::from(list.end)].sort_unstable();
     }
 }
@@ -164,13 +164,13 @@ fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
 /// The class, offset and value of a slot that is subject to normalisation.
 fn number(slot: &Slot, value: u16) -> Option<(Class, u16, u16)> {
     match slot.meaning {
-        SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) => {
-            let number = value.checked_sub(moved)?;
-            Some((Class::Counter(class), moved, number))
+        SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => {
+            let number = value.checked_sub(offset)?;
+            Some((Class::Counter(class), offset, number))
         }
-        SlotType::Id(moved) | SlotType::WeakId(moved) => {
-            let id = value.checked_sub(moved).filter(|id| *id > 0)?;
-            Some((Class::Pool(id / IDS_PER_POOL), moved, id % IDS_PER_POOL))
+        SlotType::Id(offset) | SlotType::WeakId(offset) => {
+            let id = value.checked_sub(offset).filter(|id| *id > 0)?;
+            Some((Class::Pool(id / IDS_PER_POOL), offset, id % IDS_PER_POOL))
         }
         SlotType::Plain | SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => None,
     }

@@ -186,7 +186,7 @@ impl StateSpace for SlotSpace<'_> {
     }
 
     fn lagged(&self) -> Option<ClassId> {
-        None // Whoever compiled it knows.
+        None // Reported through `NextState::doubts`.
     }
 
     fn stops_time(&self, state: &Vec<u16>, _: &[Transition<Vec<u16>>]) -> Option<String> {

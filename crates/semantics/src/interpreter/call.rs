@@ -5,23 +5,23 @@ use fencepost_language::program::{
 };
 
 use super::operation::Outcome;
-use super::run::{Done, Frame, Run, Who};
+use super::run::{Executor, Fallible, Frame, Run};
 use super::signal::Signal;
 use super::state::{CallState, Reply, Value};
 use super::{Observation, Response};
 
 impl Run<'_> {
-    pub(super) fn arguments(&mut self, frame: &mut Frame, call: &Call) -> Done<Vec<Value>> {
+    pub(super) fn arguments(&mut self, frame: &mut Frame, call: &Call) -> Fallible<Vec<Value>> {
         call.args.iter().map(|arg| self.eval(frame, arg)).collect()
     }
 
     /// The target servers of a call, in order.
-    pub(super) fn whom(&mut self, frame: &mut Frame, call: &Call) -> Done<Vec<ServerId>> {
+    pub(super) fn targets(&mut self, frame: &mut Frame, call: &Call) -> Fallible<Vec<ServerId>> {
         let all = 0..self.program().services[usize::from(call.service)].servers;
         Ok(match &call.to {
             CallTarget::All => all.collect(),
             CallTarget::Others => {
-                let own = frame.who.server();
+                let own = frame.executor.server();
                 all.filter(|server| Some((call.service, *server)) != own)
                     .collect()
             }
@@ -39,7 +39,7 @@ impl Run<'_> {
             CallTarget::Those(local, condition) => {
                 let servers = all.map(Value::Server).collect();
                 let filter = (*local, Box::new(condition.clone()));
-                let those = self.those(frame, servers, Some(&filter))?;
+                let those = self.filter_members(frame, servers, Some(&filter))?;
                 those.iter().filter_map(super::eval::server).collect()
             }
         })
@@ -48,15 +48,15 @@ impl Run<'_> {
     /// Executes a call at each reachable target, in order.
     pub(super) fn at_servers(
         &mut self,
-        (who, code): (Who, CodeId),
+        (executor, code): (Executor, CodeId),
         call: &Call,
         args: &[Value],
         servers: &[ServerId],
         sent: bool,
-    ) -> Done<Vec<(ServerId, Outcome)>> {
-        let from = self.home_of(who, code);
-        let thread = super::update::thread_of(who);
-        let by_client = matches!(who, Who::Thread(_));
+    ) -> Fallible<Vec<(ServerId, Outcome)>> {
+        let from = self.home_of(executor, code);
+        let thread = super::update::thread_of(executor);
+        let by_client = matches!(executor, Executor::Thread(_));
         let reached = match by_client {
             true => self.loss(
                 call.service,
@@ -67,7 +67,7 @@ impl Run<'_> {
             false => vec![true; servers.len()],
         };
         let needs_answer = !(sent && self.program().only_reads(call));
-        if let Who::Thread(thread) = who
+        if let Executor::Thread(thread) = executor
             && needs_answer
         {
             for data in &self.program().callee(call).can_read {
@@ -77,7 +77,7 @@ impl Run<'_> {
         let mut outcomes = Vec::with_capacity(servers.len());
         for (server, reached) in servers.iter().zip(reached) {
             if !reached {
-                self.see_lost(thread, *server, false);
+                self.emit_lost(thread, *server, false);
                 outcomes.push((*server, Outcome::Silence));
                 continue;
             }
@@ -85,21 +85,21 @@ impl Run<'_> {
                 true => self.operate(call.service, call.operation, *server, thread, args)?,
                 false => Outcome::Silence,
             };
-            self.see_called(thread, call, *server, args, &outcome, sent);
+            self.emit_called(thread, call, *server, args, &outcome, sent);
             outcomes.push((*server, outcome));
         }
         if by_client {
             self.lose_answers(thread, call, &mut outcomes)?;
         }
         if sent && needs_answer {
-            self.end_reads(who, call, &[]);
+            self.end_reads(executor, call, &[]);
         }
         Ok(outcomes)
     }
 
     /// Tells the properties which reads of a call on the instant network were answered.
-    fn end_reads(&mut self, who: Who, call: &Call, outcomes: &[(ServerId, Outcome)]) {
-        let (Who::Thread(thread), false) = (who, self.is_far(call)) else {
+    fn end_reads(&mut self, executor: Executor, call: &Call, outcomes: &[(ServerId, Outcome)]) {
+        let (Executor::Thread(thread), false) = (executor, self.is_delayed(call)) else {
             return;
         };
         for data in &self.program().callee(call).can_read {
@@ -112,9 +112,9 @@ impl Run<'_> {
         }
     }
 
-    fn see_lost(&mut self, thread: Option<ThreadId>, server: ServerId, answer: bool) {
+    fn emit_lost(&mut self, thread: Option<ThreadId>, server: ServerId, answer: bool) {
         if let Some(thread) = thread {
-            self.see(Observation::Lost {
+            self.emit(Observation::Lost {
                 thread,
                 server,
                 answer,
@@ -122,7 +122,7 @@ impl Run<'_> {
         }
     }
 
-    fn see_called(
+    fn emit_called(
         &mut self,
         thread: Option<ThreadId>,
         call: &Call,
@@ -134,8 +134,8 @@ impl Run<'_> {
         let Some(thread) = thread else {
             return;
         };
-        let (answer, values) = told(outcome);
-        self.see(Observation::Called {
+        let (answer, values) = observed(outcome);
+        self.emit(Observation::Called {
             thread,
             service: call.service,
             operation: call.operation,
@@ -148,7 +148,7 @@ impl Run<'_> {
     }
 
     /// Emits the outcome of an operation that was delivered by a message, or had blocked.
-    pub(super) fn see_answered(
+    pub(super) fn emit_answered(
         &mut self,
         thread: ThreadId,
         service: ServiceId,
@@ -156,11 +156,11 @@ impl Run<'_> {
         server: ServerId,
         outcome: &Outcome,
     ) {
-        let (answer, values) = told(outcome);
+        let (answer, values) = observed(outcome);
         if answer == Response::Later {
             return;
         }
-        self.see(Observation::Called {
+        self.emit(Observation::Called {
             thread,
             service,
             operation,
@@ -178,14 +178,14 @@ impl Run<'_> {
         thread: Option<ThreadId>,
         call: &Call,
         outcomes: &mut [(ServerId, Outcome)],
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let given: Vec<usize> = (0..outcomes.len())
             .filter(|at| matches!(outcomes[*at].1, Outcome::Yes(_) | Outcome::No))
             .collect();
         let heard = self.loss(call.service, call.operation, given.len(), LossKind::Answer)?;
         for (at, heard) in given.into_iter().zip(heard) {
             if !heard {
-                self.see_lost(thread, outcomes[at].0, true);
+                self.emit_lost(thread, outcomes[at].0, true);
                 outcomes[at].1 = Outcome::Silence;
             }
         }
@@ -200,7 +200,7 @@ impl Run<'_> {
         operation: u8,
         count: usize,
         what: LossKind,
-    ) -> Done<Vec<bool>> {
+    ) -> Fallible<Vec<bool>> {
         let rules = &self.program().adversary.losses;
         let applies = |number: &usize| {
             let rule = &rules[*number];
@@ -231,8 +231,8 @@ impl Run<'_> {
         frame: &mut Frame,
         call: &Call,
         outcomes: &[(ServerId, Outcome)],
-    ) -> Done<()> {
-        self.end_reads(frame.who, call, outcomes);
+    ) -> Fallible<()> {
+        self.end_reads(frame.executor, call, outcomes);
         self.outdate_locals(frame);
         let positive: Vec<&Vec<Value>> = outcomes
             .iter()
@@ -335,7 +335,7 @@ impl CallState {
     }
 }
 
-fn told(outcome: &Outcome) -> (Response, super::Values) {
+fn observed(outcome: &Outcome) -> (Response, super::Values) {
     match outcome {
         Outcome::Yes(values) => (Response::Yes, values.iter().map(Value::shown).collect()),
         Outcome::No => (Response::No, super::Values::new()),

@@ -10,9 +10,9 @@ use fencepost_language::program::{
 
 use super::Observation;
 use super::instance::acts;
-use super::run::{Done, Run, Who};
+use super::run::{Executor, Fallible, Run};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
-use super::time::{Passed, pass};
+use super::time::{Elapsed, pass};
 
 fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
@@ -41,7 +41,7 @@ impl Run<'_> {
                     beat.moves.into()
                 }
             };
-            self.pass_on(owner, Passed { own, real: 1 });
+            self.pass_on(owner, Elapsed { own, real: 1 });
         }
     }
 
@@ -54,12 +54,12 @@ impl Run<'_> {
     }
 
     /// The offset of the executor's clock from true time.
-    pub(super) fn own_clock(&self, who: Who) -> i32 {
-        let owner = match who {
-            Who::Server {
+    pub(super) fn own_clock(&self, executor: Executor) -> i32 {
+        let owner = match executor {
+            Executor::Server {
                 service, server, ..
             } => ClockOwner::Server(service, server),
-            Who::Thread(thread) => ClockOwner::Node(self.program().node_of(thread)),
+            Executor::Thread(thread) => ClockOwner::Node(self.program().node_of(thread)),
         };
         let clock = self.program().adversary.clocks.of(owner);
         clock.map_or(0, |clock| self.state.clocks.all[clock].ahead)
@@ -71,7 +71,7 @@ impl Run<'_> {
     }
 
     /// Chooses each clock's rate and initial offset.
-    pub(super) fn set_clocks(&mut self) -> Done<()> {
+    pub(super) fn set_clocks(&mut self) -> Fallible<()> {
         let clocks = &self.program().adversary.clocks;
         let mut all_ahead = Vec::new();
         for (number, clock) in (0u8..).zip(&clocks.all) {
@@ -81,18 +81,18 @@ impl Run<'_> {
             state.beat = u8::try_from(beat).unwrap_or(0);
             state.ahead = ahead.into();
             all_ahead.push(ahead);
-            self.see(Observation::ClockSet {
+            self.emit(Observation::ClockSet {
                 clock: number,
                 rate: clock.beats[beat].rate,
                 ahead: ahead.into(),
             });
         }
         // Discard incompatible combinations of offsets.
-        self.is_beyond |= !clocks.go_together(&all_ahead);
+        self.is_pruned |= !clocks.go_together(&all_ahead);
         Ok(())
     }
 
-    pub(super) fn jump(&mut self, rule: u8, clock: u8) -> Done<()> {
+    pub(super) fn jump(&mut self, rule: u8, clock: u8) -> Fallible<()> {
         let clocks = &self.program().adversary.clocks;
         let it = &clocks.jumps[usize::from(rule)];
         let ways = usize::from(it.ahead) + usize::from(it.back);
@@ -104,48 +104,48 @@ impl Run<'_> {
         let left = &mut self.state.clocks.jumps_left[usize::from(rule)];
         *left = left.map(|left| left - 1);
         self.faults += 1;
-        self.see(Observation::Jumped { clock, by });
+        self.emit(Observation::Jumped { clock, by });
         let it = &clocks.all[usize::from(clock)];
         if it.is_read {
             self.state.clocks.all[usize::from(clock)].ahead += by;
         }
-        self.pass_on(it.of, Passed { own: by, real: 0 });
+        self.pass_on(it.of, Elapsed { own: by, real: 0 });
         Ok(())
     }
 
     /// Advances everything that runs on one clock.
-    pub(super) fn pass_on(&mut self, of: ClockOwner, passed: Passed) {
+    pub(super) fn pass_on(&mut self, of: ClockOwner, elapsed: Elapsed) {
         match of {
             ClockOwner::Server(service, server) => {
-                self.pass_at_server(service, server, passed);
+                self.pass_at_server(service, server, elapsed);
                 if self.program().clock_of_shared(service) == of {
-                    self.pass_shared(service, passed);
+                    self.pass_shared(service, elapsed);
                 }
             }
-            ClockOwner::Shared(service) => self.pass_shared(service, passed),
-            ClockOwner::Node(node) => self.pass_on_node(node, passed),
+            ClockOwner::Shared(service) => self.pass_shared(service, elapsed),
+            ClockOwner::Node(node) => self.pass_on_node(node, elapsed),
         }
     }
 
-    fn pass_at_server(&mut self, service: ServiceId, server: ServerId, passed: Passed) {
+    fn pass_at_server(&mut self, service: ServiceId, server: ServerId, elapsed: Elapsed) {
         let program = self.program();
         let it = &program.services[usize::from(service)];
         let state = &mut self.state.services[usize::from(service)];
         let mut expired: Vec<(LockId, ClientId)> = Vec::new();
-        for (variable, held) in it.state.iter().zip(&mut state.servers[usize::from(server)]) {
-            pass(&variable.ty, held, passed, &mut expired);
+        for (variable, value) in it.state.iter().zip(&mut state.servers[usize::from(server)]) {
+            pass(&variable.ty, value, elapsed, &mut expired);
         }
         for (countdown, act) in state.countdowns.iter_mut().zip(acts(program, service)) {
             if it.acts[usize::from(act.number)].of_each_server && act.server == server {
-                *countdown = countdown.map(|countdown| passed.off(countdown));
+                *countdown = countdown.map(|countdown| elapsed.off(countdown));
             }
         }
-        self.pass_for_waiting(service, server, passed);
-        self.see_expired(server, expired);
+        self.pass_for_waiting(service, server, elapsed);
+        self.emit_expired(server, expired);
     }
 
     /// Blocked operations run on their server's clock.
-    fn pass_for_waiting(&mut self, service: ServiceId, server: ServerId, passed: Passed) {
+    fn pass_for_waiting(&mut self, service: ServiceId, server: ServerId, elapsed: Elapsed) {
         let program = self.program();
         let threads = program.threads.iter().zip(&mut self.state.threads);
         for (thread, state) in threads {
@@ -161,48 +161,48 @@ impl Run<'_> {
                     continue;
                 }
                 if let Reply::Yes(values) = reply {
-                    for (ty, held) in program.callee(call).answers.iter().zip(values) {
-                        pass(ty, held, passed, &mut Vec::new());
+                    for (ty, value) in program.callee(call).answers.iter().zip(values) {
+                        pass(ty, value, elapsed, &mut Vec::new());
                     }
                 }
                 let Reply::Waits(pending) = reply else {
                     continue;
                 };
-                pending.left = passed.off(pending.left);
+                pending.left = elapsed.off(pending.left);
                 let locals = &program.codes[usize::from(code)].locals;
-                for (variable, held) in locals.iter().zip(&mut pending.locals) {
-                    pass(&variable.ty, held, passed, &mut Vec::new());
+                for (variable, value) in locals.iter().zip(&mut pending.locals) {
+                    pass(&variable.ty, value, elapsed, &mut Vec::new());
                 }
             }
         }
         let links = program.network.links.iter().zip(&mut self.state.letters);
         let links = links.filter(|(link, _)| (link.service, link.server) == (service, server));
-        for letter in links.flat_map(|(_, letters)| letters) {
+        for message in links.flat_map(|(_, messages)| messages) {
             let operations = &program.services[usize::from(service)].operations;
-            let code = operations[usize::from(letter.operation)].code;
-            letter.pass_at_server(&program.codes[usize::from(code)].locals, passed);
+            let code = operations[usize::from(message.operation)].code;
+            message.pass_at_server(&program.codes[usize::from(code)].locals, elapsed);
         }
     }
 
-    fn pass_shared(&mut self, service: ServiceId, passed: Passed) {
+    fn pass_shared(&mut self, service: ServiceId, elapsed: Elapsed) {
         let program = self.program();
         let it = &program.services[usize::from(service)];
         let state = &mut self.state.services[usize::from(service)];
         let mut expired = Vec::new();
-        for (variable, held) in it.shared.iter().zip(&mut state.shared) {
-            pass(&variable.ty, held, passed, &mut expired);
+        for (variable, value) in it.shared.iter().zip(&mut state.shared) {
+            pass(&variable.ty, value, elapsed, &mut expired);
         }
         for (countdown, act) in state.countdowns.iter_mut().zip(acts(program, service)) {
             if !it.acts[usize::from(act.number)].of_each_server {
-                *countdown = countdown.map(|countdown| passed.off(countdown));
+                *countdown = countdown.map(|countdown| elapsed.off(countdown));
             }
         }
-        self.see_expired(0, expired);
+        self.emit_expired(0, expired);
     }
 
-    fn see_expired(&mut self, server: ServerId, expired: Vec<(LockId, ClientId)>) {
+    fn emit_expired(&mut self, server: ServerId, expired: Vec<(LockId, ClientId)>) {
         for (lock, client) in expired {
-            self.see(Observation::Expired {
+            self.emit(Observation::Expired {
                 lock,
                 server,
                 client,
@@ -210,46 +210,47 @@ impl Run<'_> {
         }
     }
 
-    fn pass_on_node(&mut self, node: u8, passed: Passed) {
+    fn pass_on_node(&mut self, node: u8, elapsed: Elapsed) {
         let program = self.program();
         // Only servers hold leases, so none expires here.
         let mut none = Vec::new();
         let variables = &program.nodes[usize::from(node)].state;
-        for (variable, held) in variables
+        for (variable, value) in variables
             .iter()
             .zip(&mut self.state.nodes[usize::from(node)])
         {
-            pass(&variable.ty, held, passed, &mut none);
+            pass(&variable.ty, value, elapsed, &mut none);
         }
         for (client, state) in program.clients.iter().zip(&mut self.state.clients) {
             if client.node != node {
                 continue;
             }
             let kind = &program.kinds[usize::from(client.kind)];
-            for (variable, held) in kind.state.iter().zip(&mut state.state) {
-                pass(&variable.ty, held, passed, &mut none);
+            for (variable, value) in kind.state.iter().zip(&mut state.state) {
+                pass(&variable.ty, value, elapsed, &mut none);
             }
-            for (notice, coming) in program.notices.iter().zip(&mut state.notices) {
-                if let (Some(ty), Some(coming)) = (&notice.value, coming) {
-                    pass(ty, &mut coming.value, passed, &mut none);
+            for (notice, pending) in program.notices.iter().zip(&mut state.notices) {
+                if let (Some(ty), Some(pending)) = (&notice.value, pending) {
+                    pass(ty, &mut pending.value, elapsed, &mut none);
                 }
             }
             for thread in client.threads.clone() {
                 let code = program.threads[usize::from(thread)].code;
                 let locals = &program.codes[usize::from(code)].locals;
                 let state = &mut self.state.threads[usize::from(thread)];
-                for (variable, held) in locals.iter().zip(&mut state.locals) {
-                    pass(&variable.ty, held, passed, &mut none);
+                for (variable, value) in locals.iter().zip(&mut state.locals) {
+                    pass(&variable.ty, value, elapsed, &mut none);
                 }
-                state.left = passed.off(state.left);
+                state.left = elapsed.off(state.left);
             }
         }
         let links = program.network.links.iter().zip(&mut self.state.letters);
         let links = links.filter(|(link, _)| program.node_of(link.from.thread) == node);
-        for (link, letters) in links {
+        for (link, messages) in links {
             let operations = &program.services[usize::from(link.service)].operations;
-            for letter in letters {
-                letter.pass_at_sender(&operations[usize::from(letter.operation)].answers, passed);
+            for message in messages {
+                message
+                    .pass_at_sender(&operations[usize::from(message.operation)].answers, elapsed);
             }
         }
     }
@@ -257,22 +258,22 @@ impl Run<'_> {
 
 impl Message {
     /// Advances a request's arguments or a blocked operation, on the server's clock.
-    fn pass_at_server(&mut self, locals: &[Variable], passed: Passed) {
+    fn pass_at_server(&mut self, locals: &[Variable], elapsed: Elapsed) {
         if let DeliveryStage::Works(pending) = &mut self.way {
-            pending.left = passed.off(pending.left);
+            pending.left = elapsed.off(pending.left);
         }
         let (DeliveryStage::Asks { locals: all, .. }
         | DeliveryStage::Works(BlockedOperation { locals: all, .. })) = &mut self.way
         else {
             return;
         };
-        for (variable, held) in locals.iter().zip(all) {
-            pass(&variable.ty, held, passed, &mut Vec::new());
+        for (variable, value) in locals.iter().zip(all) {
+            pass(&variable.ty, value, elapsed, &mut Vec::new());
         }
     }
 
     /// Advances the values of a reply, on the caller's clock.
-    fn pass_at_sender(&mut self, answers: &[Type], passed: Passed) {
+    fn pass_at_sender(&mut self, answers: &[Type], elapsed: Elapsed) {
         let (DeliveryStage::Answers {
             values: Some(values),
             ..
@@ -281,8 +282,8 @@ impl Message {
         else {
             return;
         };
-        for (ty, held) in answers.iter().zip(values) {
-            pass(ty, held, passed, &mut Vec::new());
+        for (ty, value) in answers.iter().zip(values) {
+            pass(ty, value, elapsed, &mut Vec::new());
         }
     }
 }

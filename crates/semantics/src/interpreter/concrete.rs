@@ -89,16 +89,16 @@ impl Execution {
     pub fn push(&mut self, event: &Event) -> Result<(), ModelError> {
         let mut seen = Vec::new();
         let mut latest_id = self.steps.last().map_or(0, |step| step.latest_id);
-        let (stepped, signals) =
+        let (successor, signals) =
             self.world
                 .execute(self.state(), event, &[], &mut latest_id, &mut seen)?;
         self.steps.push(Step {
             event: event.clone(),
-            faults: stepped.faults,
+            faults: successor.faults,
             seen,
             signals,
-            lines: stepped.taken.lines,
-            after: stepped.state,
+            lines: successor.taken.lines,
+            after: successor.state,
             latest_id,
         });
         Ok(())

@@ -8,7 +8,7 @@ use fencepost_language::program::{
     Type, Variable,
 };
 
-use super::run::{Done, Frame, Run, Who};
+use super::run::{Executor, Fallible, Frame, Run};
 use super::state::{Reply, State, ThreadState, Value, initial, initials};
 use super::{ClearedBy, Observation};
 
@@ -36,29 +36,29 @@ impl State {
 
 impl<'a> Run<'a> {
     pub(super) fn crash(&mut self, machine: Machine) {
-        self.use_up(machine, true);
-        self.see(Observation::Crashed(machine));
-        self.die(machine);
+        self.charge_crash(machine, true);
+        self.emit(Observation::Crashed(machine));
+        self.clear_volatile(machine);
         let down = &mut self.state.down;
         let at = down.binary_search(&machine).unwrap_or_else(|at| at);
         down.insert(at, machine);
     }
 
     /// Crashes and recovers in one event. The machine's threads lose their step in this tick.
-    pub(super) fn restart(&mut self, machine: Machine) -> Done<()> {
-        self.use_up(machine, false);
-        self.see(Observation::Restarted(machine));
-        self.die(machine);
-        self.begin_anew(machine, true)
+    pub(super) fn restart(&mut self, machine: Machine) -> Fallible<()> {
+        self.charge_crash(machine, false);
+        self.emit(Observation::Restarted(machine));
+        self.clear_volatile(machine);
+        self.boot(machine, true)
     }
 
-    pub(super) fn recover(&mut self, machine: Machine) -> Done<()> {
+    pub(super) fn recover(&mut self, machine: Machine) -> Fallible<()> {
         self.state.down.retain(|other| *other != machine);
-        self.see(Observation::Restarted(machine));
-        self.begin_anew(machine, false)
+        self.emit(Observation::Restarted(machine));
+        self.boot(machine, false)
     }
 
-    fn use_up(&mut self, machine: Machine, stays_down: bool) {
+    fn charge_crash(&mut self, machine: Machine, stays_down: bool) {
         if let Some(rule) = self.state.crash_rule(self.program(), machine, stays_down) {
             let left = &mut self.state.crashes_left[rule];
             *left = left.map(|left| left - 1);
@@ -67,20 +67,20 @@ impl<'a> Run<'a> {
     }
 
     /// Clears volatile state.
-    fn die(&mut self, machine: Machine) {
+    fn clear_volatile(&mut self, machine: Machine) {
         let program = self.program();
         match machine {
             Machine::Server(service, server) => {
-                self.lose_promises(service, server);
+                self.clear_volatile_locks(service, server);
                 let variables = &program.services[usize::from(service)].state;
-                let held = &mut self.state.services[usize::from(service)].servers;
-                lose(program, variables, &mut held[usize::from(server)]);
+                let value = &mut self.state.services[usize::from(service)].servers;
+                lose(program, variables, &mut value[usize::from(server)]);
                 self.silence(service, server);
             }
             Machine::Node(node) => {
                 let variables = &program.nodes[usize::from(node)].state;
-                let held = &mut self.state.nodes[usize::from(node)];
-                lose(program, variables, held);
+                let value = &mut self.state.nodes[usize::from(node)];
+                lose(program, variables, value);
                 self.inhabitants(node)
                     .for_each(|client| self.lose_client(client));
                 let of_node = |of: PauseTarget| match of {
@@ -102,17 +102,17 @@ impl<'a> Run<'a> {
     }
 
     /// Emits `Cleared` for each volatile lock field that is set.
-    fn lose_promises(&mut self, service: ServiceId, server: ServerId) {
+    fn clear_volatile_locks(&mut self, service: ServiceId, server: ServerId) {
         let mut forgotten = Vec::new();
         let variables = &self.program().services[usize::from(service)].state;
-        let held = &self.state.services[usize::from(service)].servers[usize::from(server)];
-        for (variable, held) in variables.iter().zip(held) {
+        let value = &self.state.services[usize::from(service)].servers[usize::from(server)];
+        for (variable, value) in variables.iter().zip(value) {
             if !variable.survives {
-                promised(&variable.ty, held, 0, &mut forgotten);
+                promised(&variable.ty, value, 0, &mut forgotten);
             }
         }
         for (lock, client) in forgotten {
-            self.see(Observation::Cleared {
+            self.emit(Observation::Cleared {
                 lock,
                 server,
                 client,
@@ -132,10 +132,10 @@ impl<'a> Run<'a> {
         let servers = state
             .servers
             .iter()
-            .flat_map(|held| known.state.iter().zip(held));
+            .flat_map(|value| known.state.iter().zip(value));
         let mut named = Vec::new();
-        for (variable, held) in servers.chain(known.shared.iter().zip(&state.shared)) {
-            promised(&variable.ty, held, 0, &mut named);
+        for (variable, value) in servers.chain(known.shared.iter().zip(&state.shared)) {
+            promised(&variable.ty, value, 0, &mut named);
         }
         named.into_iter().filter(|it| *it == (lock, client)).count()
     }
@@ -156,7 +156,7 @@ impl<'a> Run<'a> {
                 }
             }
         }
-        self.leave_undone(service, server);
+        self.abort_blocked(service, server);
     }
 
     /// Clears a client's variables, beliefs, reads and notifications, and stops its threads.
@@ -172,7 +172,7 @@ impl<'a> Run<'a> {
         state.notices.fill(None);
         state.holds.fill(None);
         for thread in it.threads.clone() {
-            self.hang_up(thread);
+            self.close_connections(thread);
             let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
             let state = &mut self.state.threads[usize::from(thread)];
             *state = ThreadState {
@@ -184,46 +184,50 @@ impl<'a> Run<'a> {
                 call: None,
             };
             for data in (0..).take(program.data.len()) {
-                self.see(Observation::Forgot(thread, data));
+                self.emit(Observation::Forgot(thread, data));
             }
         }
         for lock in self.locks() {
-            self.see(Observation::Dropped(client, lock));
+            self.emit(Observation::Dropped(client, lock));
         }
-        self.see(Observation::Rests(client));
+        self.emit(Observation::Rests(client));
     }
 
     /// Reinitialises a machine and runs `on restart`.
-    fn begin_anew(&mut self, machine: Machine, acted: bool) -> Done<()> {
+    fn boot(&mut self, machine: Machine, acted: bool) -> Fallible<()> {
         let program = self.program();
-        self.settle(&program.open_after_restart(machine))?;
+        self.choose_initial(&program.open_after_restart(machine))?;
         match machine {
             Machine::Server(service, server) => {
                 let code = self.program().services[usize::from(service)].on_restart;
                 let Some(code) = code else {
                     return Ok(());
                 };
-                let who = Who::Server {
+                let executor = Executor::Server {
                     service,
                     server,
                     thread: None,
                 };
                 let locals = &self.program().codes[usize::from(code)].locals;
                 let locals = initials(self.program(), locals);
-                let mut frame = Frame { code, locals, who };
-                self.go_on(&mut frame, None, 0, false).map(|_| ())
+                let mut frame = Frame {
+                    code,
+                    locals,
+                    executor,
+                };
+                self.run_server_code(&mut frame, None, 0, false).map(|_| ())
             }
             Machine::Node(node) => {
                 let clients: Vec<ClientId> = self.inhabitants(node).collect();
                 for client in clients {
-                    self.begin_client(client, acted)?;
+                    self.boot_client(client, acted)?;
                 }
                 Ok(())
             }
         }
     }
 
-    fn begin_client(&mut self, client: ClientId, acted: bool) -> Done<()> {
+    fn boot_client(&mut self, client: ClientId, acted: bool) -> Fallible<()> {
         let it = &self.program().clients[usize::from(client)];
         for thread in it.threads.clone() {
             let known = &self.program().threads[usize::from(thread)];
@@ -240,20 +244,20 @@ impl<'a> Run<'a> {
             );
             self.handler_lines(code, locals, first)?;
         }
-        self.forget(client);
+        self.reset_dead_variables(client);
         Ok(())
     }
 }
 
 /// Resets volatile variables. Nondeterministic initial values are chosen at recovery.
-fn lose(program: &Program, variables: &[Variable], held: &mut [Value]) {
-    let volatile = variables.iter().zip(held).filter(|(it, _)| !it.survives);
-    volatile.for_each(|(variable, held)| *held = initial(program, variable));
+fn lose(program: &Program, variables: &[Variable], value: &mut [Value]) {
+    let volatile = variables.iter().zip(value).filter(|(it, _)| !it.survives);
+    volatile.for_each(|(variable, value)| *value = initial(program, variable));
 }
 
 /// Collects the granted locks in a value. `offset` is its index in the enclosing tables.
-fn promised(ty: &Type, held: &Value, offset: u8, found: &mut Vec<(LockId, ClientId)>) {
-    match (ty, held) {
+fn promised(ty: &Type, value: &Value, offset: u8, found: &mut Vec<(LockId, ClientId)>) {
+    match (ty, value) {
         (
             Type::Grant(lock),
             Value::Grant {

@@ -63,7 +63,7 @@ impl Cutoff {
                 "an instant leaves the range that is tracked exactly; compute it from `now`, with smaller offsets"
             }
             Cutoff::NoticeQueue => {
-                "more than 4 notices of one name wait at a client; send fewer, or take them sooner"
+                "more than 4 notifications of one name wait at a client; send fewer, or handle them sooner"
             }
             Cutoff::Snapshots => {
                 "outdated snapshots cannot be told apart in records and collections; compare `version of` instead"

@@ -9,17 +9,17 @@ use super::run::Run;
 use super::{Observation, State};
 
 impl Run<'_> {
-    pub(super) fn forget(&mut self, client: ClientId) {
+    pub(super) fn reset_dead_variables(&mut self, client: ClientId) {
         if self.keeps_everything {
             return;
         }
         let program = self.program();
         let threads = program.clients[usize::from(client)].threads.clone();
         for thread in threads.clone() {
-            self.forget_locals(program, thread);
+            self.reset_dead_locals(program, thread);
         }
         let places: Vec<(ThreadId, DeadVariables)> = threads
-            .map(|thread| (thread, forgets(program, self.state, thread)))
+            .map(|thread| (thread, dead_variables(program, self.state, thread)))
             .collect();
         let kind = program.clients[usize::from(client)].kind;
         for (at, variable) in (0..).zip(&program.kinds[usize::from(kind)].state) {
@@ -33,18 +33,18 @@ impl Run<'_> {
         for (thread, place) in &places {
             for data in (0..).take(program.data.len()) {
                 if place.reads.contains(&data) {
-                    self.see(Observation::Forgot(*thread, data));
+                    self.emit(Observation::Forgot(*thread, data));
                 }
             }
         }
         for lock in self.locks() {
             if places.iter().all(|(_, place)| place.grants.contains(&lock)) {
-                self.see(Observation::Idle(client, lock));
+                self.emit(Observation::Idle(client, lock));
             }
         }
     }
 
-    fn forget_locals(&mut self, program: &Program, id: ThreadId) {
+    fn reset_dead_locals(&mut self, program: &Program, id: ThreadId) {
         let thread = &mut self.state.threads[usize::from(id)];
         let code = &program.codes[usize::from(program.threads[usize::from(id)].code)];
         let rest = code
@@ -58,7 +58,7 @@ impl Run<'_> {
     }
 }
 
-fn forgets(program: &Program, state: &State, id: ThreadId) -> DeadVariables {
+fn dead_variables(program: &Program, state: &State, id: ThreadId) -> DeadVariables {
     let thread = &state.threads[usize::from(id)];
     if !thread.running {
         return program.forget_when_stopped(id);

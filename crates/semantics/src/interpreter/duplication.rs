@@ -7,19 +7,19 @@
 use fencepost_language::program::{Link, LossKind, ThreadId};
 
 use super::Observation;
-use super::run::{Done, Run};
+use super::run::{Fallible, Run};
 use super::state::{DeliveryStage, Value};
 
 impl Run<'_> {
     /// Chooses whether a request is duplicated, which costs one fault.
-    pub(super) fn comes_again(&mut self, link: Link, operation: u8) -> Done<bool> {
+    pub(super) fn is_duplicated(&mut self, link: Link, operation: u8) -> Fallible<bool> {
         let only_once = self.loss(link.service, operation, 1, LossKind::Nothing)?;
         Ok(only_once == [false])
     }
 
     /// Inserts a copy behind the original and renumbers later messages.
-    pub(super) fn double(&mut self, at: usize, number: usize) -> Done<()> {
-        self.check_room(at)?;
+    pub(super) fn duplicate(&mut self, at: usize, number: usize) -> Fallible<()> {
+        self.check_capacity(at)?;
         let program = self.program();
         let link = program.network.links[at];
         let most = program.network.delay(link.service).map(|delay| delay.most);
@@ -31,19 +31,19 @@ impl Run<'_> {
         }
         for later in (number + 1..self.state.letters[at].len()).rev() {
             let (from, to) = (id(link, later), id(link, later + 1));
-            self.see(Observation::Renumbered { from, to });
+            self.emit(Observation::Renumbered { from, to });
         }
         self.state.letters[at].insert(number + 1, copy);
         Ok(())
     }
 
     /// Restores the copy's arguments after the original has executed.
-    pub(super) fn is_doubled(&mut self, at: usize, number: usize, carried: Vec<Value>) {
+    pub(super) fn finish_duplicate(&mut self, at: usize, number: usize, carried: Vec<Value>) {
         let link = self.program().network.links[at];
         if let DeliveryStage::Asks { locals, .. } = &mut self.state.letters[at][number + 1].way {
             *locals = carried;
         }
-        self.see(Observation::Doubled {
+        self.emit(Observation::Doubled {
             letter: id(link, number),
             copy: id(link, number + 1),
         });

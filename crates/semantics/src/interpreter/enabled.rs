@@ -10,7 +10,7 @@ use fencepost_language::program::{
 use super::cutoff::Cutoffs;
 use super::event::{Choices, Event};
 use super::instance::{Instance, acts, faults};
-use super::run::{Done, Frame, ModelError, Run, Who};
+use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::{Activity, Signal};
 use super::state::{BlockedOperation, Reply, State};
 use super::time::stopped_by;
@@ -53,15 +53,15 @@ impl State {
             }
             Some(Instruction::Await { notice, within, .. }) => {
                 let client = program.threads[usize::from(id)].client;
-                let box_ = &self.clients[usize::from(client)].notices[usize::from(*notice)];
-                let is_there = box_.as_ref().is_some_and(|coming| coming.late.is_none());
-                is_there || (within.is_some() && thread.left == 0)
+                let inbox = &self.clients[usize::from(client)].notices[usize::from(*notice)];
+                let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
+                has_arrived || (within.is_some() && thread.left == 0)
             }
             Some(Instruction::Call(call)) => match &thread.call {
                 Some(state) => state.is_answered(call.enough),
-                None if self.is_under_way(program, id, call) => {
+                None if self.is_in_flight(program, id, call) => {
                     let is_over = call.within.is_some() && thread.left == 0;
-                    is_over || self.has_heard(program, id, call)
+                    is_over || self.is_call_decided(program, id, call)
                 }
                 None => thread.left == 0,
             },
@@ -80,13 +80,13 @@ impl State {
             Some(Instruction::WaitUntil(condition)) => !self.holds(program, id, condition),
             Some(Instruction::Await { notice, within, .. }) => {
                 let client = program.threads[usize::from(id)].client;
-                let box_ = &self.clients[usize::from(client)].notices[usize::from(*notice)];
-                let is_there = box_.as_ref().is_some_and(|coming| coming.late.is_none());
-                !is_there && within.is_none()
+                let inbox = &self.clients[usize::from(client)].notices[usize::from(*notice)];
+                let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
+                !has_arrived && within.is_none()
             }
             Some(Instruction::Call(call)) => match &thread.call {
                 Some(state) => !state.is_answered(call.enough),
-                None => call.within.is_none() && !self.has_heard(program, id, call),
+                None => call.within.is_none() && !self.is_call_decided(program, id, call),
             },
             _ => false,
         }
@@ -126,7 +126,7 @@ impl State {
         let frame = Frame {
             code,
             locals,
-            who: Who::Thread(id),
+            executor: Executor::Thread(id),
         };
         evaluated(program, self, frame, condition)
     }
@@ -141,11 +141,11 @@ impl State {
         let Reply::Waits(pending) = reply else {
             return None;
         };
-        self.can_go_on(program, call.service, call.operation, *server, id, pending)
+        self.can_resume(program, call.service, call.operation, *server, id, pending)
     }
 
     /// `Some(is_urgent)` if a blocked operation can resume.
-    pub(super) fn can_go_on(
+    pub(super) fn can_resume(
         &self,
         program: &Program,
         service: ServiceId,
@@ -162,7 +162,7 @@ impl State {
         match &program.codes[usize::from(code)].lines[usize::from(pending.pc)] {
             Instruction::Wait { most, .. } => Some(most.is_some()),
             Instruction::WaitUntil(condition) => {
-                let who = Who::Server {
+                let executor = Executor::Server {
                     service,
                     server,
                     thread: Some(thread),
@@ -170,7 +170,7 @@ impl State {
                 let frame = Frame {
                     code,
                     locals: pending.locals.clone(),
-                    who,
+                    executor,
                 };
                 evaluated(program, self, frame, condition).then_some(true)
             }
@@ -184,8 +184,8 @@ impl State {
             .paused
             .iter()
             .any(|paused| paused.of == PauseTarget::Node(node));
-        let box_ = &self.clients[usize::from(client)].notices[usize::from(notice)];
-        !is_paused && box_.as_ref().is_some_and(|coming| coming.late.is_none())
+        let inbox = &self.clients[usize::from(client)].notices[usize::from(notice)];
+        !is_paused && inbox.as_ref().is_some_and(|pending| pending.late.is_none())
     }
 
     pub(super) fn nobody_has_acted(&self) -> bool {
@@ -201,8 +201,8 @@ fn evaluated(
 ) -> bool {
     let mut state = state.clone();
     let mut seen = Vec::new();
-    let mut run = Run::looking(program, &mut state, &mut seen, &[]);
-    run.is_so(&mut frame, condition).unwrap_or(true)
+    let mut run = Run::for_condition(program, &mut state, &mut seen, &[]);
+    run.is_true(&mut frame, condition).unwrap_or(true)
 }
 
 impl Interpreter {
@@ -225,7 +225,7 @@ impl Interpreter {
         highest: &[u16],
         cutoffs: &Cutoffs,
     ) -> (Vec<Event>, bool) {
-        let mut list = List {
+        let mut list = EventList {
             world: self,
             cutoffs,
             state,
@@ -243,7 +243,7 @@ impl Interpreter {
         if due.is_empty() && state.has_to_arrive(&self.program) {
             (0..)
                 .take(self.program.clients.len())
-                .for_each(|client| list.letters(client));
+                .for_each(|client| list.deliveries(client));
             list.faults();
             list.crashes();
             list.partitions();
@@ -296,17 +296,17 @@ impl Interpreter {
             let script = event.choices().cloned().unwrap_or_default();
             let mut run = Run::new(self, &mut next, seen, script, highest);
             run.latest_id = *latest_id;
-            run.happen(event)?;
+            run.dispatch(event)?;
             *latest_id = run.latest_id;
             (run.faults, run.lagged, run.taken, run.signals)
         };
-        let stepped = Successor {
+        let successor = Successor {
             state: next,
             faults,
             lagged,
             taken,
         };
-        Ok((stepped, signals))
+        Ok((successor, signals))
     }
 }
 
@@ -404,7 +404,7 @@ impl Event {
 }
 
 impl Run<'_> {
-    pub(super) fn happen(&mut self, event: &Event) -> Done<()> {
+    pub(super) fn dispatch(&mut self, event: &Event) -> Fallible<()> {
         match event {
             Event::Resume(of) => self.resume(*of),
             Event::Act { thread, .. } => self.act(*thread)?,
@@ -420,8 +420,8 @@ impl Run<'_> {
             } => self.handle(*client, *handler)?,
             Event::Arrive { client, notice } => {
                 let notices = &mut self.state.clients[usize::from(*client)].notices;
-                if let Some(coming) = &mut notices[usize::from(*notice)] {
-                    coming.late = None;
+                if let Some(pending) = &mut notices[usize::from(*notice)] {
+                    pending.late = None;
                 }
             }
             Event::Serve {
@@ -433,7 +433,7 @@ impl Run<'_> {
             } => {
                 let (service, server, number) = (*service, *server, *act);
                 let bound = bound.clone();
-                self.serve_by_itself(&Instance {
+                self.run_internal_action(&Instance {
                     service,
                     server,
                     number,
@@ -459,9 +459,9 @@ impl Run<'_> {
             Event::Recover { machine, .. } => self.recover(*machine)?,
             Event::Restart { machine, .. } => self.restart(*machine)?,
             Event::Crash(machine) => self.crash(*machine),
-            Event::Part { .. } => self.part()?,
+            Event::Part { .. } => self.partition()?,
             Event::Heal => self.heal(),
-            Event::Begin { .. } => self.settle_all()?,
+            Event::Begin { .. } => self.initialise()?,
             Event::Jump { rule, clock, .. } => self.jump(*rule, *clock)?,
             Event::Tick => self.tick()?,
         }
@@ -479,7 +479,7 @@ fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize
 }
 
 /// The events of one state.
-struct List<'a> {
+struct EventList<'a> {
     cutoffs: &'a Cutoffs,
     world: &'a Interpreter,
     state: &'a State,
@@ -488,7 +488,7 @@ struct List<'a> {
     is_cut: bool,
 }
 
-impl List<'_> {
+impl EventList<'_> {
     fn program(&self) -> &Program {
         &self.world.program
     }
@@ -502,13 +502,13 @@ impl List<'_> {
             let mut seen = Vec::new();
             let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);
             // A failing event is listed like any other; applying it reports the error.
-            let _ = run.happen(&event.clone().with(run.chooser.script.clone()));
+            let _ = run.dispatch(&event.clone().with(run.chooser.script.clone()));
             run.cutoff.into_iter().for_each(|it| self.cutoffs.note(it));
-            if !run.is_beyond {
+            if !run.is_pruned {
                 self.events
                     .push(event.clone().with(run.chooser.chosen.clone()));
             }
-            self.is_cut |= run.is_beyond && run.faults == 0;
+            self.is_cut |= run.is_pruned && run.faults == 0;
             script = run.chooser.next();
         }
     }
@@ -520,7 +520,7 @@ impl List<'_> {
             .collect()
     }
 
-    fn is_so(&self, check: impl Fn(&mut Run<'_>) -> Done<bool>) -> bool {
+    fn is_true(&self, check: impl Fn(&mut Run<'_>) -> Fallible<bool>) -> bool {
         let mut state = self.state.clone();
         let mut seen = Vec::new();
         let mut run = Run::new(
@@ -544,7 +544,7 @@ impl List<'_> {
     fn is_due(&self, instance: &Instance) -> bool {
         let service = &self.program().services[usize::from(instance.service)];
         match service.acts[usize::from(instance.number)].within {
-            0 => self.is_so(|run| run.can_serve(instance)),
+            0 => self.is_true(|run| run.is_action_enabled(instance)),
             _ => self.countdown(instance) == Some(0),
         }
     }
@@ -577,7 +577,7 @@ impl List<'_> {
             for thread in threads {
                 self.proceed(thread);
             }
-            self.letters(client);
+            self.deliveries(client);
             for of in pausable {
                 if self.can_pause(of) {
                     self.events.push(Event::Pause(of));
@@ -666,7 +666,7 @@ impl List<'_> {
         }
     }
 
-    fn letters(&mut self, client: ClientId) {
+    fn deliveries(&mut self, client: ClientId) {
         let program = self.program();
         let own = program.clients[usize::from(client)].threads.clone();
         let links = program.network.links.iter();
@@ -684,8 +684,11 @@ impl List<'_> {
 
     fn late_notices(&mut self) {
         for (client, it) in (0..).zip(&self.state.clients) {
-            for (notice, coming) in (0..).zip(&it.notices) {
-                if coming.as_ref().is_some_and(|coming| coming.late.is_some()) {
+            for (notice, pending) in (0..).zip(&it.notices) {
+                if pending
+                    .as_ref()
+                    .is_some_and(|pending| pending.late.is_some())
+                {
                     self.events.push(Event::Arrive { client, notice });
                 }
             }
@@ -721,7 +724,7 @@ impl List<'_> {
         for instance in all {
             let state = &self.state.services[usize::from(instance.service)];
             let is_allowed = state.faults_left[usize::from(instance.number)] != Some(0);
-            if is_allowed && self.is_so(|run| run.can_fault(&instance)) {
+            if is_allowed && self.is_true(|run| run.can_fault(&instance)) {
                 let event = Event::Fault {
                     service: instance.service,
                     server: instance.server,
@@ -760,7 +763,7 @@ impl List<'_> {
         if self.state.partition.is_some() && self.state.nobody_has_acted() {
             self.events.push(Event::Heal);
         }
-        if self.state.can_part(self.program()) {
+        if self.state.can_partition(self.program()) {
             let choices = Choices::new();
             self.with_choices(&Event::Part { choices });
         }
@@ -805,18 +808,18 @@ impl List<'_> {
                 .all(|handler| !self.state.can_handle(program, client, handler.notice))
         });
         let mut notices = self.state.clients.iter().flat_map(|it| &it.notices);
-        let nothing_has_to_arrive = notices.all(|coming| {
-            let late = coming.as_ref().and_then(|coming| coming.late);
+        let nothing_has_to_arrive = notices.all(|pending| {
+            let late = pending.as_ref().and_then(|pending| pending.late);
             late != Some(0)
         });
         let links = program.network.links.iter();
-        let mut letters = links.flat_map(Link::letters);
-        let no_letter_is_due =
-            letters.all(|letter| self.state.can_deliver(program, letter) != Some(true));
+        let mut messages = links.flat_map(Link::letters);
+        let no_delivery_is_due =
+            messages.all(|message| self.state.can_deliver(program, message) != Some(true));
         nobody_is_due
             && nothing_proceeds
             && nobody_hears
             && nothing_has_to_arrive
-            && no_letter_is_due
+            && no_delivery_is_due
     }
 }

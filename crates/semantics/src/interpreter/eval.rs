@@ -7,7 +7,7 @@ use fencepost_language::program::{
 
 use super::cutoff::Cutoff;
 use super::domain::size;
-use super::run::{Done, Frame, ModelError, Run, Who};
+use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::state::{Value, absent, from_value};
 
 pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
@@ -25,7 +25,7 @@ pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
 
 fn position(domain: &Domain, value: &Value) -> Option<usize> {
     match (domain, value) {
-        (Domain::Client, held) => holder(held).map(usize::from),
+        (Domain::Client, stored) => holder(stored).map(usize::from),
         (Domain::Server(_), Value::Server(at)) | (Domain::Choice(_), Value::Choice(at)) => {
             Some(usize::from(*at))
         }
@@ -38,24 +38,24 @@ fn position(domain: &Domain, value: &Value) -> Option<usize> {
 }
 
 impl Run<'_> {
-    pub(super) fn eval(&mut self, frame: &mut Frame, expr: &Expr) -> Done<Value> {
+    pub(super) fn eval(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<Value> {
         Ok(match expr {
             Expr::Value(value) => from_value(self.program(), value, &untyped(value)),
             Expr::Load(place) => self.load(frame, place)?,
-            Expr::Caller | Expr::MeClient => {
-                self.client_of(frame.who).map_or(Value::None, Value::Client)
-            }
-            Expr::MeServer => match frame.who {
-                Who::Server { server, .. } => Value::Server(server),
-                Who::Thread(_) => Value::None,
+            Expr::Caller | Expr::MeClient => self
+                .client_of(frame.executor)
+                .map_or(Value::None, Value::Client),
+            Expr::MeServer => match frame.executor {
+                Executor::Server { server, .. } => Value::Server(server),
+                Executor::Thread(_) => Value::None,
             },
-            Expr::Now => Value::Instant(self.own_clock(frame.who)),
-            Expr::Not(inner) => Value::YesNo(!self.is_so(frame, inner)?),
+            Expr::Now => Value::Instant(self.own_clock(frame.executor)),
+            Expr::Not(inner) => Value::YesNo(!self.is_true(frame, inner)?),
             Expr::And(one, other) => {
-                Value::YesNo(self.is_so(frame, one)? && self.is_so(frame, other)?)
+                Value::YesNo(self.is_true(frame, one)? && self.is_true(frame, other)?)
             }
             Expr::Or(one, other) => {
-                Value::YesNo(self.is_so(frame, one)? || self.is_so(frame, other)?)
+                Value::YesNo(self.is_true(frame, one)? || self.is_true(frame, other)?)
             }
             Expr::Is(one, other) => {
                 let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
@@ -73,7 +73,7 @@ impl Run<'_> {
                 let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
                 self.sum(&one, &other, -1)?
             }
-            Expr::Choose(is_so, yes, no) => match self.is_so(frame, is_so)? {
+            Expr::Choose(is_true, yes, no) => match self.is_true(frame, is_true)? {
                 true => self.eval(frame, yes)?,
                 false => self.eval(frame, no)?,
             },
@@ -89,12 +89,12 @@ impl Run<'_> {
                     current: true,
                 }
             }
-            Expr::IsStopped(number) => Value::YesNo(self.is_stopped(frame.who, *number)),
-            Expr::IsUp(of) => match (self.eval(frame, of)?, frame.who) {
-                (Value::Server(server), Who::Server { service, .. }) => {
+            Expr::IsStopped(number) => Value::YesNo(self.is_stopped(frame.executor, *number)),
+            Expr::IsUp(of) => match (self.eval(frame, of)?, frame.executor) {
+                (Value::Server(server), Executor::Server { service, .. }) => {
                     Value::YesNo(self.state.seems_up(self.program(), service, server))
                 }
-                _ => Value::YesNo(false), // Nobody is not up.
+                _ => Value::YesNo(false), // `none` is never up.
             },
             Expr::LengthOf(place) => match self.load(frame, place)? {
                 Value::List(members) => Value::Number(i32::try_from(members.len()).unwrap_or(0)),
@@ -109,7 +109,7 @@ impl Run<'_> {
             }
             Expr::First(place, condition) => {
                 let members = self.members_of(frame, place)?;
-                let that = self.those(frame, members, condition.as_ref())?;
+                let that = self.filter_members(frame, members, condition.as_ref())?;
                 that.into_iter().next().unwrap_or(Value::None)
             }
             Expr::Pick(place, condition) => {
@@ -120,19 +120,19 @@ impl Run<'_> {
                 let members = members(self.program(), domain);
                 self.any_of(frame, members, condition.as_ref())?
             }
-            Expr::FreshId => self.fresh_id(frame.who),
+            Expr::FreshId => self.fresh_id(frame.executor),
             Expr::Record(fields) => {
                 let fields = fields.iter().map(|field| self.eval(frame, field));
-                Value::Record(fields.collect::<Done<_>>()?)
+                Value::Record(fields.collect::<Fallible<_>>()?)
             }
         })
     }
 
-    pub(super) fn is_so(&mut self, frame: &mut Frame, expr: &Expr) -> Done<bool> {
+    pub(super) fn is_true(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<bool> {
         Ok(self.eval(frame, expr)? == Value::YesNo(true))
     }
 
-    pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Done<u16> {
+    pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<u16> {
         match self.eval(frame, expr)? {
             Value::Number(ticks) => u16::try_from(ticks).map_err(|_| {
                 self.error(format!("a time of {ticks} ticks; it has to be 0 to 65535"))
@@ -143,7 +143,7 @@ impl Run<'_> {
     }
 
     /// Compares two values. Ordering `none` is a model error.
-    fn less(&self, one: &Value, other: &Value) -> Done<bool> {
+    fn less(&self, one: &Value, other: &Value) -> Fallible<bool> {
         match (one, other) {
             (Value::Number(one), Value::Number(other)) => Ok(one < other),
             (Value::Counter(one), Value::Counter(other)) => Ok(one < other),
@@ -160,7 +160,7 @@ impl Run<'_> {
         }
     }
 
-    fn sum(&self, one: &Value, other: &Value, sign: i32) -> Done<Value> {
+    fn sum(&self, one: &Value, other: &Value, sign: i32) -> Fallible<Value> {
         match (one, other) {
             (Value::Number(one), Value::Number(other)) => Ok(Value::Number(one + sign * other)),
             (Value::Instant(at), Value::Number(by)) => Ok(Value::Instant(at + sign * by)),
@@ -173,8 +173,8 @@ impl Run<'_> {
         }
     }
 
-    fn is_stopped(&self, who: Who, number: u8) -> bool {
-        let Who::Thread(thread) = who else {
+    fn is_stopped(&self, executor: Executor, number: u8) -> bool {
+        let Executor::Thread(thread) = executor else {
             return true;
         };
         let client = self.program().threads[usize::from(thread)].client;
@@ -182,8 +182,10 @@ impl Run<'_> {
         !self.state.threads[usize::from(first + number)].running
     }
 
-    fn fresh_id(&mut self, who: Who) -> Value {
-        let pool = self.client_of(who).unwrap_or_else(|| self.pool_of_nobody());
+    fn fresh_id(&mut self, executor: Executor) -> Value {
+        let pool = self
+            .client_of(executor)
+            .unwrap_or_else(|| self.pool_of_nobody());
         // An id created in this event may not be stored anywhere yet.
         let highest = self
             .highest_ids
@@ -203,19 +205,19 @@ impl Run<'_> {
         u8::try_from(self.program().clients.len()).unwrap_or(u8::MAX)
     }
 
-    fn members_of(&mut self, frame: &mut Frame, place: &Place) -> Done<Vec<Value>> {
+    fn members_of(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Vec<Value>> {
         match self.load(frame, place)? {
             Value::List(members) => Ok(members),
             _ => Ok(Vec::new()),
         }
     }
 
-    pub(super) fn those(
+    pub(super) fn filter_members(
         &mut self,
         frame: &mut Frame,
         members: Vec<Value>,
         condition: Option<&(u16, Box<Expr>)>,
-    ) -> Done<Vec<Value>> {
+    ) -> Fallible<Vec<Value>> {
         let Some((local, condition)) = condition else {
             return Ok(members);
         };
@@ -223,7 +225,7 @@ impl Run<'_> {
         let mut those = Vec::new();
         for member in members {
             frame.locals[local] = member.clone();
-            if self.is_so(frame, condition)? {
+            if self.is_true(frame, condition)? {
                 those.push(member);
             }
         }
@@ -237,8 +239,8 @@ impl Run<'_> {
         frame: &mut Frame,
         members: Vec<Value>,
         condition: Option<&(u16, Box<Expr>)>,
-    ) -> Done<Value> {
-        let those = self.those(frame, members, condition)?;
+    ) -> Fallible<Value> {
+        let those = self.filter_members(frame, members, condition)?;
         if those.is_empty() {
             return Ok(Value::None);
         }
@@ -246,35 +248,35 @@ impl Run<'_> {
         Ok(those[choice].clone())
     }
 
-    pub(super) fn load(&mut self, frame: &mut Frame, place: &Place) -> Done<Value> {
+    pub(super) fn load(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Value> {
         let path = self.path(frame, place)?;
-        let mut held = &self.base(frame, place.base)[..][0];
+        let mut stored = &self.base(frame, place.base)[..][0];
         for step in &path {
-            held = match held {
+            stored = match stored {
                 Value::Table(parts) | Value::Record(parts) => &parts[*step],
                 _ => return Ok(absent(self.program(), &place.ty)),
             };
         }
-        Ok(held.clone())
+        Ok(stored.clone())
     }
 
     /// Stores a value, checking it against the type of the place.
-    pub(super) fn store(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Done<()> {
-        let value = self.fitting(&place.ty, value)?;
+    pub(super) fn store(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Fallible<()> {
+        let value = self.coerce(&place.ty, value)?;
         let path = self.path(frame, place)?;
-        let mut held = self.base_mut(frame, place.base);
+        let mut stored = self.base_mut(frame, place.base);
         for step in &path {
-            held = match held {
+            stored = match stored {
                 Value::Table(parts) | Value::Record(parts) => &mut parts[*step],
                 _ => return Ok(()),
             };
         }
-        *held = value;
+        *stored = value;
         Ok(())
     }
 
     /// Coerces a value to a type. A value out of bounds is a model error.
-    pub(super) fn fitting(&mut self, ty: &Type, value: Value) -> Done<Value> {
+    pub(super) fn coerce(&mut self, ty: &Type, value: Value) -> Fallible<Value> {
         match (ty, &value) {
             (Type::Number { low, high, .. }, Value::Number(number))
                 if !(low..=high).contains(&number) =>
@@ -303,8 +305,8 @@ impl Run<'_> {
                 let fitted = fields
                     .iter()
                     .zip(values)
-                    .map(|((_, ty), value)| self.fitting(ty, value.clone()));
-                Ok(Value::Record(fitted.collect::<Done<_>>()?))
+                    .map(|((_, ty), value)| self.coerce(ty, value.clone()));
+                Ok(Value::Record(fitted.collect::<Fallible<_>>()?))
             }
             (Type::Timer(most), Value::Timer(left)) if *left > self.longest(*most) => {
                 Err(self.error(format!("a timer of {left} ticks, where {most} is the most")))
@@ -314,7 +316,7 @@ impl Run<'_> {
     }
 
     /// Evaluates the indices and fields of a place.
-    fn path(&mut self, frame: &mut Frame, place: &Place) -> Done<Vec<usize>> {
+    fn path(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Vec<usize>> {
         let mut path = Vec::with_capacity(place.path.len());
         for step in &place.path {
             path.push(match step {
@@ -339,15 +341,18 @@ impl Run<'_> {
         let (variables, at) = match base {
             Base::Local(local) => (&frame.locals, local),
             Base::Server(field) => {
-                let (service, server) = server_of(frame.who);
+                let (service, server) = server_of(frame.executor);
                 (&self.state.services[service].servers[server], field)
             }
-            Base::Shared(field) => (&self.state.services[server_of(frame.who).0].shared, field),
+            Base::Shared(field) => (
+                &self.state.services[server_of(frame.executor).0].shared,
+                field,
+            ),
             Base::Client(field) => {
-                let client = usize::from(self.client_of(frame.who).unwrap_or(0));
+                let client = usize::from(self.client_of(frame.executor).unwrap_or(0));
                 (&self.state.clients[client].state, field)
             }
-            Base::Node(field) => (&self.state.nodes[self.node_of(frame.who)], field),
+            Base::Node(field) => (&self.state.nodes[self.node_of(frame.executor)], field),
         };
         &variables[usize::from(at)..]
     }
@@ -359,14 +364,14 @@ impl Run<'_> {
                 let (code, _) = self.taken.lines.last()?;
                 (&program.codes[usize::from(*code)].locals, local)
             }
-            Base::Server(field) => (&program.services[server_of(frame.who).0].state, field),
-            Base::Shared(field) => (&program.services[server_of(frame.who).0].shared, field),
+            Base::Server(field) => (&program.services[server_of(frame.executor).0].state, field),
+            Base::Shared(field) => (&program.services[server_of(frame.executor).0].shared, field),
             Base::Client(field) => {
-                let client = self.client_of(frame.who)?;
+                let client = self.client_of(frame.executor)?;
                 let kind = program.clients[usize::from(client)].kind;
                 (&program.kinds[usize::from(kind)].state, field)
             }
-            Base::Node(field) => (&program.nodes[self.node_of(frame.who)].state, field),
+            Base::Node(field) => (&program.nodes[self.node_of(frame.executor)].state, field),
         };
         variables.get(usize::from(at))
     }
@@ -375,31 +380,31 @@ impl Run<'_> {
         let (variables, at) = match base {
             Base::Local(local) => (&mut frame.locals, local),
             Base::Server(field) => {
-                let (service, server) = server_of(frame.who);
+                let (service, server) = server_of(frame.executor);
                 (&mut self.state.services[service].servers[server], field)
             }
             Base::Shared(field) => (
-                &mut self.state.services[server_of(frame.who).0].shared,
+                &mut self.state.services[server_of(frame.executor).0].shared,
                 field,
             ),
             Base::Client(field) => {
-                let client = usize::from(self.client_of(frame.who).unwrap_or(0));
+                let client = usize::from(self.client_of(frame.executor).unwrap_or(0));
                 (&mut self.state.clients[client].state, field)
             }
             Base::Node(field) => {
-                let node = self.node_of(frame.who);
+                let node = self.node_of(frame.executor);
                 (&mut self.state.nodes[node], field)
             }
         };
         &mut variables[usize::from(at)]
     }
 
-    fn node_of(&self, who: Who) -> usize {
-        let client = usize::from(self.client_of(who).unwrap_or(0));
+    fn node_of(&self, executor: Executor) -> usize {
+        let client = usize::from(self.client_of(executor).unwrap_or(0));
         usize::from(self.program().clients[client].node)
     }
 
-    pub(super) fn data(&mut self, frame: &mut Frame, place: &DataPlace) -> Done<DataId> {
+    pub(super) fn data(&mut self, frame: &mut Frame, place: &DataPlace) -> Fallible<DataId> {
         let index = match &place.index {
             None => 0,
             Some(index) => match self.eval(frame, index)? {
@@ -409,26 +414,26 @@ impl Run<'_> {
                 _ => return Err(self.error("the index of a protected value is `none`")),
             },
         };
-        let server = match frame.who {
-            Who::Server { server, .. } if place.of_each_server => server,
+        let server = match frame.executor {
+            Executor::Server { server, .. } if place.of_each_server => server,
             _ => 0,
         };
         Ok(place.first + server * place.count + index)
     }
 }
 
-fn server_of(who: Who) -> (usize, usize) {
-    match who {
-        Who::Server {
+fn server_of(executor: Executor) -> (usize, usize) {
+    match executor {
+        Executor::Server {
             service, server, ..
         } => (usize::from(service), usize::from(server)),
-        Who::Thread(_) => (0, 0),
+        Executor::Thread(_) => (0, 0),
     }
 }
 
 /// The client that a value names: itself, or a lock's holder.
-pub(super) fn holder(held: &Value) -> Option<ClientId> {
-    match held {
+pub(super) fn holder(stored: &Value) -> Option<ClientId> {
+    match stored {
         Value::Grant { to, .. } => *to,
         Value::Client(client) => Some(*client),
         _ => None,
@@ -437,7 +442,7 @@ pub(super) fn holder(held: &Value) -> Option<ClientId> {
 
 /// Equality, where a lock equals its holder and `nobody` equals `none`.
 fn is_same(one: &Value, other: &Value) -> bool {
-    let plain = |held: &Value| match held {
+    let plain = |stored: &Value| match stored {
         Value::Grant {
             to: Some(client), ..
         } => Value::Client(*client),
@@ -447,8 +452,8 @@ fn is_same(one: &Value, other: &Value) -> bool {
     plain(one) == plain(other)
 }
 
-fn left_of(held: &Value) -> Value {
-    match held {
+fn left_of(stored: &Value) -> Value {
+    match stored {
         Value::Timer(left) => Value::Number(i32::from(*left)),
         Value::Grant { to: None, .. } => Value::Number(0),
         Value::Grant {
@@ -468,8 +473,8 @@ fn untyped(value: &fencepost_language::program::Literal) -> Type {
     }
 }
 
-pub(super) fn server(held: &Value) -> Option<ServerId> {
-    match held {
+pub(super) fn server(stored: &Value) -> Option<ServerId> {
+    match stored {
         Value::Server(server) => Some(*server),
         _ => None,
     }

@@ -4,7 +4,7 @@
 use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::Type;
 
-use super::run::{Done, Run};
+use super::run::{Fallible, Run};
 use super::state::{State, Value, from_value};
 use super::{Choices, Interpreter};
 
@@ -24,16 +24,16 @@ impl Interpreter {
 
 impl Run<'_> {
     /// Makes all initial choices.
-    pub(super) fn settle_all(&mut self) -> Done<()> {
+    pub(super) fn initialise(&mut self) -> Fallible<()> {
         let program = self.program();
-        self.settle(&program.open_variables(&program.homes()))?;
+        self.choose_initial(&program.open_variables(&program.homes()))?;
         self.set_clocks()?;
         self.state.has_begun = true;
         Ok(())
     }
 
     /// Chooses the initial values of these variables.
-    pub(super) fn settle(&mut self, variables: &[(VariableOwner, usize)]) -> Done<()> {
+    pub(super) fn choose_initial(&mut self, variables: &[(VariableOwner, usize)]) -> Fallible<()> {
         let program = self.program();
         for (home, at) in variables {
             let begins = self.any_value(&program.variables_of(*home)[*at].ty)?;
@@ -43,11 +43,13 @@ impl Run<'_> {
     }
 
     /// Any value of a type; for a table one for each of its members.
-    fn any_value(&mut self, ty: &Type) -> Done<Value> {
+    fn any_value(&mut self, ty: &Type) -> Fallible<Value> {
         let program = self.program();
         if let Type::Table(domain, of) = ty {
             let members = 0..super::domain::size(program, domain);
-            let each = members.map(|_| self.any_value(of)).collect::<Done<_>>()?;
+            let each = members
+                .map(|_| self.any_value(of))
+                .collect::<Fallible<_>>()?;
             return Ok(Value::Table(each));
         }
         let values = program.beginnings(ty);

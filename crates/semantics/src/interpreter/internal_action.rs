@@ -5,7 +5,7 @@ use fencepost_language::program::{Domain, Expr, Machine};
 use super::Observation;
 use super::eval::members;
 use super::instance::{Instance, acts};
-use super::run::{Done, Frame, Run, Who};
+use super::run::{Executor, Fallible, Frame, Run};
 use super::state::Value;
 
 impl Run<'_> {
@@ -23,7 +23,7 @@ impl Run<'_> {
         Frame {
             code,
             locals,
-            who: Who::Server {
+            executor: Executor::Server {
                 service,
                 server,
                 thread: None,
@@ -42,18 +42,18 @@ impl Run<'_> {
     }
 
     /// Whether an internal action is enabled.
-    pub(super) fn can_serve(&mut self, instance: &Instance) -> Done<bool> {
+    pub(super) fn is_action_enabled(&mut self, instance: &Instance) -> Fallible<bool> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
         if !self.is_up(instance, act.of_each_server) {
             return Ok(false);
         }
         let mut frame = self.frame(instance, act.code, &act.binders);
-        self.is_so(&mut frame, &act.condition)
+        self.is_true(&mut frame, &act.condition)
     }
 
     /// Whether a declared fault is enabled.
-    pub(super) fn can_fault(&mut self, instance: &Instance) -> Done<bool> {
+    pub(super) fn can_fault(&mut self, instance: &Instance) -> Fallible<bool> {
         let service = &self.program().services[usize::from(instance.service)];
         let fault = &service.faults[usize::from(instance.number)];
         if !self.is_up(instance, fault.of_each_server) {
@@ -61,39 +61,39 @@ impl Run<'_> {
         }
         let mut frame = self.frame(instance, fault.code, &fault.binders);
         let condition: Option<&Expr> = fault.condition.as_ref();
-        condition.map_or(Ok(true), |condition| self.is_so(&mut frame, condition))
+        condition.map_or(Ok(true), |condition| self.is_true(&mut frame, condition))
     }
 
-    pub(super) fn serve_by_itself(&mut self, instance: &Instance) -> Done<()> {
+    pub(super) fn run_internal_action(&mut self, instance: &Instance) -> Fallible<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
-        self.see(Observation::Acted {
+        self.emit(Observation::Acted {
             service: instance.service,
             server: instance.server,
             act: instance.number,
         });
         let mut frame = self.frame(instance, act.code, &act.binders);
-        self.go_on(&mut frame, None, 0, false).map(|_| ())
+        self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 
-    pub(super) fn fault(&mut self, instance: &Instance) -> Done<()> {
+    pub(super) fn fault(&mut self, instance: &Instance) -> Fallible<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let fault = &service.faults[usize::from(instance.number)];
         let state = &mut self.state.services[usize::from(instance.service)];
         let left = &mut state.faults_left[usize::from(instance.number)];
         *left = left.map(|left| left - 1);
         self.faults += 1;
-        self.see(Observation::Faulted {
+        self.emit(Observation::Faulted {
             service: instance.service,
             server: instance.server,
             fault: instance.number,
         });
         let mut frame = self.frame(instance, fault.code, &fault.binders);
-        self.go_on(&mut frame, None, 0, false).map(|_| ())
+        self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 
     /// Starts the deadline of each newly enabled action, and clears those of disabled ones.
-    pub(super) fn count_down(&mut self) -> Done<()> {
+    pub(super) fn count_down(&mut self) -> Fallible<()> {
         for service in 0..self.state.services.len() {
             let id = u8::try_from(service).unwrap_or(u8::MAX);
             let all: Vec<_> = acts(self.program(), id).collect();
@@ -102,9 +102,9 @@ impl Run<'_> {
                 if it.within == 0 {
                     continue;
                 }
-                let is_so = self.can_serve(instance)?;
+                let is_true = self.is_action_enabled(instance)?;
                 let countdown = &mut self.state.services[service].countdowns[at];
-                *countdown = match (is_so, *countdown) {
+                *countdown = match (is_true, *countdown) {
                     (false, _) => None,
                     (true, None) => Some(it.within),
                     (true, running) => running,

@@ -14,12 +14,12 @@ use fencepost_language::program::{
 
 use super::Observation;
 use super::operation::Outcome;
-use super::run::{Done, Frame, ModelError, Run, Who};
+use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value};
 
 impl DeliveryStage {
     /// The payload.
-    pub(super) fn held(&self) -> Option<&Vec<Value>> {
+    pub(super) fn payload(&self) -> Option<&Vec<Value>> {
         match self {
             DeliveryStage::Asks { locals, .. }
             | DeliveryStage::Works(BlockedOperation { locals, .. }) => Some(locals),
@@ -30,7 +30,7 @@ impl DeliveryStage {
         }
     }
 
-    pub(super) fn held_mut(&mut self) -> Option<&mut Vec<Value>> {
+    pub(super) fn payload_mut(&mut self) -> Option<&mut Vec<Value>> {
         match self {
             DeliveryStage::Asks { locals, .. }
             | DeliveryStage::Works(BlockedOperation { locals, .. }) => Some(locals),
@@ -51,7 +51,7 @@ impl DeliveryStage {
 
 impl Message {
     /// The maximum remaining delay, if the message is in flight.
-    fn travels(&self) -> Option<Ticks> {
+    fn remaining_delay(&self) -> Option<Ticks> {
         match self.way {
             DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } => Some(left),
             DeliveryStage::Works(_) | DeliveryStage::Answered(_) | DeliveryStage::Lost => None,
@@ -78,22 +78,22 @@ impl State {
     ) -> impl Iterator<Item = &'a Message> {
         let links = program.network.links.iter().zip(&self.letters);
         let own = links.filter(move |(link, _)| is_of(link, thread, call));
-        own.flat_map(|(_, letters)| letters)
-            .filter(|letter| letter.is_awaited)
+        own.flat_map(|(_, messages)| messages)
+            .filter(|message| message.is_awaited)
     }
 
-    pub(super) fn is_under_way(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
+    pub(super) fn is_in_flight(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
         self.awaited(program, thread, call).next().is_some()
     }
 
     /// Whether the quorum is reached or unreachable. `Count` and `Each` wait for all replies.
-    pub(super) fn has_heard(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
+    pub(super) fn is_call_decided(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
         let awaited = || self.awaited(program, thread, call);
         let positive =
-            awaited().filter(|letter| matches!(letter.way, DeliveryStage::Answered(Some(_))));
+            awaited().filter(|message| matches!(message.way, DeliveryStage::Answered(Some(_))));
         let (positive, open) = (
             positive.count(),
-            awaited().filter(|letter| letter.is_open()).count(),
+            awaited().filter(|message| message.is_open()).count(),
         );
         let enough = usize::from(call.enough);
         match call.answer {
@@ -115,41 +115,41 @@ impl State {
             .iter()
             .flat_map(|it| &it.replies)
             .filter(|(_, reply)| matches!(reply, Reply::Yes(_)));
-        let letters = self
+        let messages = self
             .awaited(program, thread, call)
             .filter(|it| matches!(it.way, DeliveryStage::Answered(Some(_))));
-        replies.count() + letters.count() >= usize::from(call.enough)
+        replies.count() + messages.count() >= usize::from(call.enough)
     }
 
     /// Whether a delivery must precede all steps of this tick.
     pub(super) fn has_to_arrive(&self, program: &Program) -> bool {
         let mut links = program.network.links.iter().zip(&self.letters);
-        links.any(|(link, letters)| {
+        links.any(|(link, messages)| {
             let delay = program.network.delay(link.service);
             let is_due = |left: Ticks| delay.is_some_and(|delay| delay.is_due(left));
-            letters
+            messages
                 .iter()
-                .any(|letter| letter.travels().is_some_and(is_due))
+                .any(|message| message.remaining_delay().is_some_and(is_due))
         })
     }
 
     /// `Some(is_urgent)` if a message can advance now.
-    pub(super) fn can_deliver(&self, program: &Program, letter: ThreadId) -> Option<bool> {
-        let at = program.network.link_of(letter)?;
+    pub(super) fn can_deliver(&self, program: &Program, message: ThreadId) -> Option<bool> {
+        let at = program.network.link_of(message)?;
         let link = &program.network.links[at];
-        let number = usize::from(letter - link.first);
+        let number = usize::from(message - link.first);
         let it = self.letters[at].get(number)?;
         if let DeliveryStage::Works(pending) = &it.way {
-            return self.can_go_on(
+            return self.can_resume(
                 program,
                 link.service,
                 it.operation,
                 link.server,
-                letter,
+                message,
                 pending,
             );
         }
-        let (left, delay) = (it.travels()?, program.network.delay(link.service)?);
+        let (left, delay) = (it.remaining_delay()?, program.network.delay(link.service)?);
         let may = self.nobody_has_acted() && delay.may_arrive(left);
         let is_next = !it.asks()
             || delay.reorders
@@ -169,14 +169,14 @@ fn is_of(link: &Link, thread: ThreadId, call: &Call) -> bool {
 fn is_next(letters: &[Message], number: usize) -> bool {
     let earlier = letters[..number].iter().rev();
     let mut same = earlier
-        .filter(|letter| !letter.is_copy)
-        .take_while(|letter| !letter.is_last);
+        .filter(|message| !message.is_copy)
+        .take_while(|message| !message.is_last);
     letters[number].is_copy || !same.any(Message::asks)
 }
 
 impl Run<'_> {
     /// Whether the called service has a `delay`.
-    pub(super) fn is_far(&self, call: &Call) -> bool {
+    pub(super) fn is_delayed(&self, call: &Call) -> bool {
         self.program().network.delay(call.service).is_some()
     }
 
@@ -187,40 +187,40 @@ impl Run<'_> {
         call: &Call,
         args: &[Value],
         servers: &[ServerId],
-    ) -> Done<()> {
-        if self.is_far(call) {
-            return self.post(Who::Thread(thread), call, args, servers, false);
+    ) -> Fallible<()> {
+        if self.is_delayed(call) {
+            return self.send_requests(Executor::Thread(thread), call, args, servers, false);
         }
         let code = self.program().threads[usize::from(thread)].code;
-        self.at_servers((Who::Thread(thread), code), call, args, servers, true)
+        self.at_servers((Executor::Thread(thread), code), call, args, servers, true)
             .map(|_| ())
     }
 
-    pub(super) fn post(
+    pub(super) fn send_requests(
         &mut self,
-        who: Who,
+        executor: Executor,
         call: &Call,
         args: &[Value],
         servers: &[ServerId],
         is_awaited: bool,
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let program = self.program();
         let (Some(delay), Some(thread)) = (
             program.network.delay(call.service),
-            super::update::thread_of(who),
+            super::update::thread_of(executor),
         ) else {
             return Ok(());
         };
         let from = Sender {
             thread: program.sender(thread),
-            server: who.server(),
+            server: executor.server(),
         };
         for server in servers {
             let Some(at) = program.network.link(from, call.service, *server) else {
                 return Err(self.error("a message on a link that has no room"));
             };
             let link = program.network.links[at];
-            self.check_room(at)?;
+            self.check_capacity(at)?;
             let number = self.state.letters[at].len();
             let locals = self.carried(call, args)?;
             let turn = self.state.next_turn(program, link);
@@ -235,7 +235,7 @@ impl Run<'_> {
                     locals,
                 },
             });
-            self.see(Observation::Sent {
+            self.emit(Observation::Sent {
                 letter: link.first + u8::try_from(number).unwrap_or(0),
                 thread,
                 service: call.service,
@@ -250,7 +250,7 @@ impl Run<'_> {
 
     /// Checks a link's capacity. Exceeding an explicit `under-way` bound is a cutoff; exceeding the
     /// computed one is an error.
-    pub(super) fn check_room(&mut self, at: usize) -> Done<()> {
+    pub(super) fn check_capacity(&mut self, at: usize) -> Fallible<()> {
         let program = self.program();
         let (link, number) = (program.network.links[at], self.state.letters[at].len());
         if number < usize::from(link.room) {
@@ -279,14 +279,14 @@ impl Run<'_> {
     }
 
     /// The initial locals of an operation, arguments included.
-    fn carried(&mut self, call: &Call, args: &[Value]) -> Done<Vec<Value>> {
+    fn carried(&mut self, call: &Call, args: &[Value]) -> Fallible<Vec<Value>> {
         let service = &self.program().services[usize::from(call.service)];
         let code = service.operations[usize::from(call.operation)].code;
-        self.begun(code, args)
+        self.initial_locals(code, args)
     }
 
     /// Advances a message by one stage.
-    pub(super) fn deliver(&mut self, id: ThreadId) -> Done<()> {
+    pub(super) fn deliver(&mut self, id: ThreadId) -> Fallible<()> {
         let program = self.program();
         let Some(at) = program.network.link_of(id) else {
             return Ok(());
@@ -306,30 +306,31 @@ impl Run<'_> {
         } = self.state.letters[at][number].clone();
         match way {
             DeliveryStage::Asks { .. } if !self.arrives(Some(client), server) => {
-                self.see_answered(id, link.service, operation, link.server, &Outcome::Silence);
-                self.worked(at, number, Outcome::Silence)
+                self.emit_answered(id, link.service, operation, link.server, &Outcome::Silence);
+                self.record_outcome(at, number, Outcome::Silence)
             }
             DeliveryStage::Asks { locals, .. } => {
                 if self.is_lost(id, link, operation, LossKind::Request)? {
-                    return self.worked(at, number, Outcome::Silence);
+                    return self.record_outcome(at, number, Outcome::Silence);
                 }
-                let comes_again = !is_copy && self.comes_again(link, operation)?;
-                if comes_again {
-                    self.double(at, number)?;
+                let is_duplicated = !is_copy && self.is_duplicated(link, operation)?;
+                if is_duplicated {
+                    self.duplicate(at, number)?;
                 }
                 let mut frame = self.frame_of(link, operation, id, locals.clone());
-                let outcome = self.go_on(&mut frame, Some(operation), 0, false)?;
-                self.see_answered(id, link.service, operation, link.server, &outcome);
-                if comes_again {
-                    self.is_doubled(at, number, locals);
+                let outcome = self.run_server_code(&mut frame, Some(operation), 0, false)?;
+                self.emit_answered(id, link.service, operation, link.server, &outcome);
+                if is_duplicated {
+                    self.finish_duplicate(at, number, locals);
                 }
-                self.worked(at, number, outcome)
+                self.record_outcome(at, number, outcome)
             }
             DeliveryStage::Works(pending) => {
                 let mut frame = self.frame_of(link, operation, id, pending.locals);
-                let outcome = self.go_on(&mut frame, Some(operation), pending.pc, true)?;
-                self.see_answered(id, link.service, operation, link.server, &outcome);
-                self.worked(at, number, outcome)
+                let outcome =
+                    self.run_server_code(&mut frame, Some(operation), pending.pc, true)?;
+                self.emit_answered(id, link.service, operation, link.server, &outcome);
+                self.record_outcome(at, number, outcome)
             }
             DeliveryStage::Answers { .. } if !self.state.reaches(program, server, client) => {
                 self.state.letters[at][number].way = DeliveryStage::Lost;
@@ -352,7 +353,7 @@ impl Run<'_> {
         Frame {
             code: service.operations[usize::from(operation)].code,
             locals,
-            who: Who::Server {
+            executor: Executor::Server {
                 service: link.service,
                 server: link.server,
                 thread: Some(id),
@@ -361,11 +362,17 @@ impl Run<'_> {
     }
 
     /// Whether the adversary loses this message: one fault.
-    fn is_lost(&mut self, id: ThreadId, link: Link, operation: u8, what: LossKind) -> Done<bool> {
+    fn is_lost(
+        &mut self,
+        id: ThreadId,
+        link: Link,
+        operation: u8,
+        what: LossKind,
+    ) -> Fallible<bool> {
         let arrives = self.loss(link.service, operation, 1, what)?;
         let is_lost = arrives == [false];
         if is_lost {
-            self.see(Observation::Lost {
+            self.emit(Observation::Lost {
                 thread: id,
                 server: link.server,
                 answer: what == LossKind::Answer,
@@ -375,17 +382,17 @@ impl Run<'_> {
     }
 
     /// Updates a message with the outcome of its operation.
-    fn worked(&mut self, at: usize, number: usize, outcome: Outcome) -> Done<()> {
+    fn record_outcome(&mut self, at: usize, number: usize, outcome: Outcome) -> Fallible<()> {
         let program = self.program();
         let delay = program.network.delay(program.network.links[at].service);
         let left = delay.map_or(1, |delay| delay.most);
-        let letter = &mut self.state.letters[at][number];
-        letter.way = match outcome {
+        let message = &mut self.state.letters[at][number];
+        message.way = match outcome {
             Outcome::Waits(pending) => {
-                (letter.is_last, letter.is_copy) = (false, false); // It is no longer under way.
+                (message.is_last, message.is_copy) = (false, false); // It is no longer in flight.
                 DeliveryStage::Works(pending)
             }
-            _ if !letter.is_awaited => {
+            _ if !message.is_awaited => {
                 self.remove(at, number);
                 return Ok(());
             }
@@ -404,9 +411,9 @@ impl Run<'_> {
         let first = self.program().network.links[at].first;
         self.state.letters[at].remove(number);
         let id = |number: usize| first + u8::try_from(number).unwrap_or(0);
-        self.see(Observation::Gone(id(number)));
+        self.emit(Observation::Gone(id(number)));
         for next in number..self.state.letters[at].len() {
-            self.see(Observation::Renumbered {
+            self.emit(Observation::Renumbered {
                 from: id(next + 1),
                 to: id(next),
             });
@@ -415,13 +422,17 @@ impl Run<'_> {
 
     /// Takes the replies that have arrived; later ones are discarded. A timeout closes the
     /// connections with outstanding requests.
-    pub(super) fn hear(&mut self, thread: ThreadId, call: &Call) -> Vec<(ServerId, Outcome)> {
+    pub(super) fn take_replies(
+        &mut self,
+        thread: ThreadId,
+        call: &Call,
+    ) -> Vec<(ServerId, Outcome)> {
         let program = self.program();
-        let gives_up = !self.state.has_heard(program, thread, call);
+        let gives_up = !self.state.is_call_decided(program, thread, call);
         let mut outcomes = Vec::new();
         for (at, link) in program.network.links.iter().enumerate() {
             if is_of(link, thread, call)
-                && let Some(outcome) = self.hear_of(at, thread, gives_up)
+                && let Some(outcome) = self.take_reply(at, thread, gives_up)
             {
                 outcomes.push((link.server, outcome));
             }
@@ -430,7 +441,7 @@ impl Run<'_> {
     }
 
     /// Stops awaiting the message on a link, and returns its outcome.
-    fn hear_of(&mut self, at: usize, thread: ThreadId, gives_up: bool) -> Option<Outcome> {
+    fn take_reply(&mut self, at: usize, thread: ThreadId, gives_up: bool) -> Option<Outcome> {
         let letters = &mut self.state.letters[at];
         let number = letters.iter().position(|letter| letter.is_awaited)?;
         let letter = &mut letters[number];
@@ -446,7 +457,7 @@ impl Run<'_> {
         };
         if let Outcome::Yes(_) = outcome {
             let first = self.program().network.links[at].first;
-            self.see(Observation::Heard {
+            self.emit(Observation::Heard {
                 letter: first + u8::try_from(number).unwrap_or(0),
                 thread,
             });
@@ -456,24 +467,24 @@ impl Run<'_> {
     }
 
     /// Abandons the calls of a stopped thread.
-    pub(super) fn give_up_all(&mut self, thread: ThreadId) {
+    pub(super) fn abandon_calls(&mut self, thread: ThreadId) {
         for at in 0..self.state.letters.len() {
             if self.program().network.links[at].from == Sender::of(thread) {
-                self.hear_nothing_of(at);
+                self.abandon_call(at);
             }
         }
     }
 
-    fn hear_nothing_of(&mut self, at: usize) {
-        let letters = &mut self.state.letters[at];
-        let Some(number) = letters.iter().position(|letter| letter.is_awaited) else {
+    fn abandon_call(&mut self, at: usize) {
+        let messages = &mut self.state.letters[at];
+        let Some(number) = messages.iter().position(|message| message.is_awaited) else {
             return;
         };
-        let letter = &mut letters[number];
-        match letter.way {
+        let message = &mut messages[number];
+        match message.way {
             DeliveryStage::Asks { .. } | DeliveryStage::Works(_) => {
-                letter.is_awaited = false;
-                letter.is_last = letter.asks();
+                message.is_awaited = false;
+                message.is_last = message.asks();
             }
             DeliveryStage::Answers { .. } | DeliveryStage::Answered(_) | DeliveryStage::Lost => {
                 self.remove(at, number);

@@ -19,11 +19,11 @@ impl State {
     fn for_each(&mut self, program: &Program, visit: &mut impl FnMut(&Type, &mut Value)) {
         fn all(
             variables: &[Variable],
-            held: &mut [Value],
+            value: &mut [Value],
             visit: &mut impl FnMut(&Type, &mut Value),
         ) {
-            for (variable, held) in variables.iter().zip(held) {
-                parts(&variable.ty, held, visit);
+            for (variable, value) in variables.iter().zip(value) {
+                parts(&variable.ty, value, visit);
             }
         }
         for (service, state) in program.services.iter().zip(&mut self.services) {
@@ -38,9 +38,9 @@ impl State {
                 &mut state.state,
                 visit,
             );
-            for (notice, coming) in program.notices.iter().zip(&mut state.notices) {
-                if let (Some(ty), Some(coming)) = (&notice.value, coming) {
-                    parts(ty, &mut coming.value, visit);
+            for (notice, pending) in program.notices.iter().zip(&mut state.notices) {
+                if let (Some(ty), Some(pending)) = (&notice.value, pending) {
+                    parts(ty, &mut pending.value, visit);
                 }
             }
         }
@@ -62,19 +62,19 @@ impl State {
                 match reply {
                     Reply::Waits(pending) => all(locals, &mut pending.locals, visit),
                     Reply::Yes(values) => {
-                        for (ty, held) in operation.answers.iter().zip(values) {
-                            parts(ty, held, visit);
+                        for (ty, value) in operation.answers.iter().zip(values) {
+                            parts(ty, value, visit);
                         }
                     }
                     Reply::No | Reply::Silence => {}
                 }
             }
         }
-        for (link, letters) in program.network.links.iter().zip(&mut self.letters) {
+        for (link, messages) in program.network.links.iter().zip(&mut self.letters) {
             let operations = &program.services[usize::from(link.service)].operations;
-            for letter in letters {
-                let operation = &operations[usize::from(letter.operation)];
-                match &mut letter.way {
+            for message in messages {
+                let operation = &operations[usize::from(message.operation)];
+                match &mut message.way {
                     DeliveryStage::Asks { locals, .. }
                     | DeliveryStage::Works(BlockedOperation { locals, .. }) => {
                         let code = &program.codes[usize::from(operation.code)];
@@ -85,8 +85,8 @@ impl State {
                         ..
                     }
                     | DeliveryStage::Answered(Some(values)) => {
-                        for (ty, held) in operation.answers.iter().zip(values) {
-                            parts(ty, held, visit);
+                        for (ty, value) in operation.answers.iter().zip(values) {
+                            parts(ty, value, visit);
                         }
                     }
                     _ => {}
@@ -97,8 +97,8 @@ impl State {
 
     pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
         let mut highest = vec![0; program.classes.len()];
-        self.clone().for_each(program, &mut |ty, held| {
-            if let (Type::Counter(class), Value::Counter(number)) = (ty, held) {
+        self.clone().for_each(program, &mut |ty, value| {
+            if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
                 let most = &mut highest[usize::from(*class)];
                 *most = (*most).max(*number);
             }
@@ -129,8 +129,8 @@ impl State {
             let place = numbers.binary_search(&number).map_or(0, |place| place + 1);
             u16::try_from(place).unwrap_or(u16::MAX)
         };
-        self.for_each(program, &mut |ty, held| {
-            if let (Type::Counter(of), Value::Counter(number)) = (ty, held)
+        self.for_each(program, &mut |ty, value| {
+            if let (Type::Counter(of), Value::Counter(number)) = (ty, value)
                 && *of == class
             {
                 *number = rank(*number);
@@ -150,7 +150,7 @@ impl State {
     }
 
     /// Clears dead weak references as normalisation would, but keeps the real numbers for traces.
-    pub(super) fn forget_unknown(
+    pub(super) fn clear_dead_references(
         &mut self,
         program: &Program,
         memory: &mut [u16],
@@ -193,8 +193,8 @@ impl State {
         meanings: &[SlotType],
     ) -> Vec<u16> {
         let mut numbers: Vec<u16> = Vec::new();
-        self.for_each(program, &mut |ty, held| {
-            if let (Type::Counter(of), Value::Counter(number)) = (ty, held)
+        self.for_each(program, &mut |ty, value| {
+            if let (Type::Counter(of), Value::Counter(number)) = (ty, value)
                 && *of == class
             {
                 numbers.push(*number);
@@ -220,8 +220,8 @@ impl State {
     /// The live ids as pool and number, sorted.
     fn ids(&self, memory: &[u16], meanings: &[SlotType]) -> Vec<(u16, u16)> {
         let mut ids = Vec::new();
-        self.look_at_all(&mut |held| {
-            if let Value::Id { pool, number } = held {
+        self.visit_values(&mut |value| {
+            if let Value::Id { pool, number } = value {
                 ids.push((u16::from(*pool), *number));
             }
         });
@@ -248,8 +248,8 @@ impl State {
             let first = ids.partition_point(|other| other.0 < pool);
             u16::try_from(place - first + 1).unwrap_or(u16::MAX)
         };
-        self.for_each(program, &mut |_, held| {
-            if let Value::Id { pool, number } = held {
+        self.for_each(program, &mut |_, value| {
+            if let Value::Id { pool, number } = value {
                 *number = rename(u16::from(*pool), *number);
             }
         });
@@ -274,8 +274,8 @@ impl State {
 }
 
 /// Visits the scalars within a value.
-fn parts(ty: &Type, held: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
-    match (ty, &mut *held) {
+fn parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
+    match (ty, &mut *value) {
         (Type::Table(_, of), Value::Table(all)) => {
             all.iter_mut().for_each(|part| parts(of, part, visit));
         }
@@ -290,15 +290,15 @@ fn parts(ty: &Type, held: &mut Value, visit: &mut impl FnMut(&Type, &mut Value))
                 all.sort_unstable();
             }
         }
-        _ => visit(ty, held),
+        _ => visit(ty, value),
     }
 }
 
 impl State {
     pub(super) fn highest_ids(&self) -> Vec<u16> {
         let mut highest = Vec::new();
-        self.look_at_all(&mut |held| {
-            if let Value::Id { pool, number } = held {
+        self.visit_values(&mut |value| {
+            if let Value::Id { pool, number } = value {
                 let pool = usize::from(*pool);
                 highest.resize(highest.len().max(pool + 1), 0);
                 highest[pool] = highest[pool].max(*number);
@@ -310,8 +310,8 @@ impl State {
     /// Shrinks the wide gaps between past instants, where their order is kept.
     pub(super) fn shrink_gaps(&mut self, program: &Program) {
         let (mut instants, mut horizon) = (Vec::new(), None);
-        self.for_each(program, &mut |ty, held| {
-            if let (Type::Instant { past, ahead }, Value::Instant(at)) = (ty, held)
+        self.for_each(program, &mut |ty, value| {
+            if let (Type::Instant { past, ahead }, Value::Instant(at)) = (ty, value)
                 && past > ahead
             {
                 instants.push(*at);
@@ -320,17 +320,17 @@ impl State {
         });
         let Some(horizon) = horizon else { return };
         let shrunk = fencepost_language::instants::shrink_gaps(instants.into_iter(), horizon);
-        self.for_each(program, &mut |_, held| {
-            if let Value::Instant(at) = held {
+        self.for_each(program, &mut |_, value| {
+            if let Value::Instant(at) = value {
                 *at = shrunk[at];
             }
         });
     }
 
     /// Visits every scalar value.
-    fn look_at_all(&self, look: &mut impl FnMut(&Value)) {
-        fn deep(held: &Value, look: &mut impl FnMut(&Value)) {
-            match held {
+    fn visit_values(&self, look: &mut impl FnMut(&Value)) {
+        fn deep(value: &Value, look: &mut impl FnMut(&Value)) {
+            match value {
                 Value::List(all) | Value::Record(all) | Value::Table(all) => {
                     all.iter().for_each(|part| deep(part, look));
                 }
@@ -356,19 +356,24 @@ impl State {
             .chain(&self.nodes)
             .chain(threads)
             .chain(replies)
-            .chain(self.letters.iter().flatten().filter_map(|it| it.way.held()));
-        all.flatten().for_each(|held| deep(held, look));
+            .chain(
+                self.letters
+                    .iter()
+                    .flatten()
+                    .filter_map(|it| it.way.payload()),
+            );
+        all.flatten().for_each(|value| deep(value, look));
         let notices = self
             .clients
             .iter()
             .flat_map(|it| it.notices.iter().flatten());
-        notices.for_each(|coming| deep(&coming.value, look));
+        notices.for_each(|pending| deep(&pending.value, look));
     }
 }
 
 /// Marks the snapshots and versions of a protected value within one variable as outdated.
-pub(super) fn outdate_in(held: &mut Value, data: DataId) {
-    match held {
+pub(super) fn outdate_in(value: &mut Value, data: DataId) {
+    match value {
         Value::Snapshot { data: of, current } if *of == data => *current = false,
         Value::List(all) | Value::Record(all) | Value::Table(all) => {
             all.iter_mut().for_each(|part| outdate_in(part, data));
@@ -383,44 +388,44 @@ pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
         .services
         .iter_mut()
         .flat_map(|it| it.servers.iter_mut().chain([&mut it.shared]));
-    services.flatten().for_each(|held| outdate_in(held, data));
+    services.flatten().for_each(|value| outdate_in(value, data));
     for client in &mut state.clients {
         client
             .state
             .iter_mut()
-            .for_each(|held| outdate_in(held, data));
+            .for_each(|value| outdate_in(value, data));
         let notices = client.notices.iter_mut().flatten();
-        notices.for_each(|coming| outdate_in(&mut coming.value, data));
+        notices.for_each(|pending| outdate_in(&mut pending.value, data));
     }
     state
         .nodes
         .iter_mut()
         .flatten()
-        .for_each(|held| outdate_in(held, data));
+        .for_each(|value| outdate_in(value, data));
     for thread in &mut state.threads {
         thread
             .locals
             .iter_mut()
-            .for_each(|held| outdate_in(held, data));
+            .for_each(|value| outdate_in(value, data));
         for (_, reply) in thread.call.iter_mut().flat_map(|call| &mut call.replies) {
             match reply {
-                Reply::Yes(values) => values.iter_mut().for_each(|held| outdate_in(held, data)),
+                Reply::Yes(values) => values.iter_mut().for_each(|value| outdate_in(value, data)),
                 Reply::Waits(pending) => {
                     pending
                         .locals
                         .iter_mut()
-                        .for_each(|held| outdate_in(held, data));
+                        .for_each(|value| outdate_in(value, data));
                 }
                 Reply::No | Reply::Silence => {}
             }
         }
     }
-    for letter in state.letters.iter_mut().flatten() {
-        let held = letter.way.held_mut().into_iter().flatten();
-        held.for_each(|held| outdate_in(held, data));
+    for message in state.letters.iter_mut().flatten() {
+        let value = message.way.payload_mut().into_iter().flatten();
+        value.for_each(|value| outdate_in(value, data));
     }
     frame
         .locals
         .iter_mut()
-        .for_each(|held| outdate_in(held, data));
+        .for_each(|value| outdate_in(value, data));
 }

@@ -6,7 +6,7 @@ use fencepost_language::program::{
 };
 
 use super::Observation;
-use super::run::{Done, Frame, Run, Who};
+use super::run::{Executor, Fallible, Frame, Run};
 use super::state::{BlockedOperation, Value};
 
 /// How an operation ended at one server.
@@ -27,7 +27,7 @@ struct Progress {
 }
 
 /// The maximum nesting of sends on the instant network.
-const MOST_SENDS: u32 = 64;
+const MAX_SEND_DEPTH: u32 = 64;
 
 impl Run<'_> {
     pub(super) fn operate(
@@ -37,10 +37,10 @@ impl Run<'_> {
         server: ServerId,
         thread: Option<ThreadId>,
         args: &[Value],
-    ) -> Done<Outcome> {
+    ) -> Fallible<Outcome> {
         let it = &self.program().services[usize::from(service)].operations[usize::from(operation)];
-        let locals = self.begun(it.code, args)?;
-        let who = Who::Server {
+        let locals = self.initial_locals(it.code, args)?;
+        let executor = Executor::Server {
             service,
             server,
             thread,
@@ -48,68 +48,68 @@ impl Run<'_> {
         let mut frame = Frame {
             code: it.code,
             locals,
-            who,
+            executor,
         };
-        self.go_on(&mut frame, Some(operation), 0, false)
+        self.run_server_code(&mut frame, Some(operation), 0, false)
     }
 
     /// The initial locals of an operation, arguments included.
-    pub(super) fn begun(&mut self, code: CodeId, args: &[Value]) -> Done<Vec<Value>> {
+    pub(super) fn initial_locals(&mut self, code: CodeId, args: &[Value]) -> Fallible<Vec<Value>> {
         let code = &self.program().codes[usize::from(code)];
         let mut locals = super::state::initials(self.program(), &code.locals);
         for (at, arg) in args.iter().enumerate() {
-            locals[at] = self.fitting(&code.locals[at].ty, arg.clone())?;
+            locals[at] = self.coerce(&code.locals[at].ty, arg.clone())?;
         }
         Ok(locals)
     }
 
     /// Executes server code from an instruction until it ends or blocks.
-    pub(super) fn go_on(
+    pub(super) fn run_server_code(
         &mut self,
         frame: &mut Frame,
         operation: Option<u8>,
         from: Pc,
         leaving: bool,
-    ) -> Done<Outcome> {
+    ) -> Fallible<Outcome> {
         let mut progress = Progress::default();
         let outcome = self.lines(frame, from, leaving, &mut progress)?;
         for given_back in std::mem::take(&mut self.given_back) {
-            self.see(given_back);
+            self.emit(given_back);
         }
         if let (
             Some(operation),
-            Who::Server {
+            Executor::Server {
                 service,
                 server,
                 thread: Some(thread),
             },
-        ) = (operation, frame.who)
+        ) = (operation, frame.executor)
             && !matches!(outcome, Outcome::Waits(_))
         {
             self.refused(service, operation, server, thread, &progress);
         }
         for (pc, call, args, servers) in progress.sends {
-            self.note_line(frame.code, pc)?; // A mistake stands there.
-            self.send((frame.who, frame.code), &call, &args, &servers)?;
+            self.note_line(frame.code, pc)?; // Errors point at the `send`.
+            self.send((frame.executor, frame.code), &call, &args, &servers)?;
         }
         Ok(outcome)
     }
 
     fn send(
         &mut self,
-        who: (Who, CodeId),
+        executor: (Executor, CodeId),
         call: &Call,
         args: &[Value],
         servers: &[ServerId],
-    ) -> Done<()> {
-        if self.is_far(call) {
-            return self.post(who.0, call, args, servers, false);
+    ) -> Fallible<()> {
+        if self.is_delayed(call) {
+            return self.send_requests(executor.0, call, args, servers, false);
         }
-        if self.depth >= MOST_SENDS {
+        if self.depth >= MAX_SEND_DEPTH {
             return Err(self.error("servers send to one another without end"));
         }
         self.depth += 1;
-        self.at_servers(who, call, args, servers, true)?;
+        self.at_servers(executor, call, args, servers, true)?;
         self.depth -= 1;
         Ok(())
     }
@@ -120,7 +120,7 @@ impl Run<'_> {
         from: Pc,
         mut leaving: bool,
         progress: &mut Progress,
-    ) -> Done<Outcome> {
+    ) -> Fallible<Outcome> {
         let lines = &self.program().codes[usize::from(frame.code)].lines;
         let mut pc = from;
         loop {
@@ -150,11 +150,11 @@ impl Run<'_> {
                     let values = values
                         .iter()
                         .map(|value| self.eval(frame, value).map(answered));
-                    return Ok(Outcome::Yes(values.collect::<Done<_>>()?));
+                    return Ok(Outcome::Yes(values.collect::<Fallible<_>>()?));
                 }
                 Instruction::Send(call) => {
                     let args = self.arguments(frame, call)?;
-                    let servers = self.whom(frame, call)?;
+                    let servers = self.targets(frame, call)?;
                     progress.sends.push((pc, call.clone(), args, servers));
                 }
                 Instruction::Wait { .. } | Instruction::WaitUntil(_) if was_resting => {}
@@ -198,15 +198,15 @@ impl Run<'_> {
         pc: Pc,
         condition: &fencepost_language::program::Expr,
         otherwise: Pc,
-    ) -> Done<Pc> {
-        let is_so = self.is_so(frame, condition)?;
-        self.taken.branches.push((frame.code, pc, is_so));
-        if let Who::Thread(thread) = frame.who
+    ) -> Fallible<Pc> {
+        let is_true = self.is_true(frame, condition)?;
+        self.taken.branches.push((frame.code, pc, is_true));
+        if let Executor::Thread(thread) = frame.executor
             && let Some(runs) = looks_at_timer(condition)
         {
-            self.see(Observation::LookedAtTimer(thread, is_so == runs));
+            self.emit(Observation::LookedAtTimer(thread, is_true == runs));
         }
-        Ok(if is_so { pc + 1 } else { otherwise })
+        Ok(if is_true { pc + 1 } else { otherwise })
     }
 
     /// Chooses the length of a wait; the minimum if it is unbounded.
@@ -215,7 +215,7 @@ impl Run<'_> {
         frame: &mut Frame,
         least: &fencepost_language::program::Expr,
         most: Option<&fencepost_language::program::Expr>,
-    ) -> Done<u16> {
+    ) -> Fallible<u16> {
         let least = self.ticks(frame, least)?;
         let Some(most) = most else {
             return Ok(least);
@@ -249,10 +249,10 @@ impl Run<'_> {
             .filter(|data| !progress.written.contains(data))
             .collect();
         for data in not_read {
-            self.see(Observation::ReadRefused(thread, data));
+            self.emit(Observation::ReadRefused(thread, data));
         }
         for data in not_written {
-            self.see(Observation::WriteRefused(thread, data));
+            self.emit(Observation::WriteRefused(thread, data));
         }
     }
 }

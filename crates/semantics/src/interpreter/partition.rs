@@ -7,7 +7,7 @@
 use fencepost_language::program::{CodeId, Machine, Program, ServerId, ServiceId};
 
 use super::Observation;
-use super::run::{Done, Run, Who};
+use super::run::{Executor, Fallible, Run};
 use super::state::{Partition, State};
 
 impl State {
@@ -28,7 +28,7 @@ impl State {
     }
 
     /// Whether a partition can begin.
-    pub(super) fn can_part(&self, program: &Program) -> bool {
+    pub(super) fn can_partition(&self, program: &Program) -> bool {
         program.adversary.partitions().is_some()
             && self.partition.is_none()
             && self.partitions_left != Some(0)
@@ -37,7 +37,7 @@ impl State {
 
 impl Run<'_> {
     /// Begins a partition with nondeterministically chosen sides.
-    pub(super) fn part(&mut self) -> Done<()> {
+    pub(super) fn partition(&mut self) -> Fallible<()> {
         let Some(rule) = self.program().adversary.partitions() else {
             return Ok(());
         };
@@ -45,7 +45,7 @@ impl Run<'_> {
         let mut cut_off = ways.swap_remove(self.choose(ways.len())?);
         cut_off.sort_unstable();
         for machine in &cut_off {
-            self.see(Observation::CutOff(*machine));
+            self.emit(Observation::CutOff(*machine));
         }
         self.state.partitions_left = self.state.partitions_left.map(|left| left - 1);
         self.state.partition = Some(Partition {
@@ -59,7 +59,7 @@ impl Run<'_> {
     pub(super) fn heal(&mut self) {
         let ended = self.state.partition.take();
         for machine in ended.into_iter().flat_map(|it| it.cut_off) {
-            self.see(Observation::Rejoined(machine));
+            self.emit(Observation::Rejoined(machine));
         }
     }
 
@@ -75,10 +75,10 @@ impl Run<'_> {
     }
 
     /// The machine that executes code; `None` for service-wide code, which reaches every machine.
-    pub(super) fn home_of(&self, who: Who, code: CodeId) -> Option<Machine> {
-        match who {
-            Who::Thread(thread) => Some(self.program().home(thread)),
-            Who::Server {
+    pub(super) fn home_of(&self, executor: Executor, code: CodeId) -> Option<Machine> {
+        match executor {
+            Executor::Thread(thread) => Some(self.program().home(thread)),
+            Executor::Server {
                 service, server, ..
             } => {
                 let is_one = !self.program().is_of_all_servers(service, code);

@@ -137,7 +137,7 @@ impl Product {
     ) -> Result<ObservedStep, ModelError> {
         let mut told = self.judged(node, event, seen)?;
         let ProductState { state, memory, .. } = &mut told.node;
-        state.forget_unknown(&self.world.program, memory, &self.meanings);
+        state.clear_dead_references(&self.world.program, memory, &self.meanings);
         self.monitors.sort(memory);
         Ok(told)
     }
@@ -150,7 +150,7 @@ impl Product {
         seen: &mut Vec<Observation>,
     ) -> Result<ObservedStep, ModelError> {
         let before = seen.len();
-        let (stepped, signals) =
+        let (successor, signals) =
             self.world
                 .execute(&node.state, event, &self.highest(node), &mut 0, seen)?;
         let mut memory = node.memory.clone();
@@ -189,16 +189,16 @@ impl Product {
         }
         Ok(ObservedStep {
             node: ProductState {
-                state: stepped.state,
+                state: successor.state,
                 memory,
                 violated,
                 is_mistake: false,
             },
-            faults: stepped.faults,
+            faults: successor.faults,
             marks,
-            lagged: stepped.lagged,
-            lines: stepped.taken.lines,
-            branches: stepped.taken.branches,
+            lagged: successor.lagged,
+            lines: successor.taken.lines,
+            branches: successor.taken.branches,
         })
     }
 

@@ -49,7 +49,7 @@ pub struct ExecutedCode {
     pub branches: Vec<(CodeId, Pc, bool)>,
 }
 
-pub(super) type Done<T> = Result<T, ModelError>;
+pub(super) type Fallible<T> = Result<T, ModelError>;
 
 /// Replays a script of choices and records the alternatives, for depth-first enumeration.
 #[derive(Debug, Default)]
@@ -96,7 +96,7 @@ pub(super) struct Run<'a> {
     pub(super) faults: u32,
     pub(super) lagged: Option<ClassId>,
     /// Whether the event exceeded a bound and must be discarded.
-    pub(super) is_beyond: bool,
+    pub(super) is_pruned: bool,
     pub(super) taken: ExecutedCode,
     /// Releases of already free locks, emitted when the operation ends or blocks.
     pub(super) given_back: Vec<Observation>,
@@ -121,12 +121,12 @@ pub(super) struct Run<'a> {
 pub(super) struct Frame {
     pub(super) code: CodeId,
     pub(super) locals: Vec<Value>,
-    pub(super) who: Who,
+    pub(super) executor: Executor,
 }
 
 /// Who executes code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Who {
+pub(super) enum Executor {
     /// A thread, or a handler of its client.
     Thread(ThreadId),
     /// A server, on behalf of a thread.
@@ -146,7 +146,7 @@ impl<'a> Run<'a> {
         script: Choices,
         highest: &[u16],
     ) -> Run<'a> {
-        let run = Run::looking(&world.program, state, seen, highest);
+        let run = Run::for_condition(&world.program, state, seen, highest);
         Run {
             keeps_everything: world.keeps_everything,
             highest_ids: run.state.highest_ids(),
@@ -159,7 +159,7 @@ impl<'a> Run<'a> {
     }
 
     /// As [`Run::new`], for evaluating a condition only.
-    pub(super) fn looking(
+    pub(super) fn for_condition(
         program: &'a Program,
         state: &'a mut State,
         seen: &'a mut Vec<Observation>,
@@ -174,7 +174,7 @@ impl<'a> Run<'a> {
             highest: highest.to_vec(),
             faults: 0,
             lagged: None,
-            is_beyond: false,
+            is_pruned: false,
             taken: ExecutedCode::default(),
             depth: 0,
             lost: Vec::new(),
@@ -192,7 +192,7 @@ impl<'a> Run<'a> {
     }
 
     /// Chooses among at most 255 alternatives.
-    pub(super) fn choose(&mut self, among: usize) -> Done<usize> {
+    pub(super) fn choose(&mut self, among: usize) -> Fallible<usize> {
         if among > usize::from(u8::MAX) {
             return Err(self.error(format!(
                 "a free choice among {among} is too much: at most 255"
@@ -201,13 +201,13 @@ impl<'a> Run<'a> {
         Ok(self.chooser.choose(among))
     }
 
-    pub(super) fn see(&mut self, observation: Observation) {
+    pub(super) fn emit(&mut self, observation: Observation) {
         self.seen.push(observation);
     }
 
     /// Removes the event from the search.
     pub(super) fn cut(&mut self, cutoff: Cutoff) {
-        self.is_beyond = true;
+        self.is_pruned = true;
         self.cutoff.get_or_insert(cutoff);
     }
 
@@ -215,11 +215,11 @@ impl<'a> Run<'a> {
         self.signals.push((self.seen.len(), signal));
     }
 
-    pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Done<()> {
+    pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Fallible<()> {
         self.taken.lines.push((code, pc));
-        if self.taken.lines.len() > MOST_LINES {
+        if self.taken.lines.len() > MAX_INSTRUCTIONS {
             return Err(self.error(format!(
-                "a step that does not end: more than {MOST_LINES} lines"
+                "a step that does not end: more than {MAX_INSTRUCTIONS} lines"
             )));
         }
         Ok(())
@@ -238,10 +238,10 @@ impl<'a> Run<'a> {
     }
 
     /// The client that executes this code, or on whose behalf it is executed.
-    pub(super) fn client_of(&self, who: Who) -> Option<u8> {
-        let thread = match who {
-            Who::Thread(thread) => Some(thread),
-            Who::Server { thread, .. } => thread,
+    pub(super) fn client_of(&self, executor: Executor) -> Option<u8> {
+        let thread = match executor {
+            Executor::Thread(thread) => Some(thread),
+            Executor::Server { thread, .. } => thread,
         }?;
         Some(self.program().client_of(thread))
     }
@@ -252,4 +252,4 @@ impl<'a> Run<'a> {
 }
 
 /// A step that executes more instructions is reported as non-terminating.
-const MOST_LINES: usize = 10_000;
+const MAX_INSTRUCTIONS: usize = 10_000;

@@ -5,16 +5,16 @@
 
 use fencepost_language::program::{Link, Program, ServerId, ServiceId};
 
-use super::run::Who;
+use super::run::Executor;
 use super::state::{Message, State};
 
-impl Who {
+impl Executor {
     pub(super) fn server(self) -> Option<(ServiceId, ServerId)> {
         match self {
-            Who::Server {
+            Executor::Server {
                 service, server, ..
             } => Some((service, server)),
-            Who::Thread(_) => None,
+            Executor::Thread(_) => None,
         }
     }
 }
@@ -28,7 +28,7 @@ impl State {
     ) -> impl Iterator<Item = &'a mut Message> {
         let links = program.network.links.iter().zip(&mut self.letters);
         let same = links.filter(move |(other, _)| other.is_beside(&link));
-        same.flat_map(|(_, letters)| letters)
+        same.flat_map(|(_, messages)| messages)
     }
 
     /// The FIFO position for a new request; 0 if it is unordered.
@@ -36,15 +36,17 @@ impl State {
         if link.from.server.is_none() || program.network.reorders(link.service) {
             return 0;
         }
-        let turns = self.on_connection(program, link).map(|letter| letter.turn);
+        let turns = self
+            .on_connection(program, link)
+            .map(|message| message.turn);
         turns.max().unwrap_or(0) + 1
     }
 
     /// Removes a delivered request from the FIFO order.
     pub(super) fn takes_turn(&mut self, program: &Program, at: usize, number: usize) {
         if std::mem::take(&mut self.letters[at][number].turn) > 0 {
-            for letter in self.on_connection(program, program.network.links[at]) {
-                letter.turn = letter.turn.saturating_sub(1);
+            for message in self.on_connection(program, program.network.links[at]) {
+                message.turn = message.turn.saturating_sub(1);
             }
         }
     }

@@ -361,7 +361,7 @@ impl ThreadState {
         let code = &program.codes[usize::from(thread.code)];
         let kind = program.clients[usize::from(thread.client)].kind;
         let stopped = program.kinds[usize::from(kind)].threads[usize::from(thread.number)].stopped;
-        let pc = followed(&code.lines, 0);
+        let pc = follow_jumps(&code.lines, 0);
         ThreadState {
             running: !stopped
                 && !matches!(
@@ -378,7 +378,7 @@ impl ThreadState {
 }
 
 /// Follows a chain of jumps.
-pub(super) fn followed(lines: &[Instruction], mut pc: Pc) -> Pc {
+pub(super) fn follow_jumps(lines: &[Instruction], mut pc: Pc) -> Pc {
     // Jump cycles are rejected at load time.
     for _ in 0..=lines.len() {
         match lines.get(usize::from(pc)) {

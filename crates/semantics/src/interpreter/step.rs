@@ -5,13 +5,13 @@ use fencepost_language::program::{CodeId, Instruction, Machine, Pc, ServerId, Th
 
 use super::Observation;
 use super::operation::Outcome;
-use super::run::{Done, Frame, Run, Who};
+use super::run::{Executor, Fallible, Frame, Run};
 use super::state::{CallState, Reply, Value};
 
 enum Next {
     Line(Pc),
     /// Yield at this instruction for this many ticks.
-    Rest(Pc, Ticks),
+    Yield(Pc, Ticks),
     Stop,
 }
 
@@ -24,7 +24,7 @@ struct Progress {
 }
 
 impl Run<'_> {
-    pub(super) fn act(&mut self, id: ThreadId) -> Done<()> {
+    pub(super) fn act(&mut self, id: ThreadId) -> Fallible<()> {
         let code = self.program().threads[usize::from(id)].code;
         let thread = &mut self.state.threads[usize::from(id)];
         thread.acted = true;
@@ -33,7 +33,7 @@ impl Run<'_> {
         let mut frame = Frame {
             code,
             locals,
-            who: Who::Thread(id),
+            executor: Executor::Thread(id),
         };
         let mut progress = Progress::default();
         let mut is_leaving = true;
@@ -47,8 +47,8 @@ impl Run<'_> {
             }
             match next {
                 Next::Line(next) => pc = next,
-                Next::Rest(pc, left) => {
-                    self.rest_at(id, frame, pc, left);
+                Next::Yield(pc, left) => {
+                    self.yield_at(id, frame, pc, left);
                     break;
                 }
                 Next::Stop => {
@@ -57,7 +57,7 @@ impl Run<'_> {
                 }
             }
         }
-        self.forget(self.program().threads[usize::from(id)].client);
+        self.reset_dead_variables(self.program().threads[usize::from(id)].client);
         Ok(())
     }
 
@@ -68,13 +68,13 @@ impl Run<'_> {
         pc: Pc,
         is_leaving: bool,
         progress: &mut Progress,
-    ) -> Done<Next> {
+    ) -> Fallible<Next> {
         let lines = &self.program().codes[usize::from(frame.code)].lines;
         let Some(line) = lines.get(usize::from(pc)) else {
             return Ok(Next::Stop);
         };
         Ok(match line {
-            Instruction::Step if progress.is_effective || progress.has_passed => Next::Rest(pc, 0),
+            Instruction::Step if progress.is_effective || progress.has_passed => Next::Yield(pc, 0),
             Instruction::Step => {
                 progress.has_passed = true;
                 Next::Line(pc + 1)
@@ -96,14 +96,14 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
-                Next::Rest(pc, 0)
+                Next::Yield(pc, 0)
             }
             Instruction::Wait { least, most } => {
                 let left = self.length(frame, least, most.as_ref())?;
                 if left == 0 {
                     return Err(self.error("a thread waits for 0 ticks; the next tick is `wait 1`"));
                 }
-                Next::Rest(pc, self.pace(id, left))
+                Next::Yield(pc, self.pace(id, left))
             }
             Instruction::Await {
                 notice,
@@ -114,7 +114,7 @@ impl Run<'_> {
                     let left = within
                         .as_ref()
                         .map_or(Ok(0), |within| self.ticks(frame, within))?;
-                    return Ok(Next::Rest(pc, left));
+                    return Ok(Next::Yield(pc, left));
                 }
                 let value = self.take_notice(id, *notice);
                 if let Some(place) = into {
@@ -133,28 +133,28 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call)
-                if is_leaving && self.state.is_under_way(self.program(), id, call) =>
+                if is_leaving && self.state.is_in_flight(self.program(), id, call) =>
             {
-                let outcomes = self.hear(id, call);
+                let outcomes = self.take_replies(id, call);
                 self.answer(frame, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
                 let args = self.arguments(frame, call)?;
-                let servers = self.whom(frame, call)?;
-                if self.is_far(call) && !servers.is_empty() {
+                let servers = self.targets(frame, call)?;
+                if self.is_delayed(call) && !servers.is_empty() {
                     let within = call.within.as_ref().map(|within| self.ticks(frame, within));
-                    self.post(Who::Thread(id), call, &args, &servers, true)?;
-                    return Ok(Next::Rest(pc, within.transpose()?.unwrap_or(0)));
+                    self.send_requests(Executor::Thread(id), call, &args, &servers, true)?;
+                    return Ok(Next::Yield(pc, within.transpose()?.unwrap_or(0)));
                 }
                 let outcomes =
-                    self.at_servers((frame.who, frame.code), call, &args, &servers, false)?;
+                    self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
                 if outcomes
                     .iter()
                     .any(|(_, outcome)| matches!(outcome, Outcome::Waits(_)))
                 {
                     self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
-                    return Ok(Next::Rest(pc, 0));
+                    return Ok(Next::Yield(pc, 0));
                 }
                 self.answer(frame, call, &outcomes)?;
                 progress.is_effective = true;
@@ -162,7 +162,7 @@ impl Run<'_> {
             }
             Instruction::Send(call) => {
                 let args = self.arguments(frame, call)?;
-                let servers = self.whom(frame, call)?;
+                let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
                 progress.is_effective = true;
                 Next::Line(pc + 1)
@@ -176,7 +176,7 @@ impl Run<'_> {
         })
     }
 
-    fn rest_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
+    fn yield_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
         let code = &self.program().codes[usize::from(frame.code)];
         let thread = &mut self.state.threads[usize::from(id)];
         thread.pc = pc;
@@ -185,21 +185,21 @@ impl Run<'_> {
         let wants_nothing = matches!(code.lines.get(usize::from(pc)), Some(Instruction::WaitAny));
         if wants_nothing && self.wants(id) {
             let client = self.program().threads[usize::from(id)].client;
-            self.see(Observation::Rests(client));
+            self.emit(Observation::Rests(client));
         }
     }
 
-    fn is_there(&self, id: ThreadId, notice: u8) -> bool {
+    fn has_arrived(&self, id: ThreadId, notice: u8) -> bool {
         let client = self.program().threads[usize::from(id)].client;
         let notices = &self.state.clients[usize::from(client)].notices;
         notices[usize::from(notice)]
             .as_ref()
-            .is_some_and(|coming| coming.late.is_none())
+            .is_some_and(|pending| pending.late.is_none())
     }
 
     /// Dequeues a notification, if one has arrived.
     fn take_notice(&mut self, id: ThreadId, notice: u8) -> Option<Value> {
-        if !self.is_there(id, notice) {
+        if !self.has_arrived(id, notice) {
             return None;
         }
         let client = self.program().threads[usize::from(id)].client;
@@ -209,12 +209,12 @@ impl Run<'_> {
         for pair in queue.places.windows(2) {
             notices.swap(pair[0].into(), pair[1].into());
         }
-        self.see(Observation::TookNotice(client, notice));
-        taken.map(|coming| coming.value)
+        self.emit(Observation::TookNotice(client, notice));
+        taken.map(|pending| pending.value)
     }
 
     /// Runs a handler on its notification, as one step.
-    pub(super) fn handle(&mut self, client: u8, handler: u8) -> Done<()> {
+    pub(super) fn handle(&mut self, client: u8, handler: u8) -> Fallible<()> {
         let it = &self.program().clients[usize::from(client)];
         let handler = &self.program().kinds[usize::from(it.kind)].handlers[usize::from(handler)];
         let first = it.threads.start;
@@ -229,7 +229,7 @@ impl Run<'_> {
             *local = value;
         }
         self.handler_lines(handler.code, locals, first)?;
-        self.forget(client);
+        self.reset_dead_variables(client);
         Ok(())
     }
 
@@ -239,12 +239,12 @@ impl Run<'_> {
         number: CodeId,
         locals: Vec<Value>,
         thread: ThreadId,
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let code = &self.program().codes[usize::from(number)];
         let mut frame = Frame {
             code: number,
             locals,
-            who: Who::Thread(thread),
+            executor: Executor::Thread(thread),
         };
         let mut pc = 0;
         while let Some(line) = code.lines.get(usize::from(pc)) {
@@ -259,15 +259,20 @@ impl Run<'_> {
                 Instruction::Either(ways) => ways[self.choose(ways.len())?],
                 Instruction::Send(call) => {
                     let args = self.arguments(&mut frame, call)?;
-                    let servers = self.whom(&mut frame, call)?;
+                    let servers = self.targets(&mut frame, call)?;
                     self.send_from(thread, call, &args, &servers)?;
                     pc + 1
                 }
                 Instruction::Call(call) => {
                     let args = self.arguments(&mut frame, call)?;
-                    let servers = self.whom(&mut frame, call)?;
-                    let outcomes =
-                        self.at_servers((frame.who, frame.code), call, &args, &servers, false)?;
+                    let servers = self.targets(&mut frame, call)?;
+                    let outcomes = self.at_servers(
+                        (frame.executor, frame.code),
+                        call,
+                        &args,
+                        &servers,
+                        false,
+                    )?;
                     self.answer(&mut frame, call, &outcomes)?;
                     pc + 1
                 }
@@ -281,7 +286,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Done<()> {
+    pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Fallible<()> {
         let thread = &self.state.threads[usize::from(id)];
         let line_code = self.program().threads[usize::from(id)].code;
         let line = &self.program().codes[usize::from(line_code)].lines[usize::from(thread.pc)];
@@ -295,7 +300,7 @@ impl Run<'_> {
         };
         let service = &self.program().services[usize::from(call.service)];
         let code = service.operations[usize::from(call.operation)].code;
-        let who = Who::Server {
+        let executor = Executor::Server {
             service: call.service,
             server,
             thread: Some(id),
@@ -303,10 +308,11 @@ impl Run<'_> {
         let mut frame = Frame {
             code,
             locals: pending.locals,
-            who,
+            executor,
         };
-        let mut outcome = self.go_on(&mut frame, Some(call.operation), pending.pc, true)?;
-        self.see_answered(id, call.service, call.operation, server, &outcome);
+        let mut outcome =
+            self.run_server_code(&mut frame, Some(call.operation), pending.pc, true)?;
+        self.emit_answered(id, call.service, call.operation, server, &outcome);
         let (from, to) = (
             Machine::Server(call.service, server),
             self.program().home(id),

@@ -4,7 +4,7 @@
 use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ThreadId, Ticks, Type};
 
 use super::Observation;
-use super::run::{Done, Run};
+use super::run::{Fallible, Run};
 use super::state::{PausedState, Value};
 
 pub(super) fn stopped_by(program: &Program, of: PauseTarget) -> Vec<ThreadId> {
@@ -41,28 +41,28 @@ impl Run<'_> {
             .unwrap_or_else(|at| at);
         self.state.paused.insert(at, paused);
         self.faults += 1;
-        self.see(Observation::Paused(of));
+        self.emit(Observation::Paused(of));
     }
 
     pub(super) fn resume(&mut self, of: PauseTarget) {
         self.state.paused.retain(|paused| paused.of != of);
-        self.see(Observation::Resumed(of));
+        self.emit(Observation::Resumed(of));
     }
 
     /// Ends the tick: advances all countdowns and lets every thread step again.
-    pub(super) fn tick(&mut self) -> Done<()> {
-        self.see(Observation::Ticked);
+    pub(super) fn tick(&mut self) -> Fallible<()> {
+        self.emit(Observation::Ticked);
         self.tick_of_clocks();
         self.state.shrink_gaps(self.program());
         let boxes = self.state.clients.iter_mut().flat_map(|it| &mut it.notices);
-        for coming in boxes.flatten() {
-            coming.late = coming.late.map(|late| late.saturating_sub(1));
+        for pending in boxes.flatten() {
+            pending.late = pending.late.map(|late| late.saturating_sub(1));
         }
         for thread in &mut self.state.threads {
             thread.acted = false;
         }
-        let letters = self.state.letters.iter_mut().flatten();
-        letters.for_each(|letter| letter.way.tick());
+        let messages = self.state.letters.iter_mut().flatten();
+        messages.for_each(|message| message.way.tick());
         self.tick_of_pauses();
         self.tick_of_partition();
         Ok(())
@@ -85,14 +85,14 @@ impl Run<'_> {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Passed {
+pub(super) struct Elapsed {
     /// Ticks on the local clock; negative for a backward jump.
     pub(super) own: i32,
     /// Ticks of true time.
     pub(super) real: i32,
 }
 
-impl Passed {
+impl Elapsed {
     /// Advances a countdown. An expired one stays expired.
     pub(super) fn off(self, left: Ticks) -> Ticks {
         match left {
@@ -105,49 +105,49 @@ impl Passed {
 /// Advances the timers within a value and collects the locks that expire.
 pub(super) fn pass(
     ty: &Type,
-    held: &mut Value,
-    passed: Passed,
+    value: &mut Value,
+    elapsed: Elapsed,
     expired: &mut Vec<(LockId, ClientId)>,
 ) {
-    pass_in_table(ty, held, 0, passed, expired);
+    pass_in_table(ty, value, 0, elapsed, expired);
 }
 
 /// As [`pass`]; `offset` is the value's index in the enclosing tables.
 fn pass_in_table(
     ty: &Type,
-    held: &mut Value,
+    value: &mut Value,
     offset: u8,
-    passed: Passed,
+    elapsed: Elapsed,
     expired: &mut Vec<(LockId, ClientId)>,
 ) {
-    match (ty, held) {
+    match (ty, value) {
         (Type::Grant(lock), Value::Grant { to, left }) => {
             if let (Some(client), Some(before)) = (*to, *left) {
-                *left = Some(passed.off(before));
+                *left = Some(elapsed.off(before));
                 if *left == Some(0) {
                     (*to, *left) = (None, None);
                     expired.push((lock + offset, client));
                 }
             }
         }
-        (Type::Timer(_), Value::Timer(left)) => *left = passed.off(*left),
+        (Type::Timer(_), Value::Timer(left)) => *left = elapsed.off(*left),
         (Type::Instant { past, .. }, Value::Instant(at)) => {
-            *at = (*at - passed.real).max(-i32::from(*past));
+            *at = (*at - elapsed.real).max(-i32::from(*past));
         }
         (Type::Table(_, of), Value::Table(parts)) => {
             let each = u8::try_from(parts.len()).unwrap_or(u8::MAX);
             for (at, part) in (0..each).zip(parts) {
-                pass_in_table(of, part, offset * each + at, passed, expired);
+                pass_in_table(of, part, offset * each + at, elapsed, expired);
             }
         }
         (Type::Record(fields), Value::Record(parts)) => {
             for ((_, of), part) in fields.iter().zip(parts) {
-                pass_in_table(of, part, 0, passed, expired);
+                pass_in_table(of, part, 0, elapsed, expired);
             }
         }
         (Type::Queue(of, _) | Type::Set(of, _), Value::List(members)) => {
             for member in members {
-                pass_in_table(of, member, 0, passed, expired);
+                pass_in_table(of, member, 0, elapsed, expired);
             }
         }
         _ => {}

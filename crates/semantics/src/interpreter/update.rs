@@ -8,14 +8,14 @@ use fencepost_language::program::{
 
 use super::cutoff::Cutoff;
 use super::eval::holder;
-use super::run::{Done, Frame, ModelError, Run, Who};
+use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::Signal;
 use super::state::{PendingNotification, TimedBelief, Value};
 use super::{ClearedBy, Observation, Provenance};
 
 impl Run<'_> {
     /// Executes a straight-line instruction.
-    pub(super) fn change(&mut self, frame: &mut Frame, pc: Pc, line: &Instruction) -> Done<()> {
+    pub(super) fn change(&mut self, frame: &mut Frame, pc: Pc, line: &Instruction) -> Fallible<()> {
         match line {
             Instruction::Set(place, value) => {
                 let value = self.eval(frame, value)?;
@@ -50,8 +50,8 @@ impl Run<'_> {
             }
             Instruction::Read(place) => {
                 let data = self.data(frame, place)?;
-                if let Some(thread) = thread_of(frame.who) {
-                    self.see(Observation::Read(thread, data));
+                if let Some(thread) = thread_of(frame.executor) {
+                    self.emit(Observation::Read(thread, data));
                 }
             }
             Instruction::Write(place, basis) => self.write(frame, place, basis)?,
@@ -64,17 +64,17 @@ impl Run<'_> {
                 self.notify(frame, client, *notice, value.as_ref(), *within)?;
             }
             Instruction::Want(lock) => {
-                if let Some(client) = self.client_of(frame.who) {
-                    self.see(Observation::Wanted(client, *lock));
+                if let Some(client) = self.client_of(frame.executor) {
+                    self.emit(Observation::Wanted(client, *lock));
                 }
             }
             Instruction::Hold { lock, while_, with } => {
                 self.hold(frame, pc, *lock, while_.as_ref(), with.as_ref())?;
             }
             Instruction::Drop(lock) => {
-                if let Some(client) = self.client_of(frame.who) {
+                if let Some(client) = self.client_of(frame.executor) {
                     self.state.clients[usize::from(client)].holds[usize::from(*lock)] = None;
-                    self.see(Observation::Dropped(client, *lock));
+                    self.emit(Observation::Dropped(client, *lock));
                 }
             }
             Instruction::Serve(snapshot) => self.serve(frame, snapshot)?,
@@ -85,15 +85,15 @@ impl Run<'_> {
                 };
                 self.signal(Signal::Job(job.clone()));
                 let job = job.shown();
-                self.see(Observation::Effect {
-                    thread: thread_of(frame.who).unwrap_or(0),
+                self.emit(Observation::Effect {
+                    thread: thread_of(frame.executor).unwrap_or(0),
                     effect: *effect,
                     job,
                 });
             }
-            Instruction::StartThread(number) => self.start_thread(frame.who, *number)?,
+            Instruction::StartThread(number) => self.start_thread(frame.executor, *number)?,
             Instruction::StopThread(number) => {
-                if let Some(thread) = self.sibling(frame.who, *number) {
+                if let Some(thread) = self.sibling(frame.executor, *number) {
                     self.stop(thread);
                 }
             }
@@ -104,7 +104,7 @@ impl Run<'_> {
     }
 
     /// An assignment. On a lock field it grants without expiry, or releases.
-    fn set(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Done<()> {
+    fn set(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Fallible<()> {
         if !matches!(place.ty, Type::Grant(_)) {
             return self.store(frame, place, value);
         }
@@ -122,7 +122,7 @@ impl Run<'_> {
         length: Option<&Expr>,
         promised: Option<&Expr>,
         joins: bool,
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let to = holder(&self.eval(frame, to)?);
         let length = length.map(|length| self.ticks(frame, length)).transpose()?;
         let promised = promised
@@ -140,7 +140,7 @@ impl Run<'_> {
                     },
                 )?;
                 let (lock, server) = self.lock(frame, place)?;
-                self.see(Observation::Joined {
+                self.emit(Observation::Joined {
                     lock,
                     server,
                     client,
@@ -159,7 +159,7 @@ impl Run<'_> {
         client: u8,
         length: Option<u16>,
         promised: Option<u16>,
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let (lock, server) = self.lock(frame, place)?;
         if length == Some(0) {
             return self.clear(frame, place, Some(ClearedBy::Nobody));
@@ -178,18 +178,18 @@ impl Run<'_> {
             self.signal(Signal::NewGrant);
         }
         let lease = promised.or(length);
-        self.see(Observation::Granted {
+        self.emit(Observation::Granted {
             lock,
             server,
             client,
             lease,
-            thread: thread_of(frame.who),
+            thread: thread_of(frame.executor),
         });
         Ok(())
     }
 
     /// Clears a lock field. `by` defaults to the caller.
-    fn clear(&mut self, frame: &mut Frame, place: &Place, by: Option<ClearedBy>) -> Done<()> {
+    fn clear(&mut self, frame: &mut Frame, place: &Place, by: Option<ClearedBy>) -> Fallible<()> {
         let (lock, server) = self.lock(frame, place)?;
         let before = holder(&self.load(frame, place)?);
         self.store(
@@ -202,17 +202,17 @@ impl Run<'_> {
         )?;
         if let Some(client) = before {
             let by = by.unwrap_or_else(|| {
-                self.client_of(frame.who)
+                self.client_of(frame.executor)
                     .map_or(ClearedBy::Nobody, ClearedBy::Client)
             });
-            self.see(Observation::Cleared {
+            self.emit(Observation::Cleared {
                 lock,
                 server,
                 client,
                 by,
-                thread: thread_of(frame.who),
+                thread: thread_of(frame.executor),
             });
-        } else if let (None, Some(thread)) = (by, thread_of(frame.who)) {
+        } else if let (None, Some(thread)) = (by, thread_of(frame.executor)) {
             // The field was free, but the caller's lease still ends.
             self.given_back.push(Observation::GivenBack {
                 lock,
@@ -225,7 +225,7 @@ impl Run<'_> {
     }
 
     /// The lock and server of a field.
-    pub(super) fn lock(&mut self, frame: &mut Frame, place: &Place) -> Done<(LockId, u8)> {
+    pub(super) fn lock(&mut self, frame: &mut Frame, place: &Place) -> Fallible<(LockId, u8)> {
         let Type::Grant(first) = place.ty else {
             return Err(self.error("a promise of something that is no lock"));
         };
@@ -240,15 +240,17 @@ impl Run<'_> {
             }
         }
         let lock = first + u8::try_from(at).unwrap_or(0);
-        let server = match frame.who {
-            Who::Server { server, .. } if !self.program().locks[usize::from(lock)].shared => server,
+        let server = match frame.executor {
+            Executor::Server { server, .. } if !self.program().locks[usize::from(lock)].shared => {
+                server
+            }
             _ => 0,
         };
         Ok((lock, server))
     }
 
     /// Increments a counter.
-    fn raise(&mut self, frame: &mut Frame, place: &Place) -> Done<()> {
+    fn raise(&mut self, frame: &mut Frame, place: &Place) -> Fallible<()> {
         let Type::Counter(class) = place.ty else {
             return Err(self.error("`raise` of something that is no counter"));
         };
@@ -276,18 +278,18 @@ impl Run<'_> {
         next
     }
 
-    fn push(&mut self, frame: &mut Frame, place: &Place, value: &Expr) -> Done<()> {
+    fn push(&mut self, frame: &mut Frame, place: &Place, value: &Expr) -> Fallible<()> {
         let value = self.eval(frame, value)?;
         let Value::List(mut members) = self.load(frame, place)? else {
             return Ok(());
         };
         let most = match &place.ty {
             Type::Queue(of, most) => {
-                members.push(self.fitting(of, value)?);
+                members.push(self.coerce(of, value)?);
                 *most
             }
             Type::Set(of, most) => {
-                let value = self.fitting(of, value)?;
+                let value = self.coerce(of, value)?;
                 if let Err(at) = members.binary_search(&value) {
                     members.insert(at, value);
                 }
@@ -311,7 +313,7 @@ impl Run<'_> {
         frame: &mut Frame,
         place: &fencepost_language::program::DataPlace,
         basis: &Basis,
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let data = self.data(frame, place)?;
         let from = match basis {
             Basis::LastRead => Provenance::LastRead,
@@ -320,8 +322,8 @@ impl Run<'_> {
         };
         super::normalise::outdate(self.state, frame, data);
         self.written.push(data);
-        if let Some(thread) = thread_of(frame.who) {
-            self.see(Observation::Wrote { thread, data, from });
+        if let Some(thread) = thread_of(frame.executor) {
+            self.emit(Observation::Wrote { thread, data, from });
         }
         Ok(())
     }
@@ -336,7 +338,7 @@ impl Run<'_> {
         }
     }
 
-    fn serve(&mut self, frame: &mut Frame, snapshot: &Snapshot) -> Done<()> {
+    fn serve(&mut self, frame: &mut Frame, snapshot: &Snapshot) -> Fallible<()> {
         let (data, from) = match snapshot {
             Snapshot::LastRead(data) => (*data, Provenance::LastRead),
             Snapshot::Copy(copy) => match self.eval(frame, copy)? {
@@ -344,8 +346,8 @@ impl Run<'_> {
                 _ => return Err(self.error("`serve` of a snapshot that is `none`")),
             },
         };
-        if let Some(thread) = thread_of(frame.who) {
-            self.see(Observation::Served(thread, data, from));
+        if let Some(thread) = thread_of(frame.executor) {
+            self.emit(Observation::Served(thread, data, from));
         }
         Ok(())
     }
@@ -357,14 +359,14 @@ impl Run<'_> {
         notice: u8,
         value: Option<&Expr>,
         within: u16,
-    ) -> Done<()> {
+    ) -> Fallible<()> {
         let client = holder(&self.eval(frame, client)?);
         let value = match value {
             Some(value) => self.eval(frame, value)?,
             None => Value::YesNo(true),
         };
         // The notification is dropped if the client's node is down or unreachable.
-        let from = self.home_of(frame.who, frame.code);
+        let from = self.home_of(frame.executor, frame.code);
         let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
         if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
             let late = (within > 0).then_some(within);
@@ -387,7 +389,7 @@ impl Run<'_> {
                 Some(at) => waiting[usize::from(*at)] = Some(PendingNotification { value, late }),
                 None => self.cut(Cutoff::NoticeQueue),
             }
-            self.see(Observation::Notified(client, notice));
+            self.emit(Observation::Notified(client, notice));
         }
         Ok(())
     }
@@ -399,8 +401,8 @@ impl Run<'_> {
         lock: LockId,
         while_: Option<&Place>,
         with: Option<&Expr>,
-    ) -> Done<()> {
-        let Some(client) = self.client_of(frame.who) else {
+    ) -> Fallible<()> {
+        let Some(client) = self.client_of(frame.executor) else {
             return Ok(());
         };
         let token = match with {
@@ -412,7 +414,7 @@ impl Run<'_> {
             None => None,
         };
         let mut held = None;
-        if let (Some(timer), Some(thread)) = (while_, thread_of(frame.who)) {
+        if let (Some(timer), Some(thread)) = (while_, thread_of(frame.executor)) {
             let timer = self.load(frame, timer)?;
             let runs = matches!(timer, Value::Timer(left) if left > 0);
             let (thread, at) = self.first_named(client, thread, (frame.code, pc));
@@ -420,7 +422,7 @@ impl Run<'_> {
         }
         let now = held.as_ref().is_none_or(|held| held.runs);
         self.state.clients[usize::from(client)].holds[usize::from(lock)] = held;
-        self.see(Observation::Held {
+        self.emit(Observation::Held {
             client,
             lock,
             token,
@@ -429,13 +431,13 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn sibling(&self, who: Who, number: u8) -> Option<ThreadId> {
-        let client = self.client_of(who)?;
+    fn sibling(&self, executor: Executor, number: u8) -> Option<ThreadId> {
+        let client = self.client_of(executor)?;
         Some(self.program().clients[usize::from(client)].threads.start + number)
     }
 
-    fn start_thread(&mut self, who: Who, number: u8) -> Done<()> {
-        let Some(id) = self.sibling(who, number) else {
+    fn start_thread(&mut self, executor: Executor, number: u8) -> Fallible<()> {
+        let Some(id) = self.sibling(executor, number) else {
             return Ok(());
         };
         let code = &self.program().codes[usize::from(self.program().threads[usize::from(id)].code)];
@@ -445,9 +447,9 @@ impl Run<'_> {
         }
         thread.running = true;
         thread.acted = true;
-        thread.pc = super::state::followed(&code.lines, 0);
+        thread.pc = super::state::follow_jumps(&code.lines, 0);
         thread.left = code.waits_first();
-        self.see(Observation::Started(id));
+        self.emit(Observation::Started(id));
         Ok(())
     }
 
@@ -463,11 +465,11 @@ impl Run<'_> {
         thread.running = false;
         (thread.pc, thread.left, thread.call) = (0, 0, None);
         thread.locals = super::state::initials(program, locals);
-        self.give_up_all(id);
-        self.see(Observation::Stopped(id));
+        self.abandon_calls(id);
+        self.emit(Observation::Stopped(id));
         if self.wants(id) {
             let client = self.program().threads[usize::from(id)].client;
-            self.see(Observation::Rests(client));
+            self.emit(Observation::Rests(client));
         }
     }
 
@@ -480,7 +482,7 @@ impl Run<'_> {
     }
 
     /// Updates each `hold while` belief from its timer.
-    pub(super) fn follow_timers(&mut self) -> Done<()> {
+    pub(super) fn follow_timers(&mut self) -> Fallible<()> {
         for client in 0..self.state.clients.len() {
             for lock in self.locks() {
                 let Some(held) = self.state.clients[client].holds[usize::from(lock)] else {
@@ -491,7 +493,7 @@ impl Run<'_> {
                     let now = TimedBelief { runs, ..held };
                     self.state.clients[client].holds[usize::from(lock)] = Some(now);
                     let client = u8::try_from(client).unwrap_or(u8::MAX);
-                    self.see(Observation::Believes {
+                    self.emit(Observation::Believes {
                         client,
                         lock,
                         now: runs,
@@ -530,7 +532,7 @@ impl Run<'_> {
         (thread, first.unwrap_or(at))
     }
 
-    fn timer_runs(&mut self, held: TimedBelief) -> Done<bool> {
+    fn timer_runs(&mut self, held: TimedBelief) -> Fallible<bool> {
         let (code, pc) = held.at;
         let line = &self.program().codes[usize::from(code)].lines[usize::from(pc)];
         let Instruction::Hold {
@@ -544,7 +546,7 @@ impl Run<'_> {
         let mut frame = Frame {
             code,
             locals,
-            who: Who::Thread(held.thread),
+            executor: Executor::Thread(held.thread),
         };
         Ok(matches!(self.load(&mut frame, timer)?, Value::Timer(left) if left > 0))
     }
@@ -558,9 +560,9 @@ fn kept(copy: &Value) -> Provenance {
 }
 
 /// The thread that executes this, or on whose behalf it is executed.
-pub(super) fn thread_of(who: Who) -> Option<ThreadId> {
-    match who {
-        Who::Thread(thread) => Some(thread),
-        Who::Server { thread, .. } => thread,
+pub(super) fn thread_of(executor: Executor) -> Option<ThreadId> {
+    match executor {
+        Executor::Thread(thread) => Some(thread),
+        Executor::Server { thread, .. } => thread,
     }
 }

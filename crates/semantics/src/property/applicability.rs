@@ -18,7 +18,7 @@ impl Property {
     /// The analysis is conservative: in doubt, the property applies.
     #[must_use]
     pub fn not_asked(self, program: &Program) -> Option<String> {
-        let asked = Questions {
+        let asked = Applicability {
             program,
             uses: Uses::of(program),
         };
@@ -51,7 +51,7 @@ impl Property {
     /// The answer for a given program must never change: when `not_asked` starts to admit more
     /// programs, or a property is added, keep the previous condition here.
     pub fn was_asked_in_format_2(self, program: &Program) -> bool {
-        let asked = Questions {
+        let asked = Applicability {
             program,
             uses: Uses::of(program),
         };
@@ -69,7 +69,7 @@ impl Property {
 
     /// Whether an effect has jobs that the monitor of `duplicate-effect` cannot tell apart.
     pub fn has_untracked_jobs(program: &Program) -> bool {
-        Questions {
+        Applicability {
             program,
             uses: Uses::of(program),
         }
@@ -78,16 +78,16 @@ impl Property {
     }
 }
 
-struct Questions<'a> {
+struct Applicability<'a> {
     program: &'a Program,
     uses: Uses<'a>,
 }
 
-fn because(is_so: bool, reason: &str) -> Option<String> {
-    is_so.then(|| reason.to_owned())
+fn because(is_true: bool, reason: &str) -> Option<String> {
+    is_true.then(|| reason.to_owned())
 }
 
-impl Questions<'_> {
+impl Applicability<'_> {
     fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
         0..count(self.program.locks.len())
     }
@@ -99,7 +99,7 @@ impl Questions<'_> {
     fn no_grant(&self) -> Option<String> {
         because(self.program.locks.is_empty(), "no service has a lock").or_else(|| {
             let is_granted = self.locks().any(|lock| self.uses.is_granted(lock));
-            because(!is_granted, "no server ever promises a lock to anybody")
+            because(!is_granted, "no server ever grants a lock")
         })
     }
 
@@ -132,7 +132,7 @@ impl Questions<'_> {
                 .any(|code| control_flow::can_clear_others(code, clears));
             let is_late = || {
                 let mut locks = self.locks();
-                locks.any(|lock| late_calls::are_there(self.program, &self.uses, lock))
+                locks.any(|lock| late_calls::any_can_be_late(self.program, &self.uses, lock))
             };
             because(
                 !is_foreign && !is_late(),

@@ -2,8 +2,8 @@
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
-use super::client_flags::Marked;
-use super::context::Moment;
+use super::client_flags::ClientFlags;
+use super::context::Input;
 use super::layout::{Footprint, Layout};
 use super::uses::Uses;
 use super::{Property, PropertySet};
@@ -11,7 +11,7 @@ use crate::interpreter::observation::Observation;
 
 /// An attempt lasts from `want` until a grant, `hold`, `drop`, `wait any` or stop.
 #[derive(Clone, Debug)]
-pub(crate) struct Attempts(Marked);
+pub(crate) struct Attempts(ClientFlags);
 
 impl Attempts {
     pub(crate) fn new(
@@ -22,7 +22,7 @@ impl Attempts {
     ) -> Attempts {
         let is_read = asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone);
         let can_be = |client, lock| is_read && uses.can_want(client, lock);
-        Attempts(Marked::new(layout, program, "wants the lock", can_be))
+        Attempts(ClientFlags::new(layout, program, "wants the lock", can_be))
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
@@ -33,12 +33,12 @@ impl Attempts {
         self.0.is_set(memory, client, lock)
     }
 
-    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
-        self.0.looks_at(client, lock, touched);
+    pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
+        self.0.add_reads(client, lock, footprint);
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
-        match *moment.seen {
+    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
+        match *input.seen {
             Observation::Wanted(client, lock) => self.0.put(memory, client, lock, true),
             Observation::Held { client, lock, .. } | Observation::Dropped(client, lock) => {
                 self.0.put(memory, client, lock, false);
@@ -46,24 +46,24 @@ impl Attempts {
             Observation::Rests(client) => self.0.clear_all(memory, client),
             _ => {}
         }
-        if let Some((lock, client)) = moment.grant {
+        if let Some((lock, client)) = input.grant {
             self.0.put(memory, client, lock, false);
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
-        match *moment.seen {
+    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        match *input.seen {
             Observation::Wanted(client, lock)
             | Observation::Held { client, lock, .. }
             | Observation::Dropped(client, lock) => {
-                self.0.puts(client, lock, touched);
+                self.0.add_write(client, lock, footprint);
             }
-            Observation::Rests(client) => self.0.clears_all(client, touched),
+            Observation::Rests(client) => self.0.add_client_writes(client, footprint),
             _ => {}
         }
-        if let Some((lock, client)) = moment.grant {
-            self.0.looks_at(client, lock, touched);
-            self.0.puts(client, lock, touched);
+        if let Some((lock, client)) = input.grant {
+            self.0.add_reads(client, lock, footprint);
+            self.0.add_write(client, lock, footprint);
         }
     }
 }

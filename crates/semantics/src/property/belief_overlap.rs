@@ -2,8 +2,8 @@
 
 use fencepost_language::program::{ClientId, LockId};
 
-use super::beliefs::turns;
-use super::context::Moment;
+use super::beliefs::belief_change;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -13,18 +13,18 @@ use super::{Monitor, Ruling};
 pub(super) struct BeliefOverlap;
 
 /// The client that begins to act as holder of a lock.
-fn begins(moment: &Moment<'_>) -> Option<(ClientId, LockId)> {
-    turns(moment.seen)
+fn begins(input: &Input<'_>) -> Option<(ClientId, LockId)> {
+    belief_change(input.seen)
         .filter(|(_, _, now)| *now)
         .map(|(client, lock, _)| (client, lock))
 }
 
 /// Other clients that can believe they hold this lock.
 fn others(
-    books: &GhostState,
+    ghost: &GhostState,
     (client, lock): (ClientId, LockId),
 ) -> impl Iterator<Item = ClientId> {
-    let others = books
+    let others = ghost
         .beliefs
         .all()
         .filter(move |other| other.0 != client && other.1 == lock);
@@ -32,17 +32,17 @@ fn others(
 }
 
 impl Monitor for BeliefOverlap {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        let overlaps = begins(moment).is_some_and(|(client, lock)| {
-            others(books, (client, lock)).any(|other| books.beliefs.believes(memory, other, lock))
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        let overlaps = begins(input).is_some_and(|(client, lock)| {
+            others(ghost, (client, lock)).any(|other| ghost.beliefs.believes(memory, other, lock))
         });
         overlaps.into()
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((client, lock)) = begins(moment) {
-            for other in others(books, (client, lock)) {
-                books.beliefs.looks_at(other, lock, touched);
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((client, lock)) = begins(input) {
+            for other in others(ghost, (client, lock)) {
+                ghost.beliefs.add_reads(other, lock, footprint);
             }
         }
     }

@@ -2,8 +2,8 @@
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
-use super::client_flags::Marked;
-use super::context::Moment;
+use super::client_flags::ClientFlags;
+use super::context::Input;
 use super::layout::{Footprint, Layout};
 use super::uses::Uses;
 use super::{Property, PropertySet};
@@ -11,7 +11,7 @@ use crate::interpreter::observation::Observation;
 
 /// A belief lasts from `hold` until `drop` or the expiry of its timer.
 #[derive(Clone, Debug)]
-pub(crate) struct Beliefs(Marked);
+pub(crate) struct Beliefs(ClientFlags);
 
 impl Beliefs {
     pub(crate) fn new(
@@ -28,7 +28,7 @@ impl Beliefs {
         ];
         let is_read = readers.into_iter().any(|property| asked.contains(property));
         let can_be = |client, lock| is_read && uses.can_hold(client, lock);
-        Beliefs(Marked::new(
+        Beliefs(ClientFlags::new(
             layout,
             program,
             "believes it holds the lock",
@@ -44,25 +44,25 @@ impl Beliefs {
         self.0.is_set(memory, client, lock)
     }
 
-    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
-        self.0.looks_at(client, lock, touched);
+    pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
+        self.0.add_reads(client, lock, footprint);
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
-        if let Some((client, lock, now)) = turns(moment.seen) {
+    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
+        if let Some((client, lock, now)) = belief_change(input.seen) {
             self.0.put(memory, client, lock, now);
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((client, lock, _)) = turns(moment.seen) {
-            self.0.puts(client, lock, touched);
+    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((client, lock, _)) = belief_change(input.seen) {
+            self.0.add_write(client, lock, footprint);
         }
     }
 }
 
 /// The belief that an observation sets or clears.
-pub(crate) fn turns(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
+pub(crate) fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
     match *seen {
         Observation::Held {
             client, lock, now, ..

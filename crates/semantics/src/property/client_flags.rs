@@ -3,22 +3,22 @@
 use fencepost_language::program::{ClientId, LockId, Program};
 
 use super::count::count;
-use super::layout::{At, Footprint, Layout, get, of_lock, set};
+use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
 use crate::next_state::Owner;
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Marked {
-    bits: Vec<(ClientId, LockId, At)>,
+pub(crate) struct ClientFlags {
+    bits: Vec<(ClientId, LockId, SlotIndex)>,
 }
 
-impl Marked {
+impl ClientFlags {
     /// Allocates a slot named "CLIENT `word`" for each pair that `can_be` admits.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
         word: &str,
         can_be: impl Fn(ClientId, LockId) -> bool,
-    ) -> Marked {
+    ) -> ClientFlags {
         let mut bits = Vec::new();
         for (client, known) in (0..count(program.clients.len())).zip(&program.clients) {
             for lock in (0..count(program.locks.len())).filter(|lock| can_be(client, *lock)) {
@@ -26,7 +26,7 @@ impl Marked {
                 bits.push((client, lock, layout.plain(name, 1, Owner::Client(client))));
             }
         }
-        Marked { bits }
+        ClientFlags { bits }
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
@@ -47,29 +47,29 @@ impl Marked {
         self.of_client(client).for_each(|at| set(memory, at, 0));
     }
 
-    pub(crate) fn looks_at(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
+    pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
         self.at(client, lock)
             .into_iter()
-            .for_each(|at| touched.read(at));
+            .for_each(|at| footprint.read(at));
     }
 
-    pub(crate) fn puts(&self, client: ClientId, lock: LockId, touched: &mut Footprint) {
+    pub(crate) fn add_write(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
         self.at(client, lock)
             .into_iter()
-            .for_each(|at| touched.write(at));
+            .for_each(|at| footprint.write(at));
     }
 
-    pub(crate) fn clears_all(&self, client: ClientId, touched: &mut Footprint) {
-        self.of_client(client).for_each(|at| touched.write(at));
+    pub(crate) fn add_client_writes(&self, client: ClientId, footprint: &mut Footprint) {
+        self.of_client(client).for_each(|at| footprint.write(at));
     }
 
-    fn at(&self, client: ClientId, lock: LockId) -> Option<At> {
+    fn at(&self, client: ClientId, lock: LockId) -> Option<SlotIndex> {
         let mut bits = self.bits.iter();
         bits.find(|bit| (bit.0, bit.1) == (client, lock))
             .map(|bit| bit.2)
     }
 
-    fn of_client(&self, client: ClientId) -> impl Iterator<Item = At> {
+    fn of_client(&self, client: ClientId) -> impl Iterator<Item = SlotIndex> {
         self.bits
             .iter()
             .filter(move |bit| bit.0 == client)

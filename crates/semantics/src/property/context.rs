@@ -5,7 +5,7 @@ use fencepost_language::program::{ClientId, LockId};
 use crate::interpreter::observation::Observation;
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Moment<'a> {
+pub(crate) struct Input<'a> {
     pub(crate) seen: &'a Observation,
     /// The grant that begins; when computing a footprint, the one that could begin.
     pub(crate) grant: Option<(LockId, ClientId)>,

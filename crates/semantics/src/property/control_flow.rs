@@ -78,18 +78,18 @@ pub(crate) fn can_stay_after(
         .filter(|pc| !is_cut(&code.lines[*pc]))
         .collect();
     open.iter()
-        .any(|pc| can_rest_for_ever(program, &code.lines[*pc]))
-        || !endless_rounds(code, open).is_empty()
+        .any(|pc| can_block_for_ever(program, &code.lines[*pc]))
+        || !unbounded_loops(code, open).is_empty()
 }
 
 /// Whether a matching instruction can be executed infinitely often.
 pub(crate) fn can_come_again(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
-    let rounds = endless_rounds(code, reached(code, vec![0], |_| false));
+    let rounds = unbounded_loops(code, reached(code, vec![0], |_| false));
     rounds.iter().flatten().any(|pc| is_kind(&code.lines[*pc]))
 }
 
 /// Whether an instruction can block for ever without a pause.
-fn can_rest_for_ever(program: &Program, line: &Instruction) -> bool {
+fn can_block_for_ever(program: &Program, line: &Instruction) -> bool {
     match line {
         Instruction::WaitUntil(_) | Instruction::WaitAny => true,
         Instruction::Wait { most, .. } => most.is_none(),
@@ -106,9 +106,9 @@ fn can_rest_for_ever(program: &Program, line: &Instruction) -> bool {
 ///
 /// Numbers are bounded, so the updates of a monotonic counter run finitely often and can be
 /// removed.
-fn endless_rounds(code: &Code, lines: Vec<Pc>) -> Vec<Vec<Pc>> {
+fn unbounded_loops(code: &Code, lines: Vec<Pc>) -> Vec<Vec<Pc>> {
     let mut endless = Vec::new();
-    for round in rounds(code, &lines) {
+    for round in loops(code, &lines) {
         let counting = counting(code, &round);
         if counting.is_empty() {
             endless.push(round);
@@ -117,14 +117,14 @@ fn endless_rounds(code: &Code, lines: Vec<Pc>) -> Vec<Vec<Pc>> {
                 .into_iter()
                 .filter(|pc| !counting.contains(pc))
                 .collect();
-            endless.extend(endless_rounds(code, rest));
+            endless.extend(unbounded_loops(code, rest));
         }
     }
     endless
 }
 
 /// The strongly connected components that contain a cycle.
-fn rounds(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
+fn loops(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
     let mut graph = DiGraph::<Pc, ()>::new();
     let nodes: Vec<NodeIndex> = lines.iter().map(|pc| graph.add_node(*pc)).collect();
     for (from, pc) in nodes.iter().zip(lines) {
@@ -134,7 +134,7 @@ fn rounds(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
             }
         }
     }
-    let has_way_round =
+    let has_cycle =
         |nodes: &Vec<NodeIndex>| nodes.len() > 1 || graph.contains_edge(nodes[0], nodes[0]);
     let sorted = |nodes: Vec<NodeIndex>| {
         let mut lines: Vec<Pc> = nodes.into_iter().map(|node| graph[node]).collect();
@@ -143,7 +143,7 @@ fn rounds(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
     };
     tarjan_scc(&graph)
         .into_iter()
-        .filter(has_way_round)
+        .filter(has_cycle)
         .map(sorted)
         .collect()
 }
@@ -209,12 +209,12 @@ pub(crate) fn can_clear_others(
     is_clear: impl Fn(&Instruction) -> Option<Place>,
 ) -> bool {
     (0..code.lines.len()).any(|pc| {
-        is_clear(&code.lines[pc]).is_some_and(|place| is_reached_unseen(code, pc, &place))
+        is_clear(&code.lines[pc]).is_some_and(|place| is_reached_unchecked(code, pc, &place))
     })
 }
 
 /// Whether `target` is reachable without an owner check.
-fn is_reached_unseen(code: &Code, target: Pc, place: &Place) -> bool {
+fn is_reached_unchecked(code: &Code, target: Pc, place: &Place) -> bool {
     let is_plain = place.path.is_empty(); // An index could have been changed in between.
     let blocks = |pc: Pc, next: Pc| match &code.lines[pc] {
         Instruction::Branch(condition, otherwise)

@@ -1,6 +1,6 @@
 //! `double-grant`: two clients hold a live quorum at the same instant.
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -10,9 +10,9 @@ use super::{Monitor, Ruling};
 pub(super) struct DoubleGrant;
 
 impl Monitor for DoubleGrant {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        let ledger = &books.ledger;
-        let is_double = moment.grant.is_some_and(|(lock, client)| {
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        let ledger = &ghost.ledger;
+        let is_double = input.grant.is_some_and(|(lock, client)| {
             ledger
                 .others(client)
                 .any(|other| ledger.holds_quorum(memory, lock, other))
@@ -20,10 +20,10 @@ impl Monitor for DoubleGrant {
         is_double.into()
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((lock, client)) = moment.grant {
-            for other in books.ledger.others(client) {
-                books.ledger.looks_at_all_of(lock, other, touched);
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((lock, client)) = input.grant {
+            for other in ghost.ledger.others(client) {
+                ghost.ledger.add_quorum_reads(lock, other, footprint);
             }
         }
     }

@@ -4,18 +4,18 @@ use std::ops::Range;
 
 use fencepost_language::program::{ClientId, Program, ServerId};
 
-use super::context::Moment;
+use super::context::Input;
 use super::count::count;
 use super::ghost_state::GhostState;
 use super::jobs::Jobs;
-use super::layout::{At, Footprint, Layout, get, set};
+use super::layout::{Footprint, Layout, SlotIndex, get, set};
 use super::uses::Uses;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::{Observation, ObservedValue};
 use crate::next_state::{IDS_PER_POOL, Owner, SlotType};
 
 /// The most live ids, or ranked counters, tracked per effect.
-const MOST_NAMES: u16 = 8;
+const MAX_LIVE_JOBS: u16 = 8;
 
 /// Records the completed jobs of each effect.
 ///
@@ -24,26 +24,26 @@ const MOST_NAMES: u16 = 8;
 /// repeated. Normalisation must be followed by [`super::Monitors::sort`].
 #[derive(Debug)]
 pub(super) struct DuplicateEffect {
-    effects: Vec<Option<Done>>,
+    effects: Vec<Option<JobSlots>>,
 }
 
 /// The slots of one effect.
 #[derive(Debug, Default)]
-struct Done {
-    none: Option<At>,
+struct JobSlots {
+    none: Option<SlotIndex>,
     /// The bit for `no`; that for `yes` follows.
-    yes_no: Option<At>,
+    yes_no: Option<SlotIndex>,
     /// The lowest number, and the bits from there.
-    numbers: Option<(i32, Range<At>)>,
-    words: Range<At>,
-    clients: Range<At>,
-    servers: Range<At>,
+    numbers: Option<(i32, Range<SlotIndex>)>,
+    words: Range<SlotIndex>,
+    clients: Range<SlotIndex>,
+    servers: Range<SlotIndex>,
     /// Sorted, zeros first.
-    ids: Range<At>,
+    ids: Range<SlotIndex>,
     /// Sorted, zeros first.
-    counters: Range<At>,
+    counters: Range<SlotIndex>,
     /// The highest counter. It keeps its rank alive, so that a counter that is reset and raised again lags.
-    highest: Option<At>,
+    highest: Option<SlotIndex>,
 }
 
 impl DuplicateEffect {
@@ -51,25 +51,25 @@ impl DuplicateEffect {
         let effects = (0..)
             .zip(&program.effects)
             .map(|(effect, name)| {
-                Jobs::of(uses, effect).map(|jobs| Done::new(layout, program, name, &jobs))
+                Jobs::of(uses, effect).map(|jobs| JobSlots::new(layout, program, name, &jobs))
             })
             .collect();
         DuplicateEffect { effects }
     }
 
-    pub(super) fn lists(&self) -> impl Iterator<Item = Range<At>> {
+    pub(super) fn lists(&self) -> impl Iterator<Item = Range<SlotIndex>> {
         let done = self.effects.iter().flatten();
         let lists = done.flat_map(|done| [done.ids.clone(), done.counters.clone()]);
         lists.filter(|list| !list.is_empty())
     }
 
-    fn of(&self, effect: u8) -> Option<&Done> {
+    fn of(&self, effect: u8) -> Option<&JobSlots> {
         self.effects.get(usize::from(effect))?.as_ref()
     }
 }
 
-impl Done {
-    fn new(layout: &mut Layout, program: &Program, effect: &str, jobs: &Jobs) -> Done {
+impl JobSlots {
+    fn new(layout: &mut Layout, program: &Program, effect: &str, jobs: &Jobs) -> JobSlots {
         let mut bit = |of: String, owner| layout.plain(format!("{effect} done{of}"), 1, owner);
         let none = jobs.none.then(|| bit(String::new(), Owner::World));
         let yes_no = jobs.yes_no.then(|| {
@@ -121,7 +121,7 @@ impl Done {
         let ids = if jobs.ids {
             list(
                 "id",
-                MOST_NAMES,
+                MAX_LIVE_JOBS,
                 pools * IDS_PER_POOL - 1,
                 SlotType::WeakId(0),
             )
@@ -133,7 +133,7 @@ impl Done {
             match known.ranks {
                 true => list(
                     "counter",
-                    MOST_NAMES,
+                    MAX_LIVE_JOBS,
                     u16::MAX,
                     SlotType::WeakRank(class, 1),
                 ),
@@ -151,7 +151,7 @@ impl Done {
                 SlotType::Rank(class, 1),
             )
         });
-        Done {
+        JobSlots {
             highest,
             none,
             yes_no,
@@ -165,11 +165,11 @@ impl Done {
     }
 
     /// The bit of a job, if it has one.
-    fn bit(&self, job: ObservedValue) -> Option<At> {
-        let nth = |bits: &Range<At>, at: u8| bits.clone().nth(usize::from(at));
+    fn bit(&self, job: ObservedValue) -> Option<SlotIndex> {
+        let nth = |bits: &Range<SlotIndex>, at: u8| bits.clone().nth(usize::from(at));
         match job {
             ObservedValue::None | ObservedValue::Counter(0) => self.none,
-            ObservedValue::YesNo(is_so) => self.yes_no.map(|no| no + u16::from(is_so)),
+            ObservedValue::YesNo(is_true) => self.yes_no.map(|no| no + u16::from(is_true)),
             ObservedValue::Number(number) => {
                 let (low, bits) = self.numbers.as_ref()?;
                 bits.clone()
@@ -183,7 +183,7 @@ impl Done {
     }
 
     /// The list and entry of an id or counter. Counter 0 is treated as `none`.
-    fn name(&self, job: ObservedValue) -> Option<(&Range<At>, u16)> {
+    fn name(&self, job: ObservedValue) -> Option<(&Range<SlotIndex>, u16)> {
         match job {
             ObservedValue::Id(id) => Some((&self.ids, id)),
             ObservedValue::Counter(counter) => Some((&self.counters, counter)),
@@ -192,7 +192,7 @@ impl Done {
         .filter(|(list, name)| !list.is_empty() && *name > 0)
     }
 
-    fn all(&self) -> impl Iterator<Item = At> {
+    fn all(&self) -> impl Iterator<Item = SlotIndex> {
         let yes_no = self.yes_no.into_iter().flat_map(|no| [no, no + 1]);
         let numbers = self.numbers.iter().flat_map(|(_, bits)| bits.clone());
         let others = [
@@ -212,7 +212,7 @@ impl Done {
 }
 
 /// The range of some consecutive slots.
-fn range(slots: impl Iterator<Item = At>) -> Range<At> {
+fn range(slots: impl Iterator<Item = SlotIndex>) -> Range<SlotIndex> {
     slots.fold(0..0, |range, at| {
         if range.is_empty() {
             at..at + 1
@@ -223,7 +223,7 @@ fn range(slots: impl Iterator<Item = At>) -> Range<At> {
 }
 
 /// Adds a name to a sorted list.
-fn add(memory: &mut [u16], list: &Range<At>, name: u16) -> Ruling {
+fn add(memory: &mut [u16], list: &Range<SlotIndex>, name: u16) -> Ruling {
     let list = &mut memory[usize::from(list.start)..usize::from(list.end)];
     if list.contains(&name) {
         return Ruling::Violated;
@@ -237,8 +237,8 @@ fn add(memory: &mut [u16], list: &Range<At>, name: u16) -> Ruling {
 }
 
 impl Monitor for DuplicateEffect {
-    fn judge(&self, _: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        let Observation::Effect { effect, job, .. } = *moment.seen else {
+    fn judge(&self, _: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        let Observation::Effect { effect, job, .. } = *input.seen else {
             return Ruling::Holds;
         };
         let Some(done) = self.of(effect) else {
@@ -258,15 +258,15 @@ impl Monitor for DuplicateEffect {
         is_done.into()
     }
 
-    fn touches(&self, _: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Observation::Effect { effect, .. } = *moment.seen
+    fn touches(&self, _: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Observation::Effect { effect, .. } = *input.seen
             && let Some(done) = self.of(effect)
         {
-            done.all().for_each(|at| touched.change(at));
+            done.all().for_each(|at| footprint.change(at));
         }
     }
 
-    fn lists(&self) -> Vec<Range<At>> {
+    fn lists(&self) -> Vec<Range<SlotIndex>> {
         DuplicateEffect::lists(self).collect()
     }
 }

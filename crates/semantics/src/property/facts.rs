@@ -21,12 +21,12 @@ pub(crate) enum Fact {
     /// A holder of the first lock has an attempt open for the second.
     HolderAsks(LockId, LockId),
     /// The client is running and acts as holder without any live lease.
-    BelievesInVain(ClientId, LockId),
+    BelievesWithoutLease(ClientId, LockId),
 }
 
 /// One state, as facts see it.
 pub(super) struct View<'a> {
-    pub(super) books: &'a GhostState,
+    pub(super) ghost: &'a GhostState,
     pub(super) memory: &'a [u16],
     pub(super) is_running: &'a dyn Fn(ClientId) -> bool,
     pub(super) activity: &'a dyn Fn(ThreadId) -> Activity,
@@ -36,84 +36,84 @@ impl View<'_> {
     /// Whether a fact is true.
     pub(super) fn has(&self, fact: &Fact) -> bool {
         let View {
-            books,
+            ghost,
             memory,
             is_running,
             activity,
         } = *self;
         match fact {
             Fact::Asked(lock, retries) => {
-                books.attempts.all().any(|(client, it)| {
-                    it == *lock && books.attempts.wants(memory, client, it) && is_running(client)
+                ghost.attempts.all().any(|(client, it)| {
+                    it == *lock && ghost.attempts.wants(memory, client, it) && is_running(client)
                 }) || retries
                     .iter()
                     .any(|(thread, call)| activity(*thread) == Activity::Retrying(*call))
             }
             Fact::Unheld(lock) => !self.is_held(*lock),
             Fact::HolderHung(lock, threads) => threads.iter().any(|thread| {
-                self.stands_for_holder(books.client(*thread), *lock)
+                self.stands_for_holder(ghost.client(*thread), *lock)
                     && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
             }),
-            Fact::HolderAsks(lock, other) => candidates(books, *lock).any(|client| {
-                books.attempts.wants(memory, client, *other)
+            Fact::HolderAsks(lock, other) => candidates(ghost, *lock).any(|client| {
+                ghost.attempts.wants(memory, client, *other)
                     && self.stands_for_holder(client, *lock)
             }),
-            Fact::BelievesInVain(client, lock) => {
-                books.beliefs.believes(memory, *client, *lock)
+            Fact::BelievesWithoutLease(client, lock) => {
+                ghost.beliefs.believes(memory, *client, *lock)
                     && is_running(*client)
-                    && books.ledger.running(memory, *lock, *client) == 0
+                    && ghost.ledger.running(memory, *lock, *client) == 0
             }
         }
     }
 
     /// Whether a client has a live quorum, is running and has not ended.
     fn has_lock(&self, client: ClientId, lock: LockId) -> bool {
-        self.books.ledger.holds_quorum(self.memory, lock, client)
+        self.ghost.ledger.holds_quorum(self.memory, lock, client)
             && (self.is_running)(client)
             && self
-                .books
+                .ghost
                 .threads(client)
                 .any(|thread| (self.activity)(thread) != Activity::Stopped)
     }
 
     fn is_held(&self, lock: LockId) -> bool {
-        candidates(self.books, lock).any(|client| {
-            self.books.beliefs.believes(self.memory, client, lock) && self.has_lock(client, lock)
+        candidates(self.ghost, lock).any(|client| {
+            self.ghost.beliefs.believes(self.memory, client, lock) && self.has_lock(client, lock)
         })
     }
 
     /// Whether a client is a holder, or would be the only one if it believed so. A belief can come and go in a loop.
     fn stands_for_holder(&self, client: ClientId, lock: LockId) -> bool {
         self.has_lock(client, lock)
-            && (self.books.beliefs.believes(self.memory, client, lock) || !self.is_held(lock))
+            && (self.ghost.beliefs.believes(self.memory, client, lock) || !self.is_held(lock))
     }
 }
 
 impl Fact {
     /// Adds the slots that the fact reads.
-    pub(crate) fn touches(&self, books: &GhostState, touched: &mut Footprint) {
+    pub(crate) fn touches(&self, ghost: &GhostState, footprint: &mut Footprint) {
         if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted) = self {
-            books
+            ghost
                 .attempts
                 .all()
-                .for_each(|(client, _)| books.attempts.looks_at(client, *wanted, touched));
+                .for_each(|(client, _)| ghost.attempts.add_reads(client, *wanted, footprint));
         }
         if let Fact::Unheld(lock)
         | Fact::HolderHung(lock, _)
         | Fact::HolderAsks(lock, _)
-        | Fact::BelievesInVain(_, lock) = self
+        | Fact::BelievesWithoutLease(_, lock) = self
         {
-            for client in candidates(books, *lock) {
-                books.beliefs.looks_at(client, *lock, touched);
-                books.ledger.looks_at_all_of(*lock, client, touched);
+            for client in candidates(ghost, *lock) {
+                ghost.beliefs.add_reads(client, *lock, footprint);
+                ghost.ledger.add_quorum_reads(*lock, client, footprint);
             }
         }
     }
 }
 
 /// The clients that can act as holders of a lock.
-pub(super) fn candidates(books: &GhostState, lock: LockId) -> impl Iterator<Item = ClientId> {
-    books
+pub(super) fn candidates(ghost: &GhostState, lock: LockId) -> impl Iterator<Item = ClientId> {
+    ghost
         .beliefs
         .all()
         .filter(move |holder| holder.1 == lock)

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::{LockId, ThreadId};
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -13,29 +13,29 @@ use crate::interpreter::observation::Observation;
 pub(super) struct FalseRejection;
 
 /// The lock that guards the value whose write was refused, and by which thread or message.
-fn refused(books: &GhostState, moment: &Moment<'_>) -> Option<(LockId, ThreadId)> {
-    match *moment.seen {
-        Observation::WriteRefused(thread, data) => Some((books.guard(data)?, thread)),
+fn refused(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> {
+    match *input.seen {
+        Observation::WriteRefused(thread, data) => Some((ghost.guard(data)?, thread)),
         _ => None,
     }
 }
 
 impl Monitor for FalseRejection {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        let ledger = &books.ledger;
-        let is_false = refused(books, moment).is_some_and(|(lock, thread)| {
-            ledger.is_newest(memory, lock, books.bearer(thread))
-                && ledger.holds_quorum(memory, lock, books.client(thread))
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        let ledger = &ghost.ledger;
+        let is_false = refused(ghost, input).is_some_and(|(lock, thread)| {
+            ledger.is_newest(memory, lock, ghost.bearer(thread))
+                && ledger.holds_quorum(memory, lock, ghost.client(thread))
         });
         is_false.into()
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((lock, thread)) = refused(books, moment) {
-            books.ledger.looks_at_order(lock, touched);
-            books
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((lock, thread)) = refused(ghost, input) {
+            ghost.ledger.add_order_reads(lock, footprint);
+            ghost
                 .ledger
-                .looks_at_all_of(lock, books.client(thread), touched);
+                .add_quorum_reads(lock, ghost.client(thread), footprint);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! `foreign-release`: a live lease is cleared by another client's call, or by a late call of its
 //! own.
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -12,37 +12,37 @@ use crate::interpreter::observation::{ClearedBy, Observation};
 pub(super) struct ForeignRelease;
 
 impl Monitor for ForeignRelease {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
         let Observation::Cleared {
             lock,
             server,
             client,
             by: ClearedBy::Client(by),
             thread,
-        } = *moment.seen
+        } = *input.seen
         else {
             return Ruling::Holds;
         };
-        let is_foreign = by != client || books.ledger.is_late(memory, lock, thread);
-        (is_foreign && books.ledger.runs(memory, lock, server, client)).into()
+        let is_foreign = by != client || ghost.ledger.is_late(memory, lock, thread);
+        (is_foreign && ghost.ledger.runs(memory, lock, server, client)).into()
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         let Observation::Cleared {
             lock,
             server,
             client,
             by: ClearedBy::Client(by),
             thread,
-        } = *moment.seen
+        } = *input.seen
         else {
             return;
         };
         if by == client {
-            books.ledger.looks_at_call(lock, thread, touched);
+            ghost.ledger.add_call_reads(lock, thread, footprint);
         }
-        if by != client || books.ledger.can_be_late(lock, thread) {
-            books.ledger.looks_at(lock, server, client, touched);
+        if by != client || ghost.ledger.can_be_late(lock, thread) {
+            ghost.ledger.add_reads(lock, server, client, footprint);
         }
     }
 }

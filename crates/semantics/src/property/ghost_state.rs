@@ -6,7 +6,7 @@ use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
 use super::PropertySet;
 use super::attempts::Attempts;
 use super::beliefs::Beliefs;
-use super::context::Moment;
+use super::context::Input;
 use super::count::count;
 use super::layout::{Footprint, Layout};
 use super::ledger::{Bearer, Ledger};
@@ -69,18 +69,18 @@ impl GhostState {
         self.guards[usize::from(data)]
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
-        self.ledger.record(memory, moment);
-        self.beliefs.record(memory, moment);
-        self.attempts.record(memory, moment);
-        self.snapshots.record(memory, moment);
+    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
+        self.ledger.record(memory, input);
+        self.beliefs.record(memory, input);
+        self.attempts.record(memory, input);
+        self.snapshots.record(memory, input);
     }
 
     /// Adds the footprint of detecting a grant and of [`GhostState::record`].
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
-        self.ledger.touches(moment, touched);
-        self.beliefs.touches(moment, touched);
-        self.attempts.touches(moment, touched);
-        self.snapshots.touches(moment, touched);
+    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        self.ledger.touches(input, footprint);
+        self.beliefs.touches(input, footprint);
+        self.attempts.touches(input, footprint);
+        self.snapshots.touches(input, footprint);
     }
 }

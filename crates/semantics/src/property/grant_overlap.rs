@@ -1,6 +1,6 @@
 //! `grant-overlap`: two leases of one server overlap as half-open intervals.
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -13,8 +13,8 @@ use crate::interpreter::observation::Observation;
 pub(super) struct GrantOverlap;
 
 impl Monitor for GrantOverlap {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        match *moment.seen {
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        match *input.seen {
             Observation::Granted {
                 lock,
                 server,
@@ -24,25 +24,25 @@ impl Monitor for GrantOverlap {
             } => {
                 let is_empty = lease == Some(0);
                 (!is_empty
-                    && books
+                    && ghost
                         .ledger
-                        .is_promised_to_another(memory, lock, server, client))
+                        .is_leased_to_another(memory, lock, server, client))
                 .into()
             }
             _ => Ruling::Holds,
         }
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Observation::Granted {
             lock,
             server,
             client,
             ..
-        } = *moment.seen
+        } = *input.seen
         {
-            for other in books.ledger.others(client) {
-                books.ledger.looks_at(lock, server, other, touched);
+            for other in ghost.ledger.others(client) {
+                ghost.ledger.add_reads(lock, server, other, footprint);
             }
         }
     }

@@ -7,6 +7,7 @@ use super::uses::Uses;
 
 /// The kinds of jobs of one effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Jobs {
     /// Whether the job can be `none`.
     pub none: bool,
@@ -29,7 +30,7 @@ pub struct Jobs {
 }
 
 /// The most different numbers that are remembered.
-const MOST_NUMBERS: i32 = 1024;
+const MAX_NUMBERS: i32 = 1024;
 
 impl Jobs {
     /// The jobs of an effect; `None` if nothing has this effect.
@@ -140,7 +141,7 @@ impl Jobs {
         let (low, high) = self
             .numbers
             .map_or((low, high), |(l, h)| (l.min(low), h.max(high)));
-        if high.saturating_sub(low) < MOST_NUMBERS {
+        if high.saturating_sub(low) < MAX_NUMBERS {
             self.numbers = Some((low, high));
         } else {
             self.others = true;

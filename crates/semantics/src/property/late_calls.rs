@@ -9,7 +9,7 @@ use fencepost_language::program::{
     ClientId, Instruction, Link, LockId, Program, ServerId, ThreadId,
 };
 
-use super::layout::{At, Footprint, Layout, get, letter_name, of_lock, owner_of_letter, set};
+use super::layout::{Footprint, Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
 use super::uses::Uses;
 
 /// No message, or not a release.
@@ -32,7 +32,7 @@ pub(super) struct LateCalls {
 /// A message that can release the lock.
 #[derive(Clone, Debug)]
 struct Call {
-    letter: ThreadId,
+    message: ThreadId,
     client: ClientId,
     /// The server that it can clear; `None` (any) if another service forwards it.
     server: Option<ServerId>,
@@ -40,7 +40,7 @@ struct Call {
     link: Range<ThreadId>,
     /// The operations that can clear the field.
     clearing: Vec<u8>,
-    at: At,
+    at: SlotIndex,
 }
 
 impl LateCalls {
@@ -58,19 +58,19 @@ impl LateCalls {
                 false => None,
             };
             let client = program.client_of(link.from.thread);
-            for letter in link.letters() {
-                let name = letter_name(program, link, letter);
+            for message in link.letters() {
+                let name = message_name(program, link, message);
                 let name = format!(
                     "{name}: which promise it gives back{}",
                     of_lock(program, lock)
                 );
                 calls.push(Call {
-                    letter,
+                    message,
                     client,
                     server,
                     link: link.letters(),
                     clearing: uses.clearing_by(link.service, lock),
-                    at: layout.plain(name, EARLIER, owner_of_letter(program, link)),
+                    at: layout.plain(name, EARLIER, message_owner(program, link)),
                 });
             }
         }
@@ -86,19 +86,19 @@ impl LateCalls {
     }
 
     /// The slot of a message that can be late.
-    pub(super) fn at(&self, thread: Option<ThreadId>) -> Option<At> {
+    pub(super) fn at(&self, thread: Option<ThreadId>) -> Option<SlotIndex> {
         let thread = thread?;
-        let call = self.calls.iter().find(|call| call.letter == thread);
+        let call = self.calls.iter().find(|call| call.message == thread);
         call.map(|call| call.at)
     }
 
     /// The server and client whose lease a message for this operation can release.
     pub(super) fn means(
         &self,
-        letter: ThreadId,
+        message: ThreadId,
         operation: u8,
     ) -> Option<(Option<ServerId>, ClientId)> {
-        let call = self.calls.iter().find(|call| call.letter == letter)?;
+        let call = self.calls.iter().find(|call| call.message == message)?;
         let can_clear = call.clearing.contains(&operation);
         can_clear.then_some((call.server, call.client))
     }
@@ -107,14 +107,14 @@ impl LateCalls {
     pub(super) fn sent(
         &self,
         memory: &mut [u16],
-        letter: ThreadId,
+        message: ThreadId,
         by: ThreadId,
-        is_promised: bool,
+        has_lease: bool,
     ) {
         let meant = self.at(Some(by)).map(|at| get(memory, at));
-        let now = if is_promised { THIS } else { NEXT };
+        let now = if has_lease { THIS } else { NEXT };
         let means = meant.filter(|meant| *meant != NONE).unwrap_or(now);
-        self.put(memory, letter, means);
+        self.put(memory, message, means);
     }
 
     /// Records a new lease requested by `by`. Releases become late if they precede it on the same
@@ -130,7 +130,7 @@ impl LateCalls {
             let meant = get(memory, call.at);
             let means = match by.filter(|by| call.link.contains(by)) {
                 _ if meant == NONE => NONE,
-                Some(by) if call.letter < by => EARLIER,
+                Some(by) if call.message < by => EARLIER,
                 Some(_) => THIS,
                 None if meant == NEXT => NEXT,
                 None => EARLIER,
@@ -144,10 +144,10 @@ impl LateCalls {
         &self,
         server: ServerId,
         client: ClientId,
-        touched: &mut Footprint,
+        footprint: &mut Footprint,
     ) -> bool {
         let calls = self.of(server, client);
-        calls.map(|call| touched.change(call.at)).count() > 0
+        calls.map(|call| footprint.change(call.at)).count() > 0
     }
 
     /// The messages that can end this lease.
@@ -159,22 +159,22 @@ impl LateCalls {
         })
     }
 
-    pub(super) fn gone(&self, memory: &mut [u16], letter: ThreadId) {
-        self.put(memory, letter, NONE);
+    pub(super) fn gone(&self, memory: &mut [u16], message: ThreadId) {
+        self.put(memory, message, NONE);
     }
 
     pub(super) fn renumbered(&self, memory: &mut [u16], from: ThreadId, to: ThreadId) {
-        self.doubled(memory, from, to);
+        self.duplicated(memory, from, to);
         self.put(memory, from, NONE);
     }
 
-    pub(super) fn doubled(&self, memory: &mut [u16], letter: ThreadId, copy: ThreadId) {
-        let means = self.at(Some(letter)).map_or(NONE, |at| get(memory, at));
+    pub(super) fn duplicated(&self, memory: &mut [u16], message: ThreadId, copy: ThreadId) {
+        let means = self.at(Some(message)).map_or(NONE, |at| get(memory, at));
         self.put(memory, copy, means);
     }
 
-    fn put(&self, memory: &mut [u16], letter: ThreadId, means: u16) {
-        let at = self.at(Some(letter));
+    fn put(&self, memory: &mut [u16], message: ThreadId, means: u16) {
+        let at = self.at(Some(message));
         at.into_iter().for_each(|at| set(memory, at, means));
     }
 }
@@ -219,6 +219,6 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
 }
 
 /// Whether any release of a lock can be late.
-pub(super) fn are_there(program: &Program, uses: &Uses<'_>, lock: LockId) -> bool {
+pub(super) fn any_can_be_late(program: &Program, uses: &Uses<'_>, lock: LockId) -> bool {
     !can_be_late(program, uses, lock).is_empty()
 }

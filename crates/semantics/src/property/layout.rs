@@ -4,7 +4,7 @@ use fencepost_language::program::{Link, LockId, Machine, Program, ServerId, Thre
 
 use crate::next_state::{Owner, Slot, SlotSet, SlotType};
 
-pub(crate) type At = u16;
+pub(crate) type SlotIndex = u16;
 
 #[derive(Debug, Default)]
 pub(crate) struct Layout {
@@ -12,7 +12,13 @@ pub(crate) struct Layout {
 }
 
 impl Layout {
-    pub(crate) fn add(&mut self, name: String, most: u16, owner: Owner, meaning: SlotType) -> At {
+    pub(crate) fn add(
+        &mut self,
+        name: String,
+        most: u16,
+        owner: Owner,
+        meaning: SlotType,
+    ) -> SlotIndex {
         let at = u16::try_from(self.slots.len()).expect("a state has fewer slots than 65,536");
         self.slots.push(Slot {
             name,
@@ -23,7 +29,7 @@ impl Layout {
         at
     }
 
-    pub(crate) fn plain(&mut self, name: String, most: u16, owner: Owner) -> At {
+    pub(crate) fn plain(&mut self, name: String, most: u16, owner: Owner) -> SlotIndex {
         self.add(name, most, owner, SlotType::Plain)
     }
 
@@ -32,11 +38,11 @@ impl Layout {
     }
 }
 
-pub(crate) fn get(memory: &[u16], at: At) -> u16 {
+pub(crate) fn get(memory: &[u16], at: SlotIndex) -> u16 {
     memory[usize::from(at)]
 }
 
-pub(crate) fn set(memory: &mut [u16], at: At, value: u16) {
+pub(crate) fn set(memory: &mut [u16], at: SlotIndex, value: u16) {
     memory[usize::from(at)] = value;
 }
 
@@ -50,17 +56,17 @@ pub struct Footprint {
 }
 
 impl Footprint {
-    pub(crate) fn read(&mut self, at: At) {
+    pub(crate) fn read(&mut self, at: SlotIndex) {
         self.reads.push(at);
     }
 
     /// Adds an unconditional write.
-    pub(crate) fn write(&mut self, at: At) {
+    pub(crate) fn write(&mut self, at: SlotIndex) {
         self.writes.push(at);
     }
 
     /// Adds a conditional write, or a read-modify-write.
-    pub(crate) fn change(&mut self, at: At) {
+    pub(crate) fn change(&mut self, at: SlotIndex) {
         self.read(at);
         self.write(at);
     }
@@ -76,13 +82,13 @@ impl Footprint {
 }
 
 /// The display name of a message: `A to lock[2] (1)`.
-pub(crate) fn letter_name(program: &Program, link: &Link, letter: ThreadId) -> String {
+pub(crate) fn message_name(program: &Program, link: &Link, message: ThreadId) -> String {
     let server = program.machine_name(Machine::Server(link.service, link.server));
     let from = program.sender_name(link.from);
-    format!("{from} to {server} ({})", letter - link.first + 1)
+    format!("{from} to {server} ({})", message - link.first + 1)
 }
 
-pub(crate) fn owner_of_letter(program: &Program, link: &Link) -> Owner {
+pub(crate) fn message_owner(program: &Program, link: &Link) -> Owner {
     Owner::ServerOfClient(
         link.service,
         link.server,

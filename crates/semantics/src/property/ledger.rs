@@ -6,11 +6,11 @@
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
 
-use super::context::Moment;
+use super::context::Input;
 use super::count::count;
 use super::late_calls::LateCalls;
 use super::layout::{
-    At, Footprint, Layout, get, letter_name, of_lock, owner_of_letter, server_name, set,
+    Footprint, Layout, SlotIndex, get, message_name, message_owner, of_lock, server_name, set,
 };
 use super::uses::Uses;
 use super::{Property, PropertySet};
@@ -21,20 +21,20 @@ use crate::next_state::{Owner, TickPart};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ledger {
     /// One per lock; empty if no checked property reads the ledger.
-    locks: Vec<LockBook>,
+    locks: Vec<LockLedger>,
     clients: u8,
     /// The client of each thread.
     clients_of: Vec<ClientId>,
 }
 
 #[derive(Clone, Debug)]
-struct LockBook {
+struct LockLedger {
     quorum: u8,
     servers: u8,
     /// Whether leases are replicated, so that ending one ends it at all servers.
     joins: bool,
     /// Indexed by server, then client; `None` for clients that are never granted the lock.
-    promises: Vec<Option<Promise>>,
+    leases: Vec<Option<Lease>>,
     order: Option<Order>,
     /// The in-flight releases.
     late: LateCalls,
@@ -42,11 +42,11 @@ struct LockBook {
 
 /// The slots of one lease.
 #[derive(Clone, Debug)]
-struct Promise {
+struct Lease {
     name: String,
-    runs: At,
+    runs: SlotIndex,
     /// The remaining ticks; 0 if unlimited or not live. No slot if leases never expire.
-    left: Option<At>,
+    left: Option<SlotIndex>,
     /// Whether every lease expires, so that `runs` can be derived from `left`.
     has_an_end: bool,
 }
@@ -57,7 +57,7 @@ pub(crate) enum Bearer {
     /// A client, under its latest.
     Client(ClientId),
     /// A message, under that of its client when it was sent.
-    Letter(ThreadId),
+    Message(ThreadId),
 }
 
 /// The order in which clients were granted a lock.
@@ -65,9 +65,9 @@ pub(crate) enum Bearer {
 struct Order {
     /// The grant rank of each client that can be granted the lock and each message that can write
     /// guarded data: 1 for the oldest, 0 for none.
-    ranks: Vec<(Bearer, At)>,
+    ranks: Vec<(Bearer, SlotIndex)>,
     /// Whether the highest rank is the latest grant. False once that grant has no bearer left.
-    newest: At,
+    newest: SlotIndex,
 }
 
 impl Ledger {
@@ -94,7 +94,7 @@ impl Ledger {
         .any(|property| asked.contains(property));
         let locks = (0..program.locks.len())
             .filter_map(|lock| LockId::try_from(lock).ok())
-            .map(|lock| LockBook::new(layout, program, uses, lock, has_order))
+            .map(|lock| LockLedger::new(layout, program, uses, lock, has_order))
             .collect();
         Ledger {
             locks,
@@ -112,7 +112,7 @@ impl Ledger {
         is_new: bool,
     ) -> Option<(LockId, ClientId)> {
         let (lock, server, client) = self.may_begin(seen)?;
-        let book = self.book(lock)?;
+        let entry = self.entry(lock)?;
         let is_joined_to_nothing =
             matches!(seen, Observation::Joined { .. }) && self.running(memory, lock, client) == 0;
         let is_empty = matches!(seen, Observation::Granted { lease: Some(0), .. });
@@ -122,7 +122,7 @@ impl Ledger {
         if is_joined_to_nothing || is_empty || self.runs(memory, lock, server, client) {
             return None;
         }
-        (self.running(memory, lock, client) + 1 == book.quorum).then_some((lock, client))
+        (self.running(memory, lock, client) + 1 == entry.quorum).then_some((lock, client))
     }
 
     /// The lock, the server and the client of an observation at which a grant can begin.
@@ -138,7 +138,7 @@ impl Ledger {
                 lock,
                 server,
                 client,
-            } => self.book(lock).map(|_| (lock, server, client)),
+            } => self.entry(lock).map(|_| (lock, server, client)),
             _ => None,
         }
     }
@@ -155,19 +155,19 @@ impl Ledger {
         server: ServerId,
         client: ClientId,
     ) -> bool {
-        self.promise(lock, server, client)
-            .is_some_and(|promise| get(memory, promise.runs) == 1)
+        self.lease(lock, server, client)
+            .is_some_and(|lease| get(memory, lease.runs) == 1)
     }
 
     pub(crate) fn running(&self, memory: &[u16], lock: LockId, client: ClientId) -> u8 {
         count(
-            self.promises_to(lock, client)
-                .filter(|promise| get(memory, promise.runs) == 1)
+            self.leases_of(lock, client)
+                .filter(|lease| get(memory, lease.runs) == 1)
                 .count(),
         )
     }
 
-    pub(crate) fn is_promised_to_another(
+    pub(crate) fn is_leased_to_another(
         &self,
         memory: &[u16],
         lock: LockId,
@@ -179,8 +179,8 @@ impl Ledger {
     }
 
     pub(crate) fn holds_quorum(&self, memory: &[u16], lock: LockId, client: ClientId) -> bool {
-        self.book(lock)
-            .is_some_and(|book| self.running(memory, lock, client) >= book.quorum)
+        self.entry(lock)
+            .is_some_and(|entry| self.running(memory, lock, client) >= entry.quorum)
     }
 
     /// The rank of a grant, from 1 for the oldest; 0 if it is under none.
@@ -196,51 +196,56 @@ impl Ledger {
 
     pub(crate) fn bearer(&self, thread: ThreadId) -> Bearer {
         let client = self.clients_of.get(usize::from(thread));
-        client.map_or(Bearer::Letter(thread), |client| Bearer::Client(*client))
+        client.map_or(Bearer::Message(thread), |client| Bearer::Client(*client))
     }
 
     /// Whether a call targets a superseded lease.
     pub(crate) fn is_late(&self, memory: &[u16], lock: LockId, thread: Option<ThreadId>) -> bool {
-        let book = self.book(lock);
-        book.is_some_and(|book| book.late.is_late(memory, thread))
+        let entry = self.entry(lock);
+        entry.is_some_and(|entry| entry.late.is_late(memory, thread))
     }
 
     pub(crate) fn can_be_late(&self, lock: LockId, thread: Option<ThreadId>) -> bool {
-        let at = self.book(lock).and_then(|book| book.late.at(thread));
+        let at = self.entry(lock).and_then(|entry| entry.late.at(thread));
         at.is_some()
     }
 
-    pub(crate) fn looks_at_call(
+    pub(crate) fn add_call_reads(
         &self,
         lock: LockId,
         thread: Option<ThreadId>,
-        touched: &mut Footprint,
+        footprint: &mut Footprint,
     ) {
-        let at = self.book(lock).and_then(|book| book.late.at(thread));
-        at.into_iter().for_each(|at| touched.read(at));
+        let at = self.entry(lock).and_then(|entry| entry.late.at(thread));
+        at.into_iter().for_each(|at| footprint.read(at));
     }
 
-    pub(crate) fn looks_at(
+    pub(crate) fn add_reads(
         &self,
         lock: LockId,
         server: ServerId,
         client: ClientId,
-        touched: &mut Footprint,
+        footprint: &mut Footprint,
     ) {
-        self.promise(lock, server, client)
+        self.lease(lock, server, client)
             .into_iter()
-            .for_each(|promise| touched.read(promise.runs));
+            .for_each(|lease| footprint.read(lease.runs));
     }
 
-    pub(crate) fn looks_at_all_of(&self, lock: LockId, client: ClientId, touched: &mut Footprint) {
-        self.promises_to(lock, client)
-            .for_each(|promise| touched.read(promise.runs));
+    pub(crate) fn add_quorum_reads(
+        &self,
+        lock: LockId,
+        client: ClientId,
+        footprint: &mut Footprint,
+    ) {
+        self.leases_of(lock, client)
+            .for_each(|lease| footprint.read(lease.runs));
     }
 
-    pub(crate) fn looks_at_order(&self, lock: LockId, touched: &mut Footprint) {
+    pub(crate) fn add_order_reads(&self, lock: LockId, footprint: &mut Footprint) {
         if let Some(order) = self.order(lock) {
-            order.all().for_each(|rank| touched.read(rank));
-            touched.read(order.newest);
+            order.all().for_each(|rank| footprint.read(rank));
+            footprint.read(order.newest);
         }
     }
 
@@ -248,22 +253,22 @@ impl Ledger {
         (0..self.clients).filter(move |other| *other != client)
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
-        match *moment.seen {
+    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
+        match *input.seen {
             Observation::Granted {
                 lock,
                 server,
                 client,
-                lease,
+                lease: length,
                 thread,
             } => {
-                if let Some(promise) = self.promise(lock, server, client) {
-                    if lease != Some(0) && !self.is_promised(memory, lock, Some(server), client) {
+                if let Some(lease) = self.lease(lock, server, client) {
+                    if length != Some(0) && !self.has_lease(memory, lock, Some(server), client) {
                         self.locks[usize::from(lock)]
                             .late
                             .begins(memory, server, client, thread);
                     }
-                    promise.begin(memory, lease);
+                    lease.begin(memory, length);
                 }
             }
             Observation::Joined {
@@ -284,69 +289,69 @@ impl Ledger {
             } => {
                 for order in self.orders() {
                     let rank = order.rank(memory, self.bearer(thread));
-                    order.put(memory, Bearer::Letter(letter), rank);
+                    order.put(memory, Bearer::Message(letter), rank);
                 }
-                for (lock, server, client) in self.given_back_by(letter, operation) {
-                    let is_promised = self.is_promised(memory, lock, server, client);
+                for (lock, server, client) in self.released_by(letter, operation) {
+                    let has_lease = self.has_lease(memory, lock, server, client);
                     let late = &self.locks[usize::from(lock)].late;
-                    late.sent(memory, letter, thread, is_promised);
+                    late.sent(memory, letter, thread, has_lease);
                 }
             }
             Observation::Gone(letter) => {
                 for order in self.orders() {
-                    order.remove(memory, Bearer::Letter(letter));
+                    order.remove(memory, Bearer::Message(letter));
                 }
                 self.locks
                     .iter()
-                    .for_each(|book| book.late.gone(memory, letter));
+                    .for_each(|entry| entry.late.gone(memory, letter));
             }
             Observation::Doubled { letter, copy } => {
                 self.locks
                     .iter()
-                    .for_each(|book| book.late.doubled(memory, letter, copy));
+                    .for_each(|entry| entry.late.duplicated(memory, letter, copy));
                 for order in self.orders() {
-                    let rank = order.rank(memory, Bearer::Letter(letter));
-                    order.put(memory, Bearer::Letter(copy), rank);
+                    let rank = order.rank(memory, Bearer::Message(letter));
+                    order.put(memory, Bearer::Message(copy), rank);
                 }
             }
             Observation::Renumbered { from, to } => {
                 self.locks
                     .iter()
-                    .for_each(|book| book.late.renumbered(memory, from, to));
+                    .for_each(|entry| entry.late.renumbered(memory, from, to));
                 for order in self.orders() {
-                    let rank = order.rank(memory, Bearer::Letter(from));
-                    order.put(memory, Bearer::Letter(to), rank);
-                    order.put(memory, Bearer::Letter(from), 0);
+                    let rank = order.rank(memory, Bearer::Message(from));
+                    order.put(memory, Bearer::Message(to), rank);
+                    order.put(memory, Bearer::Message(from), 0);
                 }
             }
-            Observation::Ticked => self.all_promises().for_each(|promise| promise.tick(memory)),
+            Observation::Ticked => self.all_leases().for_each(|lease| lease.tick(memory)),
             _ => {
-                if let Some((lock, server, client, thread)) = ended(moment.seen)
+                if let Some((lock, server, client, thread)) = ended(input.seen)
                     && !self.is_late(memory, lock, thread)
                 {
                     self.ended_by(lock, Some(server), client)
-                        .for_each(|promise| promise.end(memory));
+                        .for_each(|lease| lease.end(memory));
                 }
             }
         }
-        if let Some((lock, client)) = moment.grant
+        if let Some((lock, client)) = input.grant
             && let Some(order) = self.order(lock)
         {
             order.append(memory, client);
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
-        match *moment.seen {
+    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        match *input.seen {
             Observation::Granted {
                 lock,
                 server,
                 client,
                 ..
             } => {
-                if let Some(promise) = self.promise(lock, server, client) {
-                    promise.changes(touched);
-                    self.touches_calls(lock, server, client, touched);
+                if let Some(lease) = self.lease(lock, server, client) {
+                    lease.add_changes(footprint);
+                    self.touches_calls(lock, server, client, footprint);
                 }
             }
             Observation::Joined {
@@ -354,16 +359,16 @@ impl Ledger {
                 server,
                 client,
             } => {
-                self.promises_to(lock, client)
-                    .for_each(|promise| promise.is_copied(touched));
-                self.promise(lock, server, client)
+                self.leases_of(lock, client)
+                    .for_each(|lease| lease.add_reads(footprint));
+                self.lease(lock, server, client)
                     .into_iter()
-                    .for_each(|promise| promise.changes(touched));
+                    .for_each(|lease| lease.add_changes(footprint));
             }
             Observation::Idle(_, lock) => {
                 self.order(lock)
                     .into_iter()
-                    .for_each(|order| order.changes(touched));
+                    .for_each(|order| order.add_changes(footprint));
             }
             Observation::Sent {
                 letter,
@@ -371,34 +376,34 @@ impl Ledger {
                 operation,
                 ..
             } => {
-                for (lock, server, client) in self.given_back_by(letter, operation) {
+                for (lock, server, client) in self.released_by(letter, operation) {
                     self.ended_by(lock, server, client)
-                        .for_each(|promise| touched.read(promise.runs));
+                        .for_each(|lease| footprint.read(lease.runs));
                     let late = &self.locks[usize::from(lock)].late;
                     let at = late.at(Some(letter));
-                    at.into_iter().for_each(|at| touched.write(at));
+                    at.into_iter().for_each(|at| footprint.write(at));
                     let of_sender = late.at(Some(thread));
-                    of_sender.into_iter().for_each(|at| touched.read(at));
+                    of_sender.into_iter().for_each(|at| footprint.read(at));
                 }
                 for order in self.orders() {
-                    if let Some(at) = order.at(Bearer::Letter(letter)) {
+                    if let Some(at) = order.at(Bearer::Message(letter)) {
                         order
                             .at(self.bearer(thread))
                             .into_iter()
-                            .for_each(|rank| touched.read(rank));
-                        touched.write(at);
+                            .for_each(|rank| footprint.read(rank));
+                        footprint.write(at);
                     }
                 }
             }
             Observation::Gone(letter) => {
                 for order in self.orders() {
-                    if order.at(Bearer::Letter(letter)).is_some() {
-                        order.changes(touched);
+                    if order.at(Bearer::Message(letter)).is_some() {
+                        order.add_changes(footprint);
                     }
                 }
                 let all = self.locks.iter();
-                all.filter_map(|book| book.late.at(Some(letter)))
-                    .for_each(|at| touched.write(at));
+                all.filter_map(|entry| entry.late.at(Some(letter)))
+                    .for_each(|at| footprint.write(at));
             }
             Observation::Doubled {
                 letter: from,
@@ -407,53 +412,53 @@ impl Ledger {
             | Observation::Renumbered { from, to } => {
                 for order in self.orders() {
                     for letter in [from, to] {
-                        let at = order.at(Bearer::Letter(letter));
-                        at.into_iter().for_each(|at| touched.change(at));
+                        let at = order.at(Bearer::Message(letter));
+                        at.into_iter().for_each(|at| footprint.change(at));
                     }
                 }
-                for book in &self.locks {
+                for entry in &self.locks {
                     let all = [from, to].into_iter();
-                    all.filter_map(|letter| book.late.at(Some(letter)))
-                        .for_each(|at| touched.change(at));
+                    all.filter_map(|letter| entry.late.at(Some(letter)))
+                        .for_each(|at| footprint.change(at));
                 }
             }
             Observation::Ticked => self
-                .all_promises()
-                .for_each(|promise| promise.ticks(touched)),
+                .all_leases()
+                .for_each(|lease| lease.add_tick_changes(footprint)),
             _ => {
-                if let Some((lock, server, client, thread)) = ended(moment.seen) {
-                    self.looks_at_call(lock, thread, touched);
+                if let Some((lock, server, client, thread)) = ended(input.seen) {
+                    self.add_call_reads(lock, thread, footprint);
                     let can_be_late = self.can_be_late(lock, thread);
-                    for promise in self.ended_by(lock, Some(server), client) {
+                    for lease in self.ended_by(lock, Some(server), client) {
                         match can_be_late {
-                            true => promise.changes(touched),
-                            false => promise.is_set(touched),
+                            true => lease.add_changes(footprint),
+                            false => lease.add_writes(footprint),
                         }
                     }
                 }
             }
         }
-        if let Some((lock, client)) = moment.grant {
-            self.looks_at_all_of(lock, client, touched);
+        if let Some((lock, client)) = input.grant {
+            self.add_quorum_reads(lock, client, footprint);
             self.order(lock)
                 .into_iter()
-                .for_each(|order| order.changes(touched));
+                .for_each(|order| order.add_changes(footprint));
         }
     }
 
     /// Copies the client's longest live lease, if any, to a server.
     fn join(&self, memory: &mut [u16], lock: LockId, server: ServerId, client: ClientId) {
         let lefts = self
-            .promises_to(lock, client)
-            .filter_map(|promise| promise.lease(memory));
+            .leases_of(lock, client)
+            .filter_map(|lease| lease.length(memory));
         let last = lefts.reduce(later);
-        if let (Some(lease), Some(promise)) = (last, self.promise(lock, server, client)) {
-            promise.begin(memory, lease);
+        if let (Some(length), Some(lease)) = (last, self.lease(lock, server, client)) {
+            lease.begin(memory, length);
         }
     }
 
     /// Whether a client has a lease that this server could end.
-    fn is_promised(
+    fn has_lease(
         &self,
         memory: &[u16],
         lock: LockId,
@@ -461,18 +466,18 @@ impl Ledger {
         client: ClientId,
     ) -> bool {
         self.ended_by(lock, server, client)
-            .any(|promise| get(memory, promise.runs) == 1)
+            .any(|lease| get(memory, lease.runs) == 1)
     }
 
     /// The leases that a message for this operation can release.
-    fn given_back_by(
+    fn released_by(
         &self,
-        letter: ThreadId,
+        message: ThreadId,
         operation: u8,
     ) -> impl Iterator<Item = (LockId, Option<ServerId>, ClientId)> {
         let locks = (0..).zip(&self.locks);
-        locks.filter_map(move |(lock, book)| {
-            let (server, client) = book.late.means(letter, operation)?;
+        locks.filter_map(move |(lock, entry)| {
+            let (server, client) = entry.late.means(message, operation)?;
             Some((lock, server, client))
         })
     }
@@ -482,12 +487,12 @@ impl Ledger {
         lock: LockId,
         server: ServerId,
         client: ClientId,
-        touched: &mut Footprint,
+        footprint: &mut Footprint,
     ) {
         let late = &self.locks[usize::from(lock)].late;
-        if late.touches(server, client, touched) {
+        if late.touches(server, client, footprint) {
             self.ended_by(lock, Some(server), client)
-                .for_each(|promise| touched.read(promise.runs));
+                .for_each(|lease| footprint.read(lease.runs));
         }
     }
 
@@ -497,31 +502,30 @@ impl Ledger {
         lock: LockId,
         server: Option<ServerId>,
         client: ClientId,
-    ) -> impl Iterator<Item = &Promise> {
-        let all = self.book(lock).is_some_and(|book| book.joins);
-        let servers = self.book(lock).map_or(0, |book| book.servers);
+    ) -> impl Iterator<Item = &Lease> {
+        let all = self.entry(lock).is_some_and(|entry| entry.joins);
+        let servers = self.entry(lock).map_or(0, |entry| entry.servers);
         (0..servers)
             .filter(move |other| all || server.is_none_or(|server| *other == server))
-            .filter_map(move |server| self.promise(lock, server, client))
+            .filter_map(move |server| self.lease(lock, server, client))
     }
 
     /// One tick part per lease that can expire.
     pub(crate) fn parts(&self) -> Vec<TickPart> {
-        let part = |promise: &Promise| {
-            let slots = vec![promise.runs, promise.left?];
+        let part = |lease: &Lease| {
+            let slots = vec![lease.runs, lease.left?];
             Some(TickPart {
-                label: promise.name.clone(),
+                label: lease.name.clone(),
                 slots,
             })
         };
-        self.all_promises().filter_map(part).collect()
+        self.all_leases().filter_map(part).collect()
     }
 
     /// Pairs `(runs, left)` where `runs` is 1 exactly if `left` is non-zero.
-    pub(crate) fn derived(&self) -> Vec<(At, At)> {
-        let pair =
-            |promise: &Promise| Some((promise.runs, promise.left.filter(|_| promise.has_an_end)?));
-        self.all_promises().filter_map(pair).collect()
+    pub(crate) fn derived(&self) -> Vec<(SlotIndex, SlotIndex)> {
+        let pair = |lease: &Lease| Some((lease.runs, lease.left.filter(|_| lease.has_an_end)?));
+        self.all_leases().filter_map(pair).collect()
     }
 
     /// The `runs` and `left` slots of a lease.
@@ -530,39 +534,39 @@ impl Ledger {
         lock: LockId,
         server: ServerId,
         client: ClientId,
-    ) -> Option<(At, Option<At>)> {
-        self.promise(lock, server, client)
-            .map(|promise| (promise.runs, promise.left))
+    ) -> Option<(SlotIndex, Option<SlotIndex>)> {
+        self.lease(lock, server, client)
+            .map(|lease| (lease.runs, lease.left))
     }
 
-    fn book(&self, lock: LockId) -> Option<&LockBook> {
+    fn entry(&self, lock: LockId) -> Option<&LockLedger> {
         self.locks.get(usize::from(lock))
     }
 
     fn orders(&self) -> impl Iterator<Item = &Order> {
-        self.locks.iter().filter_map(|book| book.order.as_ref())
+        self.locks.iter().filter_map(|entry| entry.order.as_ref())
     }
 
     fn order(&self, lock: LockId) -> Option<&Order> {
-        self.book(lock)?.order.as_ref()
+        self.entry(lock)?.order.as_ref()
     }
 
-    fn promise(&self, lock: LockId, server: ServerId, client: ClientId) -> Option<&Promise> {
+    fn lease(&self, lock: LockId, server: ServerId, client: ClientId) -> Option<&Lease> {
         let at = usize::from(server) * usize::from(self.clients) + usize::from(client);
-        self.book(lock)?.promises.get(at)?.as_ref()
+        self.entry(lock)?.leases.get(at)?.as_ref()
     }
 
-    fn promises_to(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = &Promise> {
-        let promises = self.book(lock).map_or(&[][..], |book| &book.promises);
-        promises
+    fn leases_of(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = &Lease> {
+        let leases = self.entry(lock).map_or(&[][..], |entry| &entry.leases);
+        leases
             .iter()
             .skip(usize::from(client))
             .step_by(usize::from(self.clients).max(1))
             .flatten()
     }
 
-    fn all_promises(&self) -> impl Iterator<Item = &Promise> {
-        self.locks.iter().flat_map(|book| &book.promises).flatten()
+    fn all_leases(&self) -> impl Iterator<Item = &Lease> {
+        self.locks.iter().flat_map(|entry| &entry.leases).flatten()
     }
 }
 
@@ -593,14 +597,14 @@ fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<Threa
     }
 }
 
-impl LockBook {
+impl LockLedger {
     fn new(
         layout: &mut Layout,
         program: &Program,
         uses: &Uses,
         id: LockId,
         has_order: bool,
-    ) -> LockBook {
+    ) -> LockLedger {
         let lock = &program.locks[usize::from(id)];
         let servers = if lock.shared {
             1
@@ -611,33 +615,33 @@ impl LockBook {
         let clients: Vec<_> = clients
             .map(|client| uses.can_be_granted(client, id).then_some(client))
             .collect();
-        let promises = (0..servers)
+        let leases = (0..servers)
             .flat_map(|server| {
                 clients
                     .iter()
                     .map(move |client| Some((id, server, (*client)?)))
             })
-            .map(|promise| Some(Promise::new(layout, program, uses, promise?)))
+            .map(|lease| Some(Lease::new(layout, program, uses, lease?)))
             .collect();
         let order = has_order.then(|| Order::new(layout, program, uses, id, &clients));
-        LockBook {
+        LockLedger {
             quorum: lock.quorum.max(1),
             servers,
             joins: uses.joins(id),
-            promises,
+            leases,
             order,
             late: LateCalls::new(layout, program, uses, id),
         }
     }
 }
 
-impl Promise {
+impl Lease {
     fn new(
         layout: &mut Layout,
         program: &Program,
         uses: &Uses,
         (lock, server, client): (LockId, ServerId, ClientId),
-    ) -> Promise {
+    ) -> Lease {
         let of = &program.locks[usize::from(lock)];
         let owner = if of.shared {
             Owner::Client(client)
@@ -651,7 +655,7 @@ impl Promise {
             program.clients[usize::from(client)].name
         );
         let longest = uses.longest_promise(program, lock);
-        Promise {
+        Lease {
             runs: layout.plain(name.clone(), 1, owner),
             left: (longest > 0).then(|| layout.plain(format!("{name}: left"), longest, owner)),
             has_an_end: of.longest.is_some(),
@@ -660,14 +664,14 @@ impl Promise {
     }
 
     /// Starts or extends the lease, never shortening it. A length of 0 has no effect.
-    fn begin(&self, memory: &mut [u16], lease: Option<Ticks>) {
-        if lease == Some(0) {
+    fn begin(&self, memory: &mut [u16], length: Option<Ticks>) {
+        if length == Some(0) {
             return;
         }
-        let lease = self.lease(memory).map_or(lease, |old| later(old, lease));
+        let length = self.length(memory).map_or(length, |old| later(old, length));
         set(memory, self.runs, 1);
         if let Some(left) = self.left {
-            set(memory, left, lease.unwrap_or(0));
+            set(memory, left, length.unwrap_or(0));
         }
     }
 
@@ -683,34 +687,36 @@ impl Promise {
     }
 
     /// The remaining ticks: `Some(None)` if unlimited, `None` if not live.
-    fn lease(&self, memory: &[u16]) -> Option<Option<Ticks>> {
+    fn length(&self, memory: &[u16]) -> Option<Option<Ticks>> {
         let left = self.left.map_or(0, |left| get(memory, left));
         (get(memory, self.runs) == 1).then_some((left > 0).then_some(left))
     }
 
-    fn changes(&self, touched: &mut Footprint) {
-        touched.change(self.runs);
-        self.left.into_iter().for_each(|left| touched.change(left));
+    fn add_changes(&self, footprint: &mut Footprint) {
+        footprint.change(self.runs);
+        self.left
+            .into_iter()
+            .for_each(|left| footprint.change(left));
     }
 
-    fn is_set(&self, touched: &mut Footprint) {
-        touched.write(self.runs);
-        self.left.into_iter().for_each(|left| touched.write(left));
+    fn add_writes(&self, footprint: &mut Footprint) {
+        footprint.write(self.runs);
+        self.left.into_iter().for_each(|left| footprint.write(left));
     }
 
-    fn is_copied(&self, touched: &mut Footprint) {
-        touched.read(self.runs);
-        self.left.into_iter().for_each(|left| touched.read(left));
+    fn add_reads(&self, footprint: &mut Footprint) {
+        footprint.read(self.runs);
+        self.left.into_iter().for_each(|left| footprint.read(left));
     }
 
-    fn ticks(&self, touched: &mut Footprint) {
+    fn add_tick_changes(&self, footprint: &mut Footprint) {
         if self.left.is_some() {
-            self.changes(touched);
+            self.add_changes(footprint);
         }
     }
 }
 
-pub(crate) fn tick(memory: &mut [u16], runs: At, left: At) {
+pub(crate) fn tick(memory: &mut [u16], runs: SlotIndex, left: SlotIndex) {
     match get(memory, left) {
         0 => {}
         1 => {
@@ -742,8 +748,8 @@ impl Order {
         let writing: Vec<_> = links
             .filter(|link| guarded.iter().any(|data| uses.can_touch(link, *data, true)))
             .collect();
-        let letters = writing.iter().map(|link| usize::from(link.room));
-        let most = count(clients.iter().flatten().count() + letters.sum::<usize>());
+        let messages = writing.iter().map(|link| usize::from(link.room));
+        let most = count(clients.iter().flatten().count() + messages.sum::<usize>());
         let mut ranks = Vec::new();
         for client in clients.iter().flatten() {
             let name = &program.clients[usize::from(*client)].name;
@@ -752,22 +758,22 @@ impl Order {
             ranks.push((Bearer::Client(*client), at));
         }
         for link in writing {
-            for letter in link.letters() {
-                let name = letter_name(program, link, letter);
+            for message in link.letters() {
+                let name = message_name(program, link, message);
                 let name = format!("{name}: order of its grant{of}");
-                let at = layout.plain(name, most.into(), owner_of_letter(program, link));
-                ranks.push((Bearer::Letter(letter), at));
+                let at = layout.plain(name, most.into(), message_owner(program, link));
+                ranks.push((Bearer::Message(message), at));
             }
         }
         let newest = layout.plain(format!("newest grant{of} stands"), 1, Owner::World);
         Order { ranks, newest }
     }
 
-    fn all(&self) -> impl Iterator<Item = At> {
+    fn all(&self) -> impl Iterator<Item = SlotIndex> {
         self.ranks.iter().map(|(_, at)| *at)
     }
 
-    fn at(&self, bearer: Bearer) -> Option<At> {
+    fn at(&self, bearer: Bearer) -> Option<SlotIndex> {
         let known = self.ranks.iter().find(|(other, _)| *other == bearer);
         known.map(|(_, at)| *at)
     }
@@ -816,8 +822,8 @@ impl Order {
         }
     }
 
-    fn changes(&self, touched: &mut Footprint) {
-        self.all().for_each(|rank| touched.change(rank));
-        touched.change(self.newest);
+    fn add_changes(&self, footprint: &mut Footprint) {
+        self.all().for_each(|rank| footprint.change(rank));
+        footprint.change(self.newest);
     }
 }

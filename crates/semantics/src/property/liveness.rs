@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 
-use super::context::Moment;
+use super::context::Input;
 use super::facts::{Fact, MOST_FACTS, candidates};
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
@@ -45,7 +45,7 @@ pub(super) struct Liveness {
 }
 
 impl Liveness {
-    pub(super) fn new(program: &Program, books: &GhostState, asked: PropertySet) -> Liveness {
+    pub(super) fn new(program: &Program, ghost: &GhostState, asked: PropertySet) -> Liveness {
         let is_slow = |thread: &ThreadId| {
             program.kinds
                 [usize::from(program.clients[usize::from(program.client_of(*thread))].kind)]
@@ -65,11 +65,11 @@ impl Liveness {
             used_marks,
             ..Liveness::default()
         };
-        liveness.is_incomplete = liveness.add_all(program, books, asked).is_none();
+        liveness.is_incomplete = liveness.add_all(program, ghost, asked).is_none();
         liveness
     }
 
-    fn add_all(&mut self, program: &Program, books: &GhostState, asked: PropertySet) -> Option<()> {
+    fn add_all(&mut self, program: &Program, ghost: &GhostState, asked: PropertySet) -> Option<()> {
         let base = |property| AcceptanceCondition {
             property,
             with: 0,
@@ -78,12 +78,12 @@ impl Liveness {
             each: vec![marks::TICK],
             fair: Vec::new(),
         };
-        for (client, lock) in books
+        for (client, lock) in ghost
             .beliefs
             .all()
             .filter(|_| asked.contains(Property::BeliefWithoutEnd))
         {
-            let with = self.fact(Fact::BelievesInVain(client, lock))?;
+            let with = self.fact(Fact::BelievesWithoutLease(client, lock))?;
             self.loops.push(AcceptanceCondition {
                 with,
                 ..base(Property::BeliefWithoutEnd)
@@ -92,7 +92,7 @@ impl Liveness {
         let retried = (0..)
             .take(program.locks.len())
             .filter(|it| !program.retries_of(*it).is_empty());
-        let wanted: BTreeSet<LockId> = books
+        let wanted: BTreeSet<LockId> = ghost
             .attempts
             .all()
             .map(|(_, lock)| lock)
@@ -112,7 +112,7 @@ impl Liveness {
             if asked.contains(Property::StuckLock) {
                 self.add_stuck(
                     program,
-                    books,
+                    ghost,
                     lock,
                     &nested,
                     &AcceptanceCondition {
@@ -135,7 +135,7 @@ impl Liveness {
                 });
                 self.add_stuck(
                     program,
-                    books,
+                    ghost,
                     lock,
                     &nested,
                     &AcceptanceCondition {
@@ -153,14 +153,14 @@ impl Liveness {
     fn add_stuck(
         &mut self,
         program: &Program,
-        books: &GhostState,
+        ghost: &GhostState,
         lock: LockId,
         nested: &[LockId],
         base: &AcceptanceCondition,
     ) -> Option<()> {
         let mut by_code: BTreeMap<_, Vec<ThreadId>> = BTreeMap::new();
-        for thread in candidates(books, lock)
-            .flat_map(|it| books.threads(it))
+        for thread in candidates(ghost, lock)
+            .flat_map(|it| ghost.threads(it))
             .filter(|it| program.is_working_thread(*it))
         {
             by_code
@@ -212,9 +212,9 @@ impl Liveness {
     }
 
     /// The marks that an input can have, with their client and lock.
-    fn possible(&self, moment: &Moment<'_>) -> impl Iterator<Item = (ClientId, LockId, Mark, u32)> {
+    fn possible(&self, input: &Input<'_>) -> impl Iterator<Item = (ClientId, LockId, Mark, u32)> {
         self.marks.iter().filter_map(|(&(lock, mark), &bit)| {
-            let (it, client) = match (mark, moment.seen) {
+            let (it, client) = match (mark, input.seen) {
                 (
                     Mark::Wanted | Mark::WantedByOwner | Mark::WantedByHolder(_),
                     Observation::Wanted(client, lock),
@@ -222,7 +222,7 @@ impl Liveness {
                 | (Mark::TakenByOwner(_), Observation::Held { client, lock, .. }) => {
                     (*lock, *client)
                 }
-                (Mark::Granted | Mark::TakenByOwner(_), _) => moment.grant?,
+                (Mark::Granted | Mark::TakenByOwner(_), _) => input.grant?,
                 _ => return None,
             };
             (it == lock).then_some((client, lock, mark, bit))
@@ -230,23 +230,23 @@ impl Liveness {
     }
 
     /// The marks of an input, given the ghost state before it.
-    pub(super) fn marks(&self, books: &GhostState, memory: &[u16], moment: &Moment<'_>) -> u32 {
-        let fixed = match moment.seen {
+    pub(super) fn marks(&self, ghost: &GhostState, memory: &[u16], input: &Input<'_>) -> u32 {
+        let fixed = match input.seen {
             Observation::Ticked => marks::TICK,
             Observation::Wrote { .. } => marks::WROTE,
             Observation::Wanted(..) => marks::WANTED,
-            _ => moment
+            _ => input
                 .grant
                 .and_then(|(lock, _)| marks::granted(lock))
                 .unwrap_or(0),
         };
-        let applying = self.possible(moment).filter(|&(client, lock, mark, _)| {
-            let owns = |lock| books.ledger.holds_quorum(memory, lock, client);
+        let applying = self.possible(input).filter(|&(client, lock, mark, _)| {
+            let owns = |lock| ghost.ledger.holds_quorum(memory, lock, client);
             match mark {
                 Mark::Granted | Mark::Wanted => true,
                 Mark::WantedByOwner => owns(lock),
                 Mark::WantedByHolder(held) => {
-                    owns(held) && books.beliefs.believes(memory, client, held)
+                    owns(held) && ghost.beliefs.believes(memory, client, held)
                 }
                 Mark::TakenByOwner(held) => owns(held),
             }
@@ -255,14 +255,14 @@ impl Liveness {
     }
 
     /// Adds the slots that [`Liveness::marks`] reads.
-    pub(super) fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        for (client, lock, mark, _) in self.possible(moment) {
+    pub(super) fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        for (client, lock, mark, _) in self.possible(input) {
             match mark {
                 Mark::Granted | Mark::Wanted => {}
-                Mark::WantedByOwner => books.ledger.looks_at_all_of(lock, client, touched),
+                Mark::WantedByOwner => ghost.ledger.add_quorum_reads(lock, client, footprint),
                 Mark::WantedByHolder(held) | Mark::TakenByOwner(held) => {
-                    books.ledger.looks_at_all_of(held, client, touched);
-                    books.beliefs.looks_at(client, held, touched);
+                    ghost.ledger.add_quorum_reads(held, client, footprint);
+                    ghost.beliefs.add_reads(client, held, footprint);
                 }
             }
         }

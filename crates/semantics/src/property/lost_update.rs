@@ -1,7 +1,7 @@
 //! `lost-update`: an accepted write was computed from a snapshot that another accepted write had
 //! replaced.
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -12,9 +12,9 @@ use crate::interpreter::observation::Observation;
 pub(super) struct LostUpdate;
 
 impl Monitor for LostUpdate {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        match *moment.seen {
-            Observation::Wrote { thread, data, from } => books
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        match *input.seen {
+            Observation::Wrote { thread, data, from } => ghost
                 .snapshots
                 .is_replaced(memory, thread, data, from)
                 .into(),
@@ -22,9 +22,9 @@ impl Monitor for LostUpdate {
         }
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Observation::Wrote { thread, data, .. } = *moment.seen {
-            books.snapshots.looks_at(thread, data, touched);
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Observation::Wrote { thread, data, .. } = *input.seen {
+            ghost.snapshots.add_reads(thread, data, footprint);
         }
     }
 }

@@ -58,19 +58,19 @@ use std::ops::Range;
 
 use ghost_state::GhostState;
 
-use context::Moment;
-use layout::At;
+use context::Input;
+use layout::SlotIndex;
 
 /// A safety monitor.
 trait Monitor: Debug + Send + Sync {
     /// Judges an input against the ghost state before it, and updates the monitor's own slots.
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling;
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling;
 
     /// Adds every slot that [`Monitor::judge`] can read or write for such an input.
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint);
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint);
 
     /// Slot ranges that must be sorted again after normalisation.
-    fn lists(&self) -> Vec<Range<At>> {
+    fn lists(&self) -> Vec<Range<SlotIndex>> {
         Vec::new()
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ServerId, ThreadId};
 
 use super::belief_overlap::BeliefOverlap;
-use super::context::Moment;
+use super::context::Input;
 use super::double_grant::DoubleGrant;
 use super::duplicate_effect::DuplicateEffect;
 use super::facts::View;
@@ -16,7 +16,7 @@ use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
 use super::ghost_state::GhostState;
 use super::grant_overlap::GrantOverlap;
-use super::layout::{At, Footprint, Layout};
+use super::layout::{Footprint, Layout, SlotIndex};
 use super::liveness::Liveness;
 use super::lost_update::LostUpdate;
 use super::stale_overwrite::StaleOverwrite;
@@ -36,7 +36,7 @@ use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 pub struct Monitors {
     asked: PropertySet,
     slots: Vec<Slot>,
-    books: GhostState,
+    ghost: GhostState,
     monitors: Vec<(Property, Arc<dyn Monitor>)>,
     liveness: Liveness,
     /// The locks whose grants may be renewed after [`Observation::Idle`].
@@ -44,7 +44,7 @@ pub struct Monitors {
     /// The clients and locks for which `want` begins a new round.
     rounds: Vec<(ClientId, LockId)>,
     parts: Vec<TickPart>,
-    lists: Vec<Range<At>>,
+    lists: Vec<Range<SlotIndex>>,
 }
 
 /// The result of one observation.
@@ -67,7 +67,7 @@ impl Monitors {
     pub fn new(program: &Program, asked: PropertySet) -> Monitors {
         let uses = Uses::of(program);
         let mut layout = Layout::default();
-        let books = GhostState::new(&mut layout, program, &uses, asked);
+        let ghost = GhostState::new(&mut layout, program, &uses, asked);
         let monitors: Vec<_> = asked
             .iter()
             .filter_map(|property| {
@@ -86,13 +86,13 @@ impl Monitors {
                 .filter(|(client, lock)| program.has_separate_rounds(*client, *lock))
                 .collect(),
             slots: layout.finish(),
-            liveness: Liveness::new(program, &books, asked),
-            parts: books.ledger.parts(),
+            liveness: Liveness::new(program, &ghost, asked),
+            parts: ghost.ledger.parts(),
             lists: monitors
                 .iter()
                 .flat_map(|(_, monitor)| monitor.lists())
                 .collect(),
-            books,
+            ghost,
             monitors,
         }
     }
@@ -123,12 +123,12 @@ impl Monitors {
 
     /// Records a signal in `memory`.
     pub fn signal(&self, memory: &mut [u16], signal: &Signal) {
-        self.books.snapshots.signal(memory, signal);
+        self.ghost.snapshots.signal(memory, signal);
     }
 
     /// The slots that the signals of a thread's read can read and write.
     pub fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<u16> {
-        self.books.snapshots.signal_slots(thread, data)
+        self.ghost.snapshots.signal_slots(thread, data)
     }
 
     /// Whether the liveness properties need more facts or marks than there are bits for.
@@ -145,7 +145,7 @@ impl Monitors {
     ) -> MonitorOutput {
         if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
             let idle = Observation::Idle(client, lock);
-            if !self.books.ledger.holds_quorum(memory, lock, client) {
+            if !self.ghost.ledger.holds_quorum(memory, lock, client) {
                 self.judge(memory, &idle, false);
             }
             if *seen == idle {
@@ -169,52 +169,52 @@ impl Monitors {
     }
 
     fn judge(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> MonitorOutput {
-        let grant = self.books.ledger.begins(memory, seen, is_new);
-        let moment = Moment { seen, grant };
-        let mut judged = MonitorOutput {
-            marks: self.liveness.marks(&self.books, memory, &moment),
+        let grant = self.ghost.ledger.begins(memory, seen, is_new);
+        let input = Input { seen, grant };
+        let mut output = MonitorOutput {
+            marks: self.liveness.marks(&self.ghost, memory, &input),
             grant,
             ..MonitorOutput::default()
         };
         for (property, monitor) in &self.monitors {
-            match monitor.judge(&self.books, memory, &moment) {
+            match monitor.judge(&self.ghost, memory, &input) {
                 Ruling::Holds => {}
-                Ruling::Violated => judged.violated.insert(*property),
-                Ruling::Full => judged.is_full = true,
+                Ruling::Violated => output.violated.insert(*property),
+                Ruling::Full => output.is_full = true,
             }
         }
-        self.books.record(memory, &moment);
-        judged
+        self.ghost.record(memory, &input);
+        output
     }
 
     /// The footprint of [`Monitors::observe`]. It does not depend on an observation's lease length,
     /// token, job or provenance.
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Footprint {
-        let mut touched = self.touched_by(seen);
+        let mut footprint = self.touched_by(seen);
         if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
             for at in self.touched_by(&Observation::Idle(client, lock)).writes {
-                touched.change(at);
-                self.books
+                footprint.change(at);
+                self.ghost
                     .ledger
-                    .looks_at_all_of(lock, client, &mut touched);
+                    .add_quorum_reads(lock, client, &mut footprint);
             }
         }
-        touched.finish()
+        footprint.finish()
     }
 
     fn touched_by(&self, seen: &Observation) -> Footprint {
-        let moment = Moment {
+        let input = Input {
             seen,
-            grant: self.books.ledger.could_begin(seen),
+            grant: self.ghost.ledger.could_begin(seen),
         };
-        let mut touched = Footprint::default();
-        self.books.touches(&moment, &mut touched);
-        self.liveness.touches(&self.books, &moment, &mut touched);
+        let mut footprint = Footprint::default();
+        self.ghost.touches(&input, &mut footprint);
+        self.liveness.touches(&self.ghost, &input, &mut footprint);
         for (_, monitor) in &self.monitors {
-            monitor.touches(&self.books, &moment, &mut touched);
+            monitor.touches(&self.ghost, &input, &mut footprint);
         }
-        touched
+        footprint
     }
 
     /// One tick part per lease that can expire.
@@ -234,7 +234,7 @@ impl Monitors {
     /// read only the first, which keeps their read projections small.
     #[must_use]
     pub fn derived(&self) -> Vec<(u16, u16)> {
-        self.books.ledger.derived()
+        self.ghost.ledger.derived()
     }
 
     /// The slots for whether a lease is live and for its remaining ticks; `None` if it is not
@@ -246,7 +246,7 @@ impl Monitors {
         server: ServerId,
         client: ClientId,
     ) -> Option<(u16, Option<u16>)> {
-        self.books.ledger.place(lock, server, client)
+        self.ghost.ledger.place(lock, server, client)
     }
 
     /// Slot ranges that must be sorted again after normalisation.
@@ -277,7 +277,7 @@ impl Monitors {
         activity: &dyn Fn(ThreadId) -> Activity,
     ) -> u64 {
         let view = View {
-            books: &self.books,
+            ghost: &self.ghost,
             memory,
             is_running,
             activity,
@@ -300,12 +300,12 @@ impl Monitors {
     /// The read set of [`Monitors::facts`].
     #[must_use]
     pub fn facts_read(&self) -> Vec<u16> {
-        let mut touched = Footprint::default();
+        let mut footprint = Footprint::default();
         self.liveness
             .facts
             .iter()
-            .for_each(|fact| fact.touches(&self.books, &mut touched));
-        touched.finish().reads
+            .for_each(|fact| fact.touches(&self.ghost, &mut footprint));
+        footprint.finish().reads
     }
 
     /// The acceptance conditions. The caller adds thread fairness to [`AcceptanceCondition::fair`].

@@ -5,9 +5,9 @@
 
 use fencepost_language::program::{DataId, Machine, Program, ThreadId};
 
-use super::context::Moment;
+use super::context::Input;
 use super::count::count;
-use super::layout::{At, Footprint, Layout, get, letter_name, owner_of_letter, set};
+use super::layout::{Footprint, Layout, SlotIndex, get, message_name, message_owner, set};
 use super::uses::Uses;
 use super::{Property, PropertySet};
 use crate::interpreter::observation::{Observation, Provenance};
@@ -33,17 +33,17 @@ struct Reader {
     data: DataId,
     /// The node of a thread; `None` for a message.
     node: Option<u8>,
-    own: Option<At>,
+    own: Option<SlotIndex>,
     /// The latest read of any thread of the client, if one of them needs it.
-    client: Option<At>,
+    client: Option<SlotIndex>,
     /// What an instant call has read whose answer has not arrived.
-    call: Option<At>,
+    call: Option<SlotIndex>,
     /// For a message on an ordered connection: its sender and later messages, which build on its write.
     followers: Vec<ThreadId>,
 }
 
 impl Reader {
-    fn slots(&self) -> impl Iterator<Item = At> + use<> {
+    fn slots(&self) -> impl Iterator<Item = SlotIndex> + use<> {
         [self.call, self.own, self.client].into_iter().flatten()
     }
 
@@ -64,26 +64,26 @@ impl Reader {
         put(memory, self.client, version);
     }
 
-    fn open_call(&self, memory: &[u16]) -> Option<At> {
+    fn open_call(&self, memory: &[u16]) -> Option<SlotIndex> {
         self.call.filter(|at| get(memory, *at) >= FLAG)
     }
 
     /// Adds the footprint of [`Reader::learn`]; `is_certain` if it is called in every state.
-    fn learns(&self, is_certain: bool, touched: &mut Footprint) {
+    fn learns(&self, is_certain: bool, footprint: &mut Footprint) {
         for at in self.slots() {
             match is_certain && self.call.is_none() {
-                true => touched.write(at),
-                false => touched.change(at),
+                true => footprint.write(at),
+                false => footprint.change(at),
             }
         }
     }
 }
 
-fn put(memory: &mut [u16], at: Option<At>, value: u16) {
+fn put(memory: &mut [u16], at: Option<SlotIndex>, value: u16) {
     at.into_iter().for_each(|at| set(memory, at, value));
 }
 
-fn outdate(memory: &mut [u16], at: At) {
+fn outdate(memory: &mut [u16], at: SlotIndex) {
     if get(memory, at) % FLAG == CURRENT {
         set(memory, at, get(memory, at) - CURRENT + REPLACED);
     }
@@ -145,9 +145,9 @@ impl Snapshots {
             {
                 let is_ordered = program.is_ordered(link, data);
                 for id in link.letters() {
-                    let name = format!("{}: last read of {value}", letter_name(program, link, id));
+                    let name = format!("{}: last read of {value}", message_name(program, link, id));
                     let own =
-                        Some(layout.plain(name, FLAG + REPLACED, owner_of_letter(program, link)));
+                        Some(layout.plain(name, FLAG + REPLACED, message_owner(program, link)));
                     let followers = (id + 1..link.letters().end)
                         .chain([link.from.thread])
                         .filter(|_| is_ordered)
@@ -184,11 +184,11 @@ impl Snapshots {
         }
     }
 
-    pub(crate) fn looks_at(&self, thread: ThreadId, data: DataId, touched: &mut Footprint) {
+    pub(crate) fn add_reads(&self, thread: ThreadId, data: DataId, footprint: &mut Footprint) {
         self.reader(thread, data)
             .into_iter()
             .flat_map(Reader::slots)
-            .for_each(|at| touched.read(at));
+            .for_each(|at| footprint.read(at));
     }
 
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
@@ -213,7 +213,7 @@ impl Snapshots {
     }
 
     /// The slots that the signals of a thread's read can read and write.
-    pub(crate) fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<At> {
+    pub(crate) fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<SlotIndex> {
         self.reader(thread, data)
             .filter(|it| it.call.is_some())
             .into_iter()
@@ -221,8 +221,8 @@ impl Snapshots {
             .collect()
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], moment: &Moment<'_>) {
-        match *moment.seen {
+    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
+        match *input.seen {
             Observation::Read(thread, data) => {
                 if let Some(reader) = self.reader(thread, data) {
                     match reader.open_call(memory) {
@@ -272,23 +272,23 @@ impl Snapshots {
                 }
             }
             _ => self
-                .cleared_by(moment.seen)
+                .cleared_by(input.seen)
                 .for_each(|at| set(memory, at, NONE)),
         }
     }
 
-    pub(crate) fn touches(&self, moment: &Moment<'_>, touched: &mut Footprint) {
-        match *moment.seen {
+    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        match *input.seen {
             Observation::Read(thread, data) => self
                 .reader(thread, data)
                 .into_iter()
-                .for_each(|it| it.learns(true, touched)),
+                .for_each(|it| it.learns(true, footprint)),
             Observation::Wrote { thread, data, .. } => {
                 self.outdated_by(thread, data)
-                    .for_each(|at| touched.change(at));
+                    .for_each(|at| footprint.change(at));
                 self.reader(thread, data)
                     .into_iter()
-                    .for_each(|it| it.learns(true, touched));
+                    .for_each(|it| it.learns(true, footprint));
             }
             Observation::Sent {
                 thread: from,
@@ -304,24 +304,24 @@ impl Snapshots {
                 thread: to,
             } => {
                 for (from, to) in self.pairs(from, to) {
-                    from.slots().for_each(|at| touched.read(at));
-                    to.learns(to.node.is_none(), touched);
+                    from.slots().for_each(|at| footprint.read(at));
+                    to.learns(to.node.is_none(), footprint);
                 }
             }
             Observation::Renumbered { from, to } => {
                 for (from, to) in self.pairs(from, to) {
-                    from.learns(false, touched);
-                    to.learns(true, touched);
+                    from.learns(false, footprint);
+                    to.learns(true, footprint);
                 }
             }
             _ => self
-                .cleared_by(moment.seen)
-                .for_each(|at| touched.write(at)),
+                .cleared_by(input.seen)
+                .for_each(|at| footprint.write(at)),
         }
     }
 
     /// The slots of others whose version a write replaces.
-    fn outdated_by(&self, thread: ThreadId, data: DataId) -> impl Iterator<Item = At> {
+    fn outdated_by(&self, thread: ThreadId, data: DataId) -> impl Iterator<Item = SlotIndex> {
         let followers = self
             .reader(thread, data)
             .map_or(&[][..], |it| &it.followers);
@@ -335,7 +335,7 @@ impl Snapshots {
         })
     }
 
-    fn cleared_by(&self, seen: &Observation) -> impl Iterator<Item = At> {
+    fn cleared_by(&self, seen: &Observation) -> impl Iterator<Item = SlotIndex> {
         let cleared = self.readers.iter().flat_map(|it| match *seen {
             Observation::Forgot(id, data) if (it.id, it.data) == (id, data) => [it.own, None],
             Observation::Gone(id) if it.id == id => [it.own, None],

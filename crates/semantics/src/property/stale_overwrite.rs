@@ -5,10 +5,10 @@
 
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
 
-use super::context::Moment;
+use super::context::Input;
 use super::count::count;
 use super::ghost_state::GhostState;
-use super::layout::{At, Footprint, Layout, get, letter_name, owner_of_letter, set};
+use super::layout::{Footprint, Layout, SlotIndex, get, message_name, message_owner, set};
 use super::ledger::Bearer;
 use super::uses::Uses;
 use super::{Monitor, Ruling};
@@ -29,7 +29,7 @@ struct Overtaken {
     guard: LockId,
     /// One bit for each client that can ever write it and be granted the lock, and for each message that
     /// can write it.
-    bearers: Vec<(Bearer, At)>,
+    bearers: Vec<(Bearer, SlotIndex)>,
 }
 
 impl StaleOverwrite {
@@ -49,11 +49,11 @@ impl StaleOverwrite {
             }
             for link in &program.network.links {
                 if uses.can_touch(link, data, true) && can_be(program.client_of(link.from.thread)) {
-                    for letter in link.letters() {
-                        let name = letter_name(program, link, letter);
+                    for message in link.letters() {
+                        let name = message_name(program, link, message);
                         let name = format!("{name}: overtaken in {}", field.name);
-                        let at = layout.plain(name, 1, owner_of_letter(program, link));
-                        bearers.push((Bearer::Letter(letter), at));
+                        let at = layout.plain(name, 1, message_owner(program, link));
+                        bearers.push((Bearer::Message(message), at));
                     }
                 }
             }
@@ -78,22 +78,26 @@ impl StaleOverwrite {
             .find(|overtaken| overtaken.data == data)
     }
 
-    fn bits(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = At> {
+    fn bits(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = SlotIndex> {
         self.guarded_by(lock)
             .filter_map(move |value| value.at(Bearer::Client(client)))
     }
 
     /// The bits that an observation copies: source, destination, and whether the source is cleared.
-    fn passed_on(&self, books: &GhostState, seen: &Observation) -> Vec<(At, At, bool)> {
+    fn copied_bits(
+        &self,
+        ghost: &GhostState,
+        seen: &Observation,
+    ) -> Vec<(SlotIndex, SlotIndex, bool)> {
         let (from, to, moves) = match *seen {
             Observation::Sent { letter, thread, .. } => {
-                (books.bearer(thread), Bearer::Letter(letter), false)
+                (ghost.bearer(thread), Bearer::Message(letter), false)
             }
             Observation::Doubled { letter, copy } => {
-                (Bearer::Letter(letter), Bearer::Letter(copy), false)
+                (Bearer::Message(letter), Bearer::Message(copy), false)
             }
             Observation::Renumbered { from, to } => {
-                (Bearer::Letter(from), Bearer::Letter(to), true)
+                (Bearer::Message(from), Bearer::Message(to), true)
             }
             _ => return Vec::new(),
         };
@@ -104,19 +108,19 @@ impl StaleOverwrite {
         both.collect()
     }
 
-    fn of_letter(&self, letter: ThreadId) -> impl Iterator<Item = At> {
+    fn of_message(&self, message: ThreadId) -> impl Iterator<Item = SlotIndex> {
         self.overtaken
             .iter()
-            .filter_map(move |value| value.at(Bearer::Letter(letter)))
+            .filter_map(move |value| value.at(Bearer::Message(message)))
     }
 }
 
 impl Overtaken {
     /// Marks the bearers of older grants as overtaken, and returns whether the writer is.
-    fn write(&self, books: &GhostState, memory: &mut [u16], bearer: Bearer) -> bool {
-        let own = books.ledger.rank(memory, self.guard, bearer);
+    fn write(&self, ghost: &GhostState, memory: &mut [u16], bearer: Bearer) -> bool {
+        let own = ghost.ledger.rank(memory, self.guard, bearer);
         for (other, at) in &self.bearers {
-            let rank = books.ledger.rank(memory, self.guard, *other);
+            let rank = ghost.ledger.rank(memory, self.guard, *other);
             if 0 < rank && rank < own {
                 set(memory, *at, 1);
             }
@@ -124,38 +128,38 @@ impl Overtaken {
         self.at(bearer).is_some_and(|at| get(memory, at) == 1)
     }
 
-    fn at(&self, bearer: Bearer) -> Option<At> {
+    fn at(&self, bearer: Bearer) -> Option<SlotIndex> {
         let known = self.bearers.iter().find(|(other, _)| *other == bearer);
         known.map(|(_, at)| *at)
     }
 }
 
 /// The grant that an input ends or replaces.
-fn over(moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
-    match *moment.seen {
+fn over(input: &Input<'_>) -> Option<(LockId, ClientId)> {
+    match *input.seen {
         Observation::Idle(client, lock) => Some((lock, client)),
-        _ => moment.grant,
+        _ => input.grant,
     }
 }
 
 impl Monitor for StaleOverwrite {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        if let Some((lock, client)) = over(moment) {
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        if let Some((lock, client)) = over(input) {
             self.bits(lock, client).for_each(|at| set(memory, at, 0));
         }
-        match *moment.seen {
+        match *input.seen {
             Observation::Wrote { thread, data, .. } => {
-                let bearer = books.bearer(thread);
+                let bearer = ghost.bearer(thread);
                 self.of(data)
-                    .is_some_and(|value| value.write(books, memory, bearer))
+                    .is_some_and(|value| value.write(ghost, memory, bearer))
                     .into()
             }
-            Observation::Gone(letter) => {
-                self.of_letter(letter).for_each(|at| set(memory, at, 0));
+            Observation::Gone(message) => {
+                self.of_message(message).for_each(|at| set(memory, at, 0));
                 Ruling::Holds
             }
             _ => {
-                for (from, to, moves) in self.passed_on(books, moment.seen) {
+                for (from, to, moves) in self.copied_bits(ghost, input.seen) {
                     let known = get(memory, from);
                     set(memory, to, known);
                     if moves {
@@ -167,24 +171,27 @@ impl Monitor for StaleOverwrite {
         }
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((lock, client)) = over(moment) {
-            self.bits(lock, client).for_each(|at| touched.change(at));
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((lock, client)) = over(input) {
+            self.bits(lock, client).for_each(|at| footprint.change(at));
         }
-        if let Observation::Wrote { data, .. } = *moment.seen
+        if let Observation::Wrote { data, .. } = *input.seen
             && let Some(value) = self.of(data)
         {
-            books.ledger.looks_at_order(value.guard, touched);
-            value.bearers.iter().for_each(|(_, at)| touched.change(*at));
+            ghost.ledger.add_order_reads(value.guard, footprint);
+            value
+                .bearers
+                .iter()
+                .for_each(|(_, at)| footprint.change(*at));
         }
-        if let Observation::Gone(letter) = *moment.seen {
-            self.of_letter(letter).for_each(|at| touched.write(at));
+        if let Observation::Gone(message) = *input.seen {
+            self.of_message(message).for_each(|at| footprint.write(at));
         }
-        for (from, to, moves) in self.passed_on(books, moment.seen) {
-            touched.read(from);
-            touched.write(to);
+        for (from, to, moves) in self.copied_bits(ghost, input.seen) {
+            footprint.read(from);
+            footprint.write(to);
             if moves {
-                touched.write(from);
+                footprint.write(from);
             }
         }
     }

@@ -1,6 +1,6 @@
 //! `stale-read`: a client serves a snapshot that an accepted write has replaced.
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -11,9 +11,9 @@ use crate::interpreter::observation::Observation;
 pub(super) struct StaleRead;
 
 impl Monitor for StaleRead {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        match *moment.seen {
-            Observation::Served(thread, data, from) => books
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        match *input.seen {
+            Observation::Served(thread, data, from) => ghost
                 .snapshots
                 .is_replaced(memory, thread, data, from)
                 .into(),
@@ -21,9 +21,9 @@ impl Monitor for StaleRead {
         }
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Observation::Served(thread, data, _) = *moment.seen {
-            books.snapshots.looks_at(thread, data, touched);
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Observation::Served(thread, data, _) = *input.seen {
+            ghost.snapshots.add_reads(thread, data, footprint);
         }
     }
 }

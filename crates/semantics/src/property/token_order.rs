@@ -2,10 +2,10 @@
 
 use fencepost_language::program::{ClientId, Expr, Instruction, LockId, Program};
 
-use super::context::Moment;
+use super::context::Input;
 use super::count::count;
 use super::ghost_state::GhostState;
-use super::layout::{At, Footprint, Layout, get, of_lock, set};
+use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
 use super::ledger::Bearer;
 use super::uses::{Uses, highest};
 use super::{Monitor, Ruling};
@@ -25,7 +25,7 @@ pub(super) struct TokenOrder {
 struct Tokens {
     lock: LockId,
     /// The highest of all, 0 before the first.
-    highest: At,
+    highest: SlotIndex,
     pending: Vec<Pending>,
 }
 
@@ -33,15 +33,15 @@ struct Tokens {
 #[derive(Debug)]
 struct Pending {
     client: ClientId,
-    is_pending: At,
+    is_pending: SlotIndex,
     /// The highest token of earlier grants.
-    floor: At,
+    floor: SlotIndex,
     /// The lowest token of later grants.
-    ceiling: At,
+    ceiling: SlotIndex,
 }
 
 impl Pending {
-    fn slots(&self) -> [At; 3] {
+    fn slots(&self) -> [SlotIndex; 3] {
         [self.is_pending, self.floor, self.ceiling]
     }
 
@@ -135,7 +135,7 @@ impl Tokens {
     }
 
     /// Records a token, and returns whether it is the first of its grant and out of order.
-    fn show(&self, books: &GhostState, memory: &mut [u16], client: ClientId, token: u16) -> bool {
+    fn show(&self, ghost: &GhostState, memory: &mut [u16], client: ClientId, token: u16) -> bool {
         let Some(own) = self.of(client) else {
             return false;
         };
@@ -147,7 +147,7 @@ impl Tokens {
             let [1, floor, ceiling] = other.slots().map(|at| get(memory, at)) else {
                 continue;
             };
-            let rank = |client| books.ledger.rank(memory, self.lock, Bearer::Client(client));
+            let rank = |client| ghost.ledger.rank(memory, self.lock, Bearer::Client(client));
             if rank(other.client) > rank(client) {
                 set(memory, other.floor, floor.max(token));
             } else if is_first == 1 && (ceiling == 0 || token < ceiling) {
@@ -159,14 +159,14 @@ impl Tokens {
 }
 
 impl Monitor for TokenOrder {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        if let Some((lock, client)) = moment.grant
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        if let Some((lock, client)) = input.grant
             && let Some(tokens) = self.of(lock)
             && let Some(own) = tokens.of(client)
         {
             own.reset(memory, [1, get(memory, tokens.highest), 0]);
         }
-        match *moment.seen {
+        match *input.seen {
             Observation::Held {
                 client,
                 lock,
@@ -174,7 +174,7 @@ impl Monitor for TokenOrder {
                 ..
             } => self
                 .of(lock)
-                .is_some_and(|it| it.show(books, memory, client, token))
+                .is_some_and(|it| it.show(ghost, memory, client, token))
                 .into(),
             Observation::Idle(client, lock) => {
                 if let Some(own) = self.of(lock).and_then(|it| it.of(client)) {
@@ -186,34 +186,34 @@ impl Monitor for TokenOrder {
         }
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((lock, client)) = moment.grant
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((lock, client)) = input.grant
             && let Some(tokens) = self.of(lock)
         {
-            touched.read(tokens.highest);
+            footprint.read(tokens.highest);
             tokens
                 .of(client)
                 .into_iter()
                 .flat_map(Pending::slots)
-                .for_each(|at| touched.change(at));
+                .for_each(|at| footprint.change(at));
         }
-        match *moment.seen {
+        match *input.seen {
             Observation::Held { lock, .. } => {
                 if let Some(tokens) = self.of(lock) {
-                    books.ledger.looks_at_order(lock, touched);
-                    touched.change(tokens.highest);
+                    ghost.ledger.add_order_reads(lock, footprint);
+                    footprint.change(tokens.highest);
                     tokens
                         .pending
                         .iter()
                         .flat_map(Pending::slots)
-                        .for_each(|at| touched.change(at));
+                        .for_each(|at| footprint.change(at));
                 }
             }
             Observation::Idle(client, lock) => {
                 let own = self.of(lock).and_then(|it| it.of(client));
                 own.into_iter()
                     .flat_map(Pending::slots)
-                    .for_each(|at| touched.write(at));
+                    .for_each(|at| footprint.write(at));
             }
             _ => {}
         }

@@ -4,7 +4,7 @@
 
 use fencepost_language::program::{ClientId, LockId};
 
-use super::context::Moment;
+use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Monitor, Ruling};
@@ -15,25 +15,25 @@ use crate::interpreter::observation::Observation;
 pub(super) struct UnlockedWrite;
 
 /// The lock that guards the value that was written, and whose write it was.
-fn wrote(books: &GhostState, moment: &Moment<'_>) -> Option<(LockId, ClientId)> {
-    match *moment.seen {
-        Observation::Wrote { thread, data, .. } => Some((books.guard(data)?, books.client(thread))),
+fn wrote(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ClientId)> {
+    match *input.seen {
+        Observation::Wrote { thread, data, .. } => Some((ghost.guard(data)?, ghost.client(thread))),
         _ => None,
     }
 }
 
 impl Monitor for UnlockedWrite {
-    fn judge(&self, books: &GhostState, memory: &mut [u16], moment: &Moment<'_>) -> Ruling {
-        let ledger = &books.ledger;
+    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+        let ledger = &ghost.ledger;
         let is_locked = |(lock, client)| ledger.holds_quorum(memory, lock, client);
-        wrote(books, moment)
+        wrote(ghost, input)
             .is_some_and(|wrote| !is_locked(wrote))
             .into()
     }
 
-    fn touches(&self, books: &GhostState, moment: &Moment<'_>, touched: &mut Footprint) {
-        if let Some((lock, client)) = wrote(books, moment) {
-            books.ledger.looks_at_all_of(lock, client, touched);
+    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Some((lock, client)) = wrote(ghost, input) {
+            ghost.ledger.add_quorum_reads(lock, client, footprint);
         }
     }
 }

@@ -22,6 +22,7 @@ pub struct Uses<'a> {
 }
 
 impl<'a> Uses<'a> {
+    /// Finds the reachable code of a program.
     pub fn of(program: &'a Program) -> Uses<'a> {
         Uses {
             program,

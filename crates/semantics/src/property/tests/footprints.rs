@@ -147,7 +147,7 @@ fn observations() -> impl Strategy<Value = Observation> {
 }
 
 /// The same program with message delays.
-fn far() -> Program {
+fn delayed() -> Program {
     let mut program = program(false);
     let delay = fencepost_language::program::Delay::new(1, 2);
     program.network.delays = vec![Some(delay), Some(delay)];
@@ -158,7 +158,7 @@ fn far() -> Program {
 
 /// Observations about messages and their operations.
 fn messages() -> impl Strategy<Value = Observation> {
-    let last = u8::try_from(far().threads_and_letters()).expect("there are few");
+    let last = u8::try_from(delayed().threads_and_letters()).expect("there are few");
     let (letter, thread, data) = (move || CLIENTS..last, || 0..CLIENTS, || 0..2_u8);
     let sent = |(letter, thread, operation)| Sent {
         letter,
@@ -169,7 +169,7 @@ fn messages() -> impl Strategy<Value = Observation> {
         args: crate::interpreter::Values::new(),
         awaited: true,
     };
-    let sender = |letter| far().client_of(letter);
+    let sender = |letter| delayed().client_of(letter);
     let granted = move |(letter, lock, server)| Granted {
         lock,
         server,
@@ -229,18 +229,18 @@ fn touches_what_it_says(
     other: &[u16],
 ) -> Result<(), TestCaseError> {
     let monitors = Monitors::new(program, some_properties(bits));
-    let touched = monitors.touches(seen);
+    let footprint = monitors.touches(seen);
     let before = memory(&monitors, one);
     let mut alike = memory(&monitors, other);
-    for at in &touched.reads {
+    for at in &footprint.reads {
         alike[usize::from(*at)] = before[usize::from(*at)];
     }
     let (mut after, mut after_alike) = (before.clone(), alike.clone());
-    let judged = monitors.observe(&mut after, seen);
-    prop_assert_eq!(judged, monitors.observe(&mut after_alike, seen));
+    let output = monitors.observe(&mut after, seen);
+    prop_assert_eq!(output, monitors.observe(&mut after_alike, seen));
     for (at, slot) in (0..).zip(monitors.slots()) {
         let place = usize::from(at);
-        if touched.writes.contains(&at) {
+        if footprint.writes.contains(&at) {
             prop_assert_eq!(
                 after[place],
                 after_alike[place],
@@ -278,7 +278,7 @@ proptest! {
         one in proptest::collection::vec(any::<u16>(), 97),
         other in proptest::collection::vec(any::<u16>(), 89),
     ) {
-        touches_what_it_says(&far(), bits, &seen, &one, &other)?;
+        touches_what_it_says(&delayed(), bits, &seen, &one, &other)?;
     }
 
     #[test]
@@ -289,10 +289,10 @@ proptest! {
         let monitors = Monitors::new(&program(false), some_properties(bits));
         let mut whole = memory(&monitors, &numbers);
         let mut parts = whole.clone();
-        let judged = monitors.observe(&mut whole, &Ticked);
+        let output = monitors.observe(&mut whole, &Ticked);
         (0..monitors.parts().len()).for_each(|part| monitors.tick_part(part, &mut parts));
         prop_assert_eq!(whole, parts);
-        prop_assert_eq!(judged, MonitorOutput { marks: marks::TICK, ..MonitorOutput::default() });
+        prop_assert_eq!(output, MonitorOutput { marks: marks::TICK, ..MonitorOutput::default() });
     }
 
     /// Facts depend only on their declared read set.
@@ -316,11 +316,11 @@ proptest! {
     #[test]
     fn bounds_are_kept(
         joins in any::<bool>(),
-        story in proptest::collection::vec(observations(), 0..60),
+        history in proptest::collection::vec(observations(), 0..60),
     ) {
         let monitors = Monitors::new(&program(joins), Property::ALL.into_iter().collect());
         let mut memory = monitors.initial();
-        for seen in &story {
+        for seen in &history {
             if let Granted { lock: 0, lease: None, .. } = seen {
                 continue; // The first lock's promises have an end.
             }
@@ -346,9 +346,9 @@ fn how_long_a_promise_still_runs_only_matters_to_its_own_client() {
     let granted = monitors.touches(&granted_by(1, A, Some(3)));
     assert_eq!((lefts(&granted.reads), lefts(&granted.writes)), (1, 1));
     for seen in [wrote(A), WriteRefused(A, 0), held(A, 1), Dropped(A, 0)] {
-        let touched = monitors.touches(&seen);
+        let footprint = monitors.touches(&seen);
         assert_eq!(
-            (lefts(&touched.reads), lefts(&touched.writes)),
+            (lefts(&footprint.reads), lefts(&footprint.writes)),
             (0, 0),
             "{seen:?}"
         );

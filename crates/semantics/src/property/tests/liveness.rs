@@ -12,33 +12,34 @@ const ONLY_B: &dyn Fn(ClientId) -> bool = &|client| client == B;
 /// The loops of a property that can stay in the history's last state without another `want`.
 fn could_be_in(
     property: Property,
-    story: &[Observation],
+    history: &[Observation],
     is_running: &dyn Fn(ClientId) -> bool,
 ) -> Vec<AcceptanceCondition> {
-    let mut watched = Watched::new(&Small::default().program());
-    watched.watch(story);
-    let facts = watched.monitors.facts(&watched.memory, is_running);
+    let mut harness = Harness::new(&Small::default().program());
+    harness.watch(history);
+    let facts = harness.monitors.facts(&harness.memory, is_running);
     let fits = |one: &AcceptanceCondition| {
         facts & one.with == one.with
             && facts & one.without == 0
             && one.fair.iter().all(|(_, fact)| facts & fact != 0)
     };
-    let loops = watched.monitors.loops();
+    let loops = harness.monitors.loops();
     loops
         .into_iter()
         .filter(|one| one.property == property && fits(one))
         .collect()
 }
 
-fn marks_of(story: &[Observation]) -> Vec<u32> {
-    let judged = Watched::new(&Small::default().program()).watch(story);
+fn marks_of(history: &[Observation]) -> Vec<u32> {
+    let output = Harness::new(&Small::default().program()).watch(history);
     let named = marks::TICK | marks::WROTE | marks::WANTED | marks::granted(0).unwrap();
-    judged.iter().map(|judged| judged.marks & named).collect()
+    output.iter().map(|output| output.marks & named).collect()
 }
 
 #[test]
 fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_rests() {
-    let stuck = |story: &[Observation]| could_be_in(Property::StuckLock, story, EVERYBODY).len();
+    let stuck =
+        |history: &[Observation]| could_be_in(Property::StuckLock, history, EVERYBODY).len();
     assert_eq!(stuck(&[]), 0);
     assert_eq!(stuck(&[Wanted(A, 0)]), 1);
     assert_eq!(stuck(&[Wanted(A, 0), Wanted(B, 0), Ticked]), 1);
@@ -54,12 +55,15 @@ fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_rests() {
 
 #[test]
 fn a_lock_is_not_stuck_while_a_running_client_holds_it_under_a_promise() {
-    let story = [granted(A, 3), held(A, 1), Wanted(B, 0)];
-    let stuck = |story: &[Observation], who| could_be_in(Property::StuckLock, story, who).len();
-    assert_eq!(stuck(&story, EVERYBODY), 0, "a healthy leader");
-    assert_eq!(stuck(&story, ONLY_B), 1, "a dead one");
+    let history = [granted(A, 3), held(A, 1), Wanted(B, 0)];
+    let stuck = |history: &[Observation], who| could_be_in(Property::StuckLock, history, who).len();
+    assert_eq!(stuck(&history, EVERYBODY), 0, "a healthy leader");
+    assert_eq!(stuck(&history, ONLY_B), 1, "a dead one");
     assert_eq!(
-        stuck(&[&story[..], &[Ticked, Ticked, Ticked]].concat(), EVERYBODY),
+        stuck(
+            &[&history[..], &[Ticked, Ticked, Ticked]].concat(),
+            EVERYBODY
+        ),
         1,
         "one without a promise"
     );
@@ -76,7 +80,7 @@ fn a_stuck_loop_has_a_tick_and_no_grant() {
 #[test]
 fn a_belief_without_a_promise() {
     let ends =
-        |story: &[Observation], who| could_be_in(Property::BeliefWithoutEnd, story, who).len();
+        |history: &[Observation], who| could_be_in(Property::BeliefWithoutEnd, history, who).len();
     let held = [granted(A, 1), held(A, 1)];
     let expired = [&held[..], &[Ticked]].concat();
     assert_eq!(ends(&held, EVERYBODY), 0, "a promise runs");

@@ -46,20 +46,20 @@ fn wrote(thread: ThreadId) -> Observation {
 }
 
 /// The monitors of all properties, with their memory.
-struct Watched {
+struct Harness {
     monitors: Monitors,
     memory: Vec<u16>,
 }
 
-impl Watched {
-    fn new(program: &Program) -> Watched {
+impl Harness {
+    fn new(program: &Program) -> Harness {
         let monitors = Monitors::new(program, Property::ALL.into_iter().collect());
         let memory = monitors.initial();
-        Watched { monitors, memory }
+        Harness { monitors, memory }
     }
 
-    fn watch(&mut self, story: &[Observation]) -> Vec<MonitorOutput> {
-        story
+    fn watch(&mut self, history: &[Observation]) -> Vec<MonitorOutput> {
+        history
             .iter()
             .map(|seen| self.monitors.observe(&mut self.memory, seen))
             .collect()
@@ -76,11 +76,11 @@ impl Watched {
 }
 
 /// What a history violates, with every property asked.
-fn violated_in(program: &Program, story: &[Observation]) -> Vec<&'static str> {
-    let judged = Watched::new(program).watch(story);
-    let found = judged
+fn violated_in(program: &Program, history: &[Observation]) -> Vec<&'static str> {
+    let output = Harness::new(program).watch(history);
+    let found = output
         .iter()
-        .fold(PropertySet::EMPTY, |all, judged| all.union(judged.violated));
+        .fold(PropertySet::EMPTY, |all, output| all.union(output.violated));
     found.iter().map(Property::name).collect()
 }
 

@@ -8,8 +8,8 @@ use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
 use crate::property::fixtures::{ACQUIRE, LOCK, RELEASE, Small, owner, place};
 
 /// What the history violates, with one server.
-fn violated(story: &[Observation]) -> Vec<&'static str> {
-    violated_in(&Small::default().program(), story)
+fn violated(history: &[Observation]) -> Vec<&'static str> {
+    violated_in(&Small::default().program(), history)
 }
 
 fn cleared(client: ClientId, by: ClearedBy) -> Observation {
@@ -27,7 +27,7 @@ fn cleared(client: ClientId, by: ClearedBy) -> Observation {
 
 #[test]
 fn leases_that_touch_do_not_overlap_and_those_that_share_a_tick_do() {
-    let overlap = |story: &[Observation]| violated(story).contains(&"grant-overlap");
+    let overlap = |history: &[Observation]| violated(history).contains(&"grant-overlap");
     assert!(!overlap(&[granted(A, 1), Ticked, granted(B, 5)]));
     assert!(overlap(&[granted(A, 2), Ticked, granted(B, 5)]));
     assert!(
@@ -78,7 +78,7 @@ fn a_lease_given_back_after_the_server_forgot_it_is_given_back() {
 
 #[test]
 fn the_later_end_of_a_promise_counts() {
-    let overlap = |story: &[Observation]| violated(story).contains(&"grant-overlap");
+    let overlap = |history: &[Observation]| violated(history).contains(&"grant-overlap");
     assert!(overlap(&[
         granted(A, 3),
         granted(A, 1),
@@ -106,9 +106,9 @@ fn a_promise_without_end_outlives_all_others() {
         ..Small::default()
     }
     .program();
-    let mut story = vec![granted_by(0, A, None), granted(A, 2)];
-    story.extend([Ticked, Ticked, Ticked, granted(B, 5)]);
-    assert!(violated_in(&program, &story).contains(&"grant-overlap"));
+    let mut history = vec![granted_by(0, A, None), granted(A, 2)];
+    history.extend([Ticked, Ticked, Ticked, granted(B, 5)]);
+    assert!(violated_in(&program, &history).contains(&"grant-overlap"));
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn a_quorum_needs_so_many_different_servers() {
         ..Small::default()
     }
     .program();
-    let double = |story: &[Observation]| violated_in(&program, story).contains(&"double-grant");
+    let double = |history: &[Observation]| violated_in(&program, history).contains(&"double-grant");
     let by = |server, client| granted_by(server, client, Some(5));
     assert!(
         !double(&[by(0, A), Ticked, by(0, A), by(1, B), by(2, B)]),
@@ -164,20 +164,20 @@ fn a_replica_that_joins_a_promise_counts_and_ends_with_it() {
         server,
         client,
     };
-    let mut watched = Watched::new(&program);
-    let grants = |judged: Vec<MonitorOutput>| {
-        judged
+    let mut harness = Harness::new(&program);
+    let grants = |output: Vec<MonitorOutput>| {
+        output
             .iter()
-            .filter_map(|judged| judged.grant)
+            .filter_map(|output| output.grant)
             .collect::<Vec<_>>()
     };
     assert_eq!(
-        grants(watched.watch(&[joined(1, A), granted(A, 3), Ticked, joined(1, A)])),
+        grants(harness.watch(&[joined(1, A), granted(A, 3), Ticked, joined(1, A)])),
         [(0, A)]
     );
-    assert_eq!(watched.remembered("promise lock[1] to A: left"), 2);
-    watched.watch(&[cleared(A, ClearedBy::Client(A))]);
-    assert_eq!(watched.remembered("promise lock[1] to A"), 0);
+    assert_eq!(harness.remembered("promise lock[1] to A: left"), 2);
+    harness.watch(&[cleared(A, ClearedBy::Client(A))]);
+    assert_eq!(harness.remembered("promise lock[1] to A"), 0);
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn tokens_have_to_rise() {
 
 #[test]
 fn holding_again_under_one_grant_and_holding_late_is_no_later_grant() {
-    let order = |story: &[Observation]| violated(story).contains(&"token-order");
+    let order = |history: &[Observation]| violated(history).contains(&"token-order");
     assert!(
         !order(&[granted(A, 9), held(A, 1), granted(A, 9), held(A, 1)]),
         "renewed"
@@ -294,7 +294,7 @@ fn a_late_call_ends_no_newer_grant_of_its_own_client() {
         seen => seen,
     };
     let (grant, release) = (granted(A, 2), cleared(A, ClearedBy::Client(A)));
-    let violated = |story: &[Observation]| violated_in(&program, story);
+    let violated = |history: &[Observation]| violated_in(&program, history);
     // A has reacquired the lock by the time its unlock arrives.
     let unlock_first = [sent(0, RELEASE), sent(1, ACQUIRE), by(1, grant.clone())];
     let late = [&unlock_first[..], &[by(0, release.clone())]].concat();
@@ -324,7 +324,7 @@ fn two_clients_act_as_holders() {
         lock: 0,
         now,
     };
-    let overlap = |story: &[Observation]| violated(story).contains(&"belief-overlap");
+    let overlap = |history: &[Observation]| violated(history).contains(&"belief-overlap");
     assert!(overlap(&[held(A, 1), held(B, 2)]));
     assert!(!overlap(&[held(A, 1), held(A, 2)]));
     assert!(!overlap(&[held(A, 1), Dropped(A, 0), held(B, 2)]));
@@ -341,25 +341,29 @@ fn two_clients_act_as_holders() {
 #[test]
 fn an_older_grants_write_after_a_newer_ones() {
     let both = [granted(A, 1), Ticked, granted(B, 9)];
-    let story = |writes: &[Observation]| violated(&[&both[..], writes].concat());
+    let history = |writes: &[Observation]| violated(&[&both[..], writes].concat());
     assert_eq!(
-        story(&[wrote(B), wrote(A)]),
+        history(&[wrote(B), wrote(A)]),
         ["stale-overwrite", "unlocked-write"]
     );
-    assert_eq!(story(&[wrote(A), wrote(B)]), ["unlocked-write"], "in order");
     assert_eq!(
-        story(&[wrote(B), WriteRefused(A, 0)]),
+        history(&[wrote(A), wrote(B)]),
+        ["unlocked-write"],
+        "in order"
+    );
+    assert_eq!(
+        history(&[wrote(B), WriteRefused(A, 0)]),
         [""; 0],
         "a refused write lands on nothing"
     );
     let anew = [wrote(B), Dropped(A, 0), granted(A, 9), wrote(A)];
     assert!(
-        !story(&anew).contains(&"stale-overwrite"),
+        !history(&anew).contains(&"stale-overwrite"),
         "a new grant is not the old one"
     );
     let without = [wrote(B), Dropped(A, 0), wrote(A)];
     assert!(
-        story(&without).contains(&"stale-overwrite"),
+        history(&without).contains(&"stale-overwrite"),
         "`drop` does not end the grant"
     );
 }
@@ -377,8 +381,8 @@ fn each_value_has_writes_of_its_own() {
         from: Provenance::Nothing,
     };
     let stale = |last| {
-        let story = [granted(A, 1), Ticked, granted(B, 9), writes(B, 0), last];
-        violated_in(&program, &story).contains(&"stale-overwrite")
+        let history = [granted(A, 1), Ticked, granted(B, 9), writes(B, 0), last];
+        violated_in(&program, &history).contains(&"stale-overwrite")
     };
     assert!(stale(writes(A, 0)));
     assert!(!stale(writes(A, 1)));
@@ -386,7 +390,7 @@ fn each_value_has_writes_of_its_own() {
 
 #[test]
 fn a_write_computed_from_what_somebody_else_replaced() {
-    let lost = |story: &[Observation]| violated(story).contains(&"lost-update");
+    let lost = |history: &[Observation]| violated(history).contains(&"lost-update");
     let reads = |thread| Read(thread, 0);
     assert!(lost(&[reads(A), reads(B), wrote(B), wrote(A)]));
     assert!(
@@ -421,7 +425,7 @@ fn a_write_computed_from_what_somebody_else_replaced() {
 #[test]
 fn a_replaced_value_is_shown() {
     let served = |from| Served(A, 0, from);
-    let stale = |story: &[Observation]| violated(story).contains(&"stale-read");
+    let stale = |history: &[Observation]| violated(history).contains(&"stale-read");
     assert!(stale(&[Read(A, 0), wrote(B), served(Provenance::LastRead)]));
     assert!(
         !stale(&[Read(A, 0), served(Provenance::LastRead), wrote(B)]),
@@ -469,23 +473,23 @@ fn only_the_newest_live_holders_write_is_falsely_refused() {
 
 #[test]
 fn the_newest_grant_stays_the_newest_until_its_client_is_idle() {
-    let mut watched = Watched::new(&Small::default().program());
-    watched.watch(&[granted(A, 1), Ticked, granted(B, 9)]);
-    let order = |watched: &Watched| {
+    let mut harness = Harness::new(&Small::default().program());
+    harness.watch(&[granted(A, 1), Ticked, granted(B, 9)]);
+    let order = |harness: &Harness| {
         [
             "A: order of its grant",
             "B: order of its grant",
             "newest grant stands",
         ]
-        .map(|name| watched.remembered(name))
+        .map(|name| harness.remembered(name))
     };
-    assert_eq!(order(&watched), [1, 2, 1]);
-    watched.watch(&[Dropped(B, 0)]);
-    assert_eq!(order(&watched), [1, 2, 1]);
-    watched.watch(&[Idle(B, 0)]);
-    assert_eq!(order(&watched), [1, 0, 0], "A was not granted last");
-    watched.watch(&[Idle(A, 0)]);
-    assert_eq!(order(&watched), [0, 0, 0]);
+    assert_eq!(order(&harness), [1, 2, 1]);
+    harness.watch(&[Dropped(B, 0)]);
+    assert_eq!(order(&harness), [1, 2, 1]);
+    harness.watch(&[Idle(B, 0)]);
+    assert_eq!(order(&harness), [1, 0, 0], "A was not granted last");
+    harness.watch(&[Idle(A, 0)]);
+    assert_eq!(order(&harness), [0, 0, 0]);
 }
 
 /// The outputs for a sequence of `pay` effects whose job has this type.
@@ -493,7 +497,7 @@ fn paying_for(ty: Type, jobs: &[ObservedValue]) -> Vec<MonitorOutput> {
     let mut small = Small::default();
     let job = Expr::Load(place(Base::Local(0), ty));
     small.worker.push(Instruction::Effect(0, Some(job)));
-    let story: Vec<_> = jobs
+    let history: Vec<_> = jobs
         .iter()
         .map(|job| Effect {
             thread: A,
@@ -501,7 +505,7 @@ fn paying_for(ty: Type, jobs: &[ObservedValue]) -> Vec<MonitorOutput> {
             job: *job,
         })
         .collect();
-    Watched::new(&small.program()).watch(&story)
+    Harness::new(&small.program()).watch(&history)
 }
 
 #[test]
@@ -509,7 +513,7 @@ fn an_effect_happens_twice() {
     let twice = |ty: Type, one, other| {
         let once = paying_for(ty.clone(), &[one, other]);
         assert!(
-            once.iter().all(|judged| judged.violated.is_empty()),
+            once.iter().all(|output| output.violated.is_empty()),
             "{one:?}, {other:?}"
         );
         let twice = paying_for(ty, &[one, other, one]);
@@ -567,7 +571,7 @@ fn ids_are_forgotten_by_whoever_renames_and_nine_are_too_many() {
     let ids: Vec<_> = (1..=9).map(ObservedValue::Id).collect();
     let full: Vec<_> = paying_for(Type::Id, &ids)
         .iter()
-        .map(|judged| judged.is_full)
+        .map(|output| output.is_full)
         .collect();
     assert_eq!(full, [vec![false; 8], vec![true]].concat());
 
@@ -575,17 +579,17 @@ fn ids_are_forgotten_by_whoever_renames_and_nine_are_too_many() {
     small
         .worker
         .push(Instruction::Effect(0, Some(Expr::FreshId)));
-    let mut watched = Watched::new(&small.program());
+    let mut harness = Harness::new(&small.program());
     let paid = |id| Effect {
         thread: A,
         effect: 0,
         job: ObservedValue::Id(id),
     };
-    watched.watch(&[paid(3), paid(1), paid(2)]);
-    let list = watched.monitors.lists()[0].clone();
+    harness.watch(&[paid(3), paid(1), paid(2)]);
+    let list = harness.monitors.lists()[0].clone();
     let list = usize::from(list.start)..usize::from(list.end);
-    assert_eq!(watched.memory[list.clone()], [0, 0, 0, 0, 0, 1, 2, 3]);
-    watched.memory[list.end - 1] = 0;
-    watched.monitors.sort(&mut watched.memory);
-    assert_eq!(watched.memory[list], [0, 0, 0, 0, 0, 0, 1, 2]);
+    assert_eq!(harness.memory[list.clone()], [0, 0, 0, 0, 0, 1, 2, 3]);
+    harness.memory[list.end - 1] = 0;
+    harness.monitors.sort(&mut harness.memory);
+    assert_eq!(harness.memory[list], [0, 0, 0, 0, 0, 0, 1, 2]);
 }
