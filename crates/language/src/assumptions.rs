@@ -1,10 +1,10 @@
-//! What code takes for granted that real systems do not have.
+//! Detects unrealistic assumptions in a program, such as perfect failure detection.
 
 use super::program::{Expr, Program};
 use super::resolve::visit::{each_expr, each_part};
 
 impl Program {
-    /// One phrase for each assumption that a verdict rests on, whatever the file says.
+    /// One phrase for each assumption that the code implies and a verdict depends on.
     #[must_use]
     pub fn assumptions(&self) -> Vec<String> {
         let mut sees_crashes = false;

@@ -1,43 +1,42 @@
-//! The syntax tree: code as people write it, every piece with its place in the text.
+//! The abstract syntax tree of the modelling language, with source spans.
 //!
-//! The tree knows no names, types or bounds; [`mod@super::resolve`] does. It keeps what the formatter needs
-//! to write the text anew. What each form means is said in `docs/language.md`.
+//! Names, types and bounds are not checked until [`mod@super::resolve`]. `docs/language.md` gives
+//! the meaning of each construct.
 
 use std::ops::Range;
 
 /// A range of bytes of the code text.
 pub type Span = Range<usize>;
 
-/// Something and where it stands.
+/// A syntax node with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Spanned<T> {
-    /// What stands there.
+    /// The node.
     pub node: T,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
-/// A name and where it stands.
+/// An identifier with its span.
 pub type Name = Spanned<String>;
-/// An expression and where it stands.
+/// An expression with its span.
 pub type SpannedExpr = Spanned<Expr>;
 /// Statements, in order, of one indented block.
 pub type Block = Vec<Spanned<Stmt>>;
 
-/// The code of one service or of one kind of client, or a library piece.
+/// The code of one service, client kind or library component.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Code {
-    /// What is declared, in order.
+    /// The declarations, in source order.
     pub items: Vec<Spanned<Item>>,
 }
 
-/// One declaration at the left margin. A client whose text begins with statements has one thread
-/// without a name: [`Item::Thread`] with `name: None`.
+/// A top-level declaration. Top-level statements of a client form an unnamed [`Item::Thread`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Item {
     /// `state`, `volatile state`, `durable state`, `shared`: variables, one a line.
     State {
-        /// Which of them.
+        /// The storage class.
         kind: StateKind,
         /// The variables.
         fields: Vec<Declaration>,
@@ -55,72 +54,72 @@ pub enum Item {
         name: Name,
         /// Its arguments.
         params: Vec<Param>,
-        /// What it does.
+        /// The body.
         body: Block,
     },
-    /// `procedure settle`: code used twice, which stands for its text.
+    /// `procedure settle`: inlined at each call.
     Procedure {
         /// Its name.
         name: Name,
         /// Its arguments.
         params: Vec<Param>,
-        /// What it does.
+        /// The body.
         body: Block,
     },
-    /// `when C [within d]`, `for any client c, when C`: an act of the server itself.
+    /// `when C [within d]`, `for any client c, when C`: an internal action of a server.
     When {
         /// `for any client c`, `for any job j in jobs`, …
         binders: Vec<Binder>,
-        /// When it happens.
+        /// The guard.
         condition: SpannedExpr,
-        /// How late it may be, in ticks; at once without.
+        /// The maximum delay in ticks; immediate if absent.
         within: Option<SpannedExpr>,
-        /// What it does.
+        /// The body.
         body: Block,
     },
-    /// `fault evict [for any client c,] [when C]`: an act that is a fault.
+    /// `fault evict [for any client c,] [when C]`: an action taken by the adversary.
     Fault {
         /// Its name.
         name: Name,
         /// `for any client c`, …
         binders: Vec<Binder>,
-        /// When it can happen; always without.
+        /// The guard; always enabled if absent.
         condition: Option<SpannedExpr>,
-        /// What it does.
+        /// The body.
         body: Block,
     },
     /// `thread heart[, stopped]`.
     Thread {
         /// Its name; `None` for the only thread of a client that names none.
         name: Option<Name>,
-        /// Whether it is stopped at the beginning.
+        /// Whether it is initially stopped.
         stopped: bool,
-        /// What it does.
+        /// The body.
         body: Block,
     },
     /// `on notice lost [with v]`.
     OnNotice {
-        /// The notice.
+        /// The notification.
         name: Name,
-        /// The name of the value that it brings.
+        /// The variable bound to the payload.
         value: Option<Name>,
-        /// What the client does about it.
+        /// The body.
         body: Block,
     },
     /// `on restart`.
     OnRestart(Block),
 }
 
-/// Where variables live, and what they survive.
+/// The storage class of a block of variables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StateKind {
-    /// `state`: of each server, and it survives a restart; of a client, and it does not.
+    /// `state`: survives the restart of a server, but not of a client.
     State,
-    /// `volatile state`: of each server, gone after a restart.
+    /// `volatile state`: per server, cleared by a restart.
     Volatile,
-    /// `durable state`: of a client, and it survives a restart.
+    /// `durable state`: per client, survives a restart.
     Durable,
-    /// `shared`: what all servers of a service agree on.
+    /// `shared`: one copy for all servers of a service.
     Shared,
 }
 
@@ -131,11 +130,11 @@ pub struct Declaration {
     pub name: Name,
     /// The type.
     pub ty: Spanned<TypeExpr>,
-    /// Of which types it has one value for each, outermost first: `per client`, `per 0..3`.
+    /// The index types, outermost first: `per client`, `per 0..3`.
     pub per: Vec<Spanned<TypeExpr>>,
     /// `guarded by cache.overlap`: the lock that guards a `data` field.
     pub guarded_by: Option<SpannedExpr>,
-    /// The value at the beginning.
+    /// The initial value.
     pub initial: Option<SpannedExpr>,
 }
 
@@ -151,13 +150,13 @@ pub struct Param {
 /// `for any client c` or `for any j in jobs`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Binder {
-    /// The name that stands for each in turn.
+    /// The bound variable.
     pub name: Name,
-    /// What it stands for.
+    /// The values it ranges over.
     pub over: Domain,
 }
 
-/// What a binder or a free choice goes over.
+/// The range of a binder or a nondeterministic choice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Domain {
     /// All values of a type: `client`, `server`, `0..3`, a choice.
@@ -204,16 +203,16 @@ pub enum TypeExpr {
 /// A statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stmt {
-    /// `label: …`: the first line behind the label and the block below it.
+    /// `label: …`: the statement after the label and the block below it.
     Label {
         /// The label.
         name: Name,
-        /// What belongs to it.
+        /// The body.
         body: Block,
     },
     /// `a, b = e`: one target, or several for a call that returns several values.
     Assign {
-        /// What is assigned to.
+        /// The assignment targets.
         targets: Vec<SpannedExpr>,
         /// The value.
         value: SpannedExpr,
@@ -222,13 +221,13 @@ pub enum Stmt {
     Grant {
         /// The grant field.
         target: SpannedExpr,
-        /// Who is promised the lock; with `joins`, whose running promise is joined (`copy of C`).
+        /// The grantee.
         to: SpannedExpr,
-        /// Whether it joins a promise that runs (`copy of`).
+        /// Whether it replicates an existing lease (`copy of`) instead of starting one.
         joins: bool,
-        /// For how long, in ticks of the server's clock; until given back without.
+        /// The lease length on the server's clock; until released if absent.
         length: Option<SpannedExpr>,
-        /// What is promised, in ticks of true time, if it is not that.
+        /// The guaranteed length in real time; defaults to `length`.
         promised: Option<SpannedExpr>,
     },
     /// `revoke holder`.
@@ -239,23 +238,23 @@ pub enum Stmt {
     StartTimer {
         /// The timer.
         timer: SpannedExpr,
-        /// For how long.
+        /// The duration.
         length: SpannedExpr,
     },
-    /// `start T`, `stop T`: of a thread. `stop` alone stops the own thread.
+    /// `start T`, for a thread.
     StartThread(Name),
-    /// `stop T`, or `stop` for the own thread. Also ends a timer (`stop t[c]`); names tell which.
+    /// `stop T` for a thread or timer, or `stop` for the current thread.
     Stop(Option<SpannedExpr>),
     /// `push x to q`.
     Push {
-        /// What is added at the end.
+        /// The element.
         value: SpannedExpr,
         /// The queue or set.
         to: SpannedExpr,
     },
     /// `remove x from q`.
     Remove {
-        /// What is taken out, wherever it stands.
+        /// The element.
         value: SpannedExpr,
         /// The queue or set.
         from: SpannedExpr,
@@ -266,7 +265,7 @@ pub enum Stmt {
     Write {
         /// The data field.
         data: SpannedExpr,
-        /// From what the new value is computed.
+        /// The snapshot that a written value is derived from.
         basis: Basis,
     },
     /// `refuse`, `refuse if C`, `refuse unless C` (the latter as a negation).
@@ -275,62 +274,62 @@ pub enum Stmt {
     NoAnswer(Guard),
     /// `return`, `return e, e`.
     Return(Vec<SpannedExpr>),
-    /// A call whose answer nobody looks at: `store.read`, or the name of a procedure: `settle`.
+    /// A call whose reply is ignored (`store.read`), or a procedure call (`settle`).
     Do(SpannedExpr),
     /// `send lock.release to all`, `send copy(v) to others`.
     Send(Call),
     /// `retry x = lock.acquire`, `retry lock.acquire`.
     Retry {
-        /// What is assigned to.
+        /// The assignment targets.
         targets: Vec<SpannedExpr>,
         /// The call.
         call: Call,
     },
     /// `notify c of lost [v] [within d]`.
     Notify {
-        /// Who is told.
+        /// The recipient.
         client: SpannedExpr,
-        /// Of what.
+        /// The notification.
         notice: Name,
-        /// The value that it brings.
+        /// The payload.
         value: Option<SpannedExpr>,
-        /// How late it may be.
+        /// The maximum delay in ticks.
         within: Option<SpannedExpr>,
     },
     /// `[x =] await granted [within d]`.
     Await {
-        /// What is assigned to.
+        /// The assignment targets.
         targets: Vec<SpannedExpr>,
-        /// The notice.
+        /// The notification.
         notice: Name,
-        /// How long it waits, in ticks of its clock.
+        /// The timeout, in ticks of the local clock.
         within: Option<SpannedExpr>,
     },
     /// `if C … else if C … else …`.
     If {
-        /// The conditions and what happens under each.
+        /// The conditions and their blocks.
         arms: Vec<(SpannedExpr, Block)>,
-        /// What happens otherwise.
+        /// The `else` block.
         otherwise: Option<Block>,
     },
     /// `loop`.
     Loop(Block),
     /// `repeat n … otherwise …`.
     Repeat {
-        /// How often; constant.
+        /// The iteration count, a constant.
         times: SpannedExpr,
-        /// What is repeated.
+        /// The body.
         body: Block,
-        /// What happens when it was repeated that often without `break`.
+        /// Runs if no iteration executed `break`.
         otherwise: Option<Block>,
     },
-    /// `either … or …`: a free choice.
+    /// `either … or …`: nondeterministic choice.
     Either(Vec<Block>),
     /// `for each x in q …` over a constant domain or a bounded collection.
     ForEach {
-        /// The name.
+        /// The bound variable.
         binder: Binder,
-        /// What is done with each.
+        /// The body.
         body: Block,
     },
     /// `break`.
@@ -341,9 +340,9 @@ pub enum Stmt {
     GoTo(Name),
     /// `wait d`, `wait a..b`, `wait a..any`.
     Wait {
-        /// The fewest ticks.
+        /// The minimum number of ticks.
         least: SpannedExpr,
-        /// The most ticks, if they are a free choice.
+        /// The upper bound, if the duration is nondeterministic.
         most: Option<MaxWait>,
     },
     /// `wait until C`.
@@ -358,7 +357,7 @@ pub enum Stmt {
         lock: Option<SpannedExpr>,
         /// A timer that ends the belief.
         while_: Option<SpannedExpr>,
-        /// The token that it will show.
+        /// The fencing token.
         with: Option<SpannedExpr>,
     },
     /// `drop [lock]`.
@@ -369,69 +368,69 @@ pub enum Stmt {
     Effect {
         /// Its name.
         name: Name,
-        /// For which job.
+        /// The job that it belongs to.
         job: Option<SpannedExpr>,
     },
-    /// What could not be read; an error was reported. Only the parser's recovery makes these.
+    /// A placeholder for a reported syntax error.
     Error,
 }
 
-/// The most ticks of a wait.
+/// The upper bound of a wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MaxWait {
-    /// So many.
+    /// A number of ticks.
     Ticks(SpannedExpr),
     /// No bound.
     Any,
 }
 
-/// From what a written value is computed.
+/// The snapshot that a written value is derived from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Basis {
     /// The last read of the calling thread.
     LastRead,
     /// A snapshot kept as a value.
     Copy(SpannedExpr),
-    /// Nothing.
+    /// None: a blind write.
     Blind,
 }
 
-/// Under which condition.
+/// The condition of `refuse` or `no answer`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Guard {
     /// Always.
     Always,
-    /// If this is so.
+    /// `if C`.
     If(SpannedExpr),
-    /// Unless this is so.
+    /// `unless C`.
     Unless(SpannedExpr),
-    /// While this is so (as `if`; only for `no answer`).
+    /// `while C`, equivalent to `if C`.
     While(SpannedExpr),
 }
 
 /// A call of an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// The service; `None` for the own one.
+    /// The service; `None` for the enclosing one.
     pub service: Option<Name>,
     /// The operation.
     pub operation: Name,
     /// Its arguments.
     pub args: Vec<SpannedExpr>,
-    /// Which servers are asked.
+    /// The servers that are called.
     pub to: CallTarget,
-    /// How many positive answers are enough.
+    /// The number of positive replies required.
     pub enough: Option<Quorum>,
-    /// What is made of the values of several answers.
+    /// How the replies are combined into a result.
     pub gather: Option<Spanned<Aggregate>>,
-    /// How long the caller waits, in ticks of its clock.
+    /// The timeout, in ticks of the local clock.
     pub within: Option<Box<SpannedExpr>>,
 }
 
-/// Which servers are asked.
+/// The servers that are called.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CallTarget {
-    /// Nothing is said: the only server; or all, if `from` is said.
+    /// Unspecified: the only server, or all servers if there is a `from` clause.
     Unsaid,
     /// `at S`.
     At(Box<SpannedExpr>),
@@ -441,13 +440,13 @@ pub enum CallTarget {
     Others,
     /// `to S`.
     To(Box<SpannedExpr>),
-    /// `to those where C`; the answers of an earlier `each of` are looked at server by server.
+    /// `to those where C`, evaluated per server over the result of an earlier `each of`.
     Those(Box<SpannedExpr>),
-    /// `at any server`, a free choice (`any server` in place of S).
+    /// `at any server`: nondeterministic.
     AnyOne,
 }
 
-/// How many positive answers are enough.
+/// The number of positive replies required.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Quorum {
     /// More than half of the service's servers.
@@ -456,11 +455,11 @@ pub enum Quorum {
     All,
     /// One.
     Any,
-    /// So many.
+    /// An explicit number.
     Number(Box<SpannedExpr>),
 }
 
-/// What is made of the values of several answers.
+/// How the replies are combined into a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Aggregate {
     /// `highest of`.
@@ -486,11 +485,11 @@ pub enum Expr {
     No,
     /// `nobody` or `none`.
     None,
-    /// `me`: the own server, or the own client.
+    /// `me`: the executing server or client.
     Me,
     /// `caller`.
     Caller,
-    /// `now`: the own clock.
+    /// `now`: the local clock.
     Now,
     /// A variable, a parameter, a choice, a thread.
     Name(String),
@@ -504,9 +503,9 @@ pub enum Expr {
     Minus(Box<SpannedExpr>),
     /// `a and b`, `a + b`, `a < b`, `a is b`, …
     Binary(Box<SpannedExpr>, Spanned<BinaryOp>, Box<SpannedExpr>),
-    /// `t is running`, `worker is stopped`, `server is up`, `line is empty`, …, negated if said so.
+    /// `t is running`, `worker is stopped`, `line is empty`, …; the flag negates it.
     IsState(Box<SpannedExpr>, Spanned<StateWord>, bool),
-    /// `x in q`, `x is in q`, negated if said so.
+    /// `x in q`, `x is in q`; the flag negates it.
     In(Box<SpannedExpr>, Box<SpannedExpr>, bool),
     /// `left of t`.
     LeftOf(Box<SpannedExpr>),
@@ -516,34 +515,33 @@ pub enum Expr {
     LengthOf(Box<SpannedExpr>),
     /// `fresh id`.
     FreshId,
-    /// `first of q`, `first p in q where C`; `any p in q where C`, a free choice;
-    /// `any server [that is up]`, `any client`.
+    /// `first of q`, `first p in q where C`, `any p in q where C`, `any server [that is up]`.
     Pick(Box<Pick>),
-    /// A new record: `job(name: v, done: no)`; or a call (`lock.acquire`, `lock.set(v) from majority`).
-    /// Names alone (`lock.acquire`, `settle`) are [`Expr::Field`] or [`Expr::Name`].
+    /// A call: `lock.set(v) from majority`. Bare names (`lock.acquire`, `settle`) parse as
+    /// [`Expr::Field`] or [`Expr::Name`].
     Call(Box<Call>),
     /// `record job with name = v, done = no`.
     Record(Name, Vec<(Name, SpannedExpr)>),
     /// `a if C else b`.
     Choose(Box<SpannedExpr>, Box<SpannedExpr>, Box<SpannedExpr>),
-    /// What could not be read; an error was reported.
+    /// A placeholder for a reported syntax error.
     Error,
 }
 
-/// A choice of one among several.
+/// The selection of one element.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pick {
-    /// `first` (of a queue, deterministic) or `any` (a free choice).
+    /// `first` (deterministic) or `any` (nondeterministic).
     pub first: bool,
-    /// The name that stands for each in the condition.
+    /// The bound variable.
     pub binder: Option<Name>,
-    /// Among which.
+    /// The values it ranges over.
     pub over: Domain,
-    /// Which of them qualify.
+    /// The filter.
     pub condition: Option<SpannedExpr>,
 }
 
-/// An operator with two sides.
+/// A binary operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names are the operators")]
 pub enum BinaryOp {
@@ -561,7 +559,7 @@ pub enum BinaryOp {
     Over,
 }
 
-/// What a timer, a thread, a server or a collection can be.
+/// A state of a timer, thread, server or collection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names are the words")]
 pub enum StateWord {

@@ -1,5 +1,8 @@
-//! How many messages can be under way at once from somebody to a server: as many as can be sent in the time that
-//! one can be.
+//! Static estimate of link capacity: how many messages can be in flight from a sender to a server.
+//!
+//! The capacity is the number of messages that can be sent during the lifetime of one, found by
+//! dynamic programming over a thread's yield points. It is capped, and operations can wait longer
+//! than estimated, so execution must still detect a full link.
 
 use std::collections::BTreeMap;
 
@@ -10,23 +13,23 @@ use super::program::{
 };
 use super::resolve::paths::successors;
 
-/// So many letters on one link are the most, whatever the code says.
+/// The cap on any link's capacity.
 const MOST_LETTERS: u8 = 12;
 
-/// For so many ticks more a letter is expected to stay where an operation waits until something is so.
+/// The estimated duration of a wait without a constant bound.
 const PATIENCE: Ticks = 2;
 
-/// What each call of an operation comes to, in messages; others to none.
+/// Messages caused by one call of each operation; zero if absent.
 type Weights = BTreeMap<(ServiceId, u8), u8>;
 
-/// How many letters from somebody to each server of a service there can be at once.
+/// The capacity of the link from a sender to each server of a service.
 pub(super) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
     let Some(delay) = program.network.delay(service) else {
         return 0;
     };
     let (asked, more) = match from.server {
         None => (one_each(program, service), 0),
-        // Of what arrives in a tick some may be sent on before what was sent on earlier has arrived.
+        // A server may forward a new message before an earlier one is delivered in the same tick.
         Some((by, _)) => (asked_by(program, by, service), 1),
     };
     let sent_in = |ticks| match from.server {
@@ -41,7 +44,7 @@ pub(super) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
     if let Some(under_way) = delay.under_way {
         return if all > 0 { under_way } else { 0 };
     }
-    // A copy is under way for as long again.
+    // A duplicate stays in flight for one more delay.
     let copies = match program.adversary.doubles(service) {
         Some(0) => 0,
         doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
@@ -53,7 +56,6 @@ fn at_most(letters: usize) -> u8 {
     u8::try_from(letters).unwrap_or(u8::MAX).min(MOST_LETTERS)
 }
 
-/// Each call of this service is a message to each of its servers.
 fn one_each(program: &Program, service: ServiceId) -> Weights {
     let operations = &program.services[usize::from(service)].operations;
     let operations = (0..).zip(operations);
@@ -62,7 +64,7 @@ fn one_each(program: &Program, service: ServiceId) -> Weights {
         .collect()
 }
 
-/// Likewise, if the operations of another service send it.
+/// The operations of `service` that service `by` sends to, each with weight 1.
 fn asked_by(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
     let operations = &program.services[usize::from(by)].operations;
     let codes = operations
@@ -76,7 +78,7 @@ fn asked_by(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
     sent.map(|operation| (operation, 1)).collect()
 }
 
-/// What the operations of a service come to by what they send.
+/// Weights the operations of `by` by the messages they send.
 fn sent_on(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
     let operations = (0..).zip(&program.services[usize::from(by)].operations);
     let sends = operations.map(|(number, operation)| {
@@ -86,8 +88,8 @@ fn sent_on(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
     sends.filter(|(_, sent)| *sent > 0).collect()
 }
 
-/// What the operations come to that one server of a service can execute on behalf of a thread in so many ticks.
-/// Who sends on what was sent on to it, for ever, needs the most.
+/// The total weight that one server can execute on behalf of a thread within `ticks`. Cyclic
+/// forwarding gets the maximum.
 fn executed(
     program: &Program,
     thread: ThreadId,
@@ -111,9 +113,9 @@ fn executed(
         Some(delay) if program.adversary.doubles(service) != Some(0) => 2 * delay.most,
         Some(delay) => delay.most - delay.least,
     };
-    // What arrives in this time was sent in a longer one.
+    // Variable delay compresses a longer sending window into this one.
     let ticks = ticks + waits + spread;
-    // Where messages take any time, all that can be under way may arrive together.
+    // With unbounded delay, all in-flight messages may arrive together.
     let heaped = delay.filter(|delay| delay.endless);
     let heaped = heaped.and_then(|delay| delay.under_way).unwrap_or(0);
     let heaped = usize::from(heaped) * usize::from(weights.values().copied().max().unwrap_or(0));
@@ -132,13 +134,13 @@ fn executed(
     (all * times).min(MOST_LETTERS.into())
 }
 
-/// What a thread can send in so many ticks, one step a tick.
+/// The weight that a thread can send within `ticks`, at one step per tick.
 fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
     let it = &program.threads[usize::from(thread)];
     let client = &program.clients[usize::from(it.client)];
     let sent_by = |code| sent_by(program, code, weights);
     let at_least = sent_by(it.code).min(1);
-    // What a handler sends, it sends for the first thread, and once in a tick.
+    // Handlers send on behalf of the first thread, at most once per tick.
     let kind = &program.kinds[usize::from(client.kind)];
     let handlers = kind.handlers.iter();
     let handlers = handlers.filter(|_| client.threads.start == thread);
@@ -149,13 +151,11 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
     usize::from(own).max(at_least) + by_handlers * usize::from(ticks)
 }
 
-/// What the lines of a code send, each once.
 fn sent_by(program: &Program, code: CodeId, weights: &Weights) -> usize {
     let lines = program.codes[usize::from(code)].lines.iter();
     lines.map(|line| weight(line, weights)).sum()
 }
 
-/// What a line sends.
 fn weight(line: &Instruction, weights: &Weights) -> usize {
     let (Instruction::Call(call) | Instruction::Send(call)) = line else {
         return 0;
@@ -164,8 +164,8 @@ fn weight(line: &Instruction, weights: &Weights) -> usize {
     weight.copied().unwrap_or(0).into()
 }
 
-/// For how many ticks of true time one of these operations can stay at its server, until it comes to the last of
-/// such lines.
+/// The longest real time one of these operations takes to reach its last instruction that satisfies
+/// `is_last`.
 fn longest_at_server(
     program: &Program,
     operations: &Weights,
@@ -195,7 +195,7 @@ fn longest_at_server(
     each.max().unwrap_or(0)
 }
 
-/// For how many ticks at least a thread rests at a line.
+/// The minimum number of ticks a thread stays at an instruction.
 fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Ticks {
     let node = program.node_of(thread);
     let keeps_time = program
@@ -209,7 +209,7 @@ fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Tic
     };
     let least = match line {
         Some(Instruction::Wait { least, .. }) => length(least),
-        // The request travels, and then the answer, unless it is clear at once that there are not enough.
+        // A round trip, unless the quorum is unreachable from the start.
         Some(Instruction::Call(call)) if (1..=asked(program, call)).contains(&call.enough) => {
             let delay = program.network.delay(call.service);
             let travels = delay.map_or(1, |delay| 2 * delay.least);
@@ -220,7 +220,7 @@ fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Tic
     least.max(1)
 }
 
-/// How many servers a call asks at least.
+/// The minimum number of servers called.
 fn asked(program: &Program, call: &Call) -> u8 {
     let servers = program.services[usize::from(call.service)].servers;
     match call.to {
@@ -231,7 +231,6 @@ fn asked(program: &Program, call: &Call) -> u8 {
     }
 }
 
-/// What a thread can send at most in so many ticks, if it may begin anew between two steps or not.
 fn most_sent(
     program: &Program,
     thread: ThreadId,
@@ -244,7 +243,7 @@ fn most_sent(
     let pcs: Vec<Pc> = code.rests.iter().map(|rest| rest.pc).collect();
     let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
     let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
-    // What a thread sends that takes a step from a rest with so many ticks to go, this one included.
+    // `sent[t][pc]`: the maximum sent from yield point `pc` within `t` ticks.
     let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new()];
     for left in 1..=usize::from(ticks) {
         let later = |pc: Pc, rests: Ticks| {
@@ -270,9 +269,9 @@ fn most_sent(
     last.copied().max().unwrap_or(0)
 }
 
-/// Where a step from a rest can end, and what it sends at most on the way.
+/// The possible ends of a step, each with the maximum weight sent on a path to it.
 fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
-    // A place: the line, whether it is being left, and whether something was done, or a label passed.
+    // (instruction, whether resuming from it, whether the step has acted or passed a label)
     type Place = (usize, bool, bool);
     let mut most: BTreeMap<Place, u8> = BTreeMap::from([((usize::from(from), true, false), 0)]);
     let mut todo: Vec<Place> = most.keys().copied().collect();

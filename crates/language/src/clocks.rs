@@ -1,82 +1,82 @@
-//! Clocks that differ from true time, as a program knows them.
+//! The clock model: drift, offsets and jumps relative to real time.
 //!
-//! True time passes in ticks, and nobody sees it. A clock moves on by one in each of them; a fast one by two
-//! now and then, a slow one sometimes not at all. How it goes on is its *beat*. All that a clock can do is
-//! worked out here, so that whoever executes a program only follows it.
+//! Models cannot observe real time. A clock with rate `p/q` cycles through `q` phases whose
+//! advances sum to `p`, so a fast clock sometimes advances by two ticks and a slow one by none. The
+//! phases are tabulated here; engines only follow the table.
 
-/// The clocks on which it depends what happens, as far as they can differ from true time.
+/// The clocks that affect behaviour and can differ from real time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Clocks {
     /// The clocks.
     pub all: Vec<Clock>,
-    /// How they jump, by rule.
+    /// The jump rules.
     pub jumps: Vec<JumpRule>,
-    /// Whether none of the clocks that are read shows true time. Then only how far they are apart matters,
-    /// and the one that is furthest behind counts as right.
+    /// Whether no clock that is read is tied to real time. Only differences matter then, so the
+    /// clock furthest behind is normalised to offset 0.
     pub relative: bool,
 }
 
 /// A clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clock {
-    /// Whose it is.
+    /// The owner of a clock.
     pub of: ClockOwner,
-    /// What people call its owner.
+    /// The owner's display name.
     pub name: String,
-    /// Its beats. It has one at a time, and begins with any.
+    /// The phase table. The initial phase is nondeterministic.
     pub beats: Vec<ClockPhase>,
-    /// How many ticks it can be ahead of true time at the beginning; behind it if less than 0.
+    /// The possible initial offsets from real time; negative means behind.
     pub ahead: Vec<i16>,
-    /// How far others may be from it at the beginning, if not all that [`Clock::ahead`] says goes together.
+    /// The maximum initial skew to other clocks, which restricts combinations of [`Clock::ahead`].
     pub apart: Option<u16>,
-    /// Whether code reads it (`now`). Otherwise nobody knows what it shows.
+    /// Whether code reads it with `now`. Otherwise its offset is unobservable.
     pub is_read: bool,
 }
 
-/// Whose a clock is.
+/// The owner of a clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ClockOwner {
-    /// A server's.
+    /// A server of a service.
     Server(u8, u8),
-    /// Of what several servers agree on.
+    /// The shared state of a service with several servers.
     Shared(u8),
-    /// Of a node, and so of all its clients.
+    /// A node and all its clients.
     Node(u8),
 }
 
 impl ClockOwner {
-    /// Whether it is of a server of this service, or of all of them.
+    /// Whether the owner belongs to this service.
     #[must_use]
     pub fn is_of(self, service: u8) -> bool {
         matches!(self, ClockOwner::Server(of, _) | ClockOwner::Shared(of) if of == service)
     }
 }
 
-/// What a clock does in one tick of true time.
+/// A clock's behaviour during one tick of real time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockPhase {
-    /// By how many ticks it moves on.
+    /// The ticks it advances.
     pub moves: u16,
-    /// Which beat comes next.
+    /// The next phase.
     pub next: u8,
     /// The rate that it belongs to.
     pub rate: Rate,
 }
 
-/// How fast a clock runs: so many ticks of its own in so many of true time.
+/// A clock rate: `own` local ticks per `of` real ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rate {
-    /// Its own ticks.
+    /// Local ticks.
     pub own: u16,
-    /// u16 of true time.
+    /// Real ticks.
     pub of: u16,
 }
 
 impl Rate {
-    /// As fast as time.
+    /// No drift.
     pub const TRUE: Rate = Rate { own: 1, of: 1 };
 
-    /// How many ticks of true time so many of its own take at most.
+    /// The maximum real duration of `own` local ticks.
     #[must_use]
     pub fn lasts(self, own: u16) -> u16 {
         let ticks = (u32::from(own) * u32::from(self.of)).div_ceil(self.own.max(1).into());
@@ -96,25 +96,24 @@ impl std::fmt::Display for Rate {
 /// Clocks that may jump. Each jump is a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JumpRule {
-    /// The clocks, by their positions.
+    /// Indexes into [`Clocks::all`].
     pub of: Vec<u8>,
-    /// By how many ticks at most one jumps ahead.
+    /// The largest forward jump, in ticks.
     pub ahead: u16,
-    /// By how many at most it is set back.
+    /// The largest backward jump, in ticks.
     pub back: u16,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub times: Option<u16>,
 }
 
 impl Clocks {
-    /// The clock of this owner, if it can differ from true time and anything depends on it.
+    /// The index of the owner's clock, if it is modelled.
     #[must_use]
     pub fn of(&self, owner: ClockOwner) -> Option<usize> {
         self.all.iter().position(|clock| clock.of == owner)
     }
 
-    /// Whether a clock can differ from true time from the beginning on. Then it is settled first how they
-    /// run.
+    /// Whether initial rates or offsets have to be chosen.
     #[must_use]
     pub fn have_to_be_set(&self) -> bool {
         let is_right = |clock: &Clock| {
@@ -124,7 +123,7 @@ impl Clocks {
         !self.all.iter().all(is_right)
     }
 
-    /// Whether clocks can be so far ahead of true time at the beginning, all together.
+    /// Whether this combination of initial offsets is allowed.
     #[must_use]
     pub fn go_together(&self, ahead: &[i16]) -> bool {
         let own: Vec<(i16, u16)> = self
@@ -141,8 +140,7 @@ impl Clocks {
         are_near && (has_right_one || !self.relative)
     }
 
-    /// Whether time passes on a clock as fast as in truth, from the beginning on and without jumps, however
-    /// far it is off.
+    /// Whether a clock neither drifts nor jumps. It may have an offset.
     #[must_use]
     pub fn keeps_time(&self, clock: usize) -> bool {
         let is_steady = self.all[clock]
@@ -158,7 +156,7 @@ impl Clocks {
         rules.filter(move |rule| rule.of.iter().any(|of| usize::from(*of) == clock))
     }
 
-    /// Whether two clocks can do the same.
+    /// Whether two clocks have the same possible behaviours.
     #[must_use]
     pub fn are_alike(&self, one: ClockOwner, other: ClockOwner) -> bool {
         match (self.of(one), self.of(other)) {
@@ -174,14 +172,14 @@ impl Clocks {
         }
     }
 
-    /// By how many ticks clocks can be set back in all: what runs on them can take so much longer.
+    /// The largest total backward jump of any rule, which prolongs timers by as much.
     #[must_use]
     pub fn set_back(&self) -> u16 {
         let back = |rule: &JumpRule| rule.back.saturating_mul(rule.times.unwrap_or(1));
         self.jumps.iter().map(back).max().unwrap_or(0)
     }
 
-    /// By how many ticks a clock can be behind true time and ahead of it, jumps included.
+    /// A clock's lowest and highest offset from real time, including jumps.
     #[must_use]
     pub fn range(&self, clock: usize) -> (i32, i32) {
         let ahead = &self.all[clock].ahead;
@@ -197,13 +195,13 @@ impl Clocks {
     }
 }
 
-/// The beats of clocks that run at one of these rates, in any phase.
+/// The phase table for these rates.
 #[must_use]
 pub fn beats(rates: &[Rate]) -> Vec<ClockPhase> {
     let mut beats = Vec::new();
     for rate in rates {
         let first = beats.len();
-        // What is left over of a tick is carried on: 9/8 moves by two in one of eight ticks.
+        // The remainder carries over: 9/8 advances by two in one of eight ticks.
         let phases = (0..rate.of).map(|phase| {
             let sum = phase + rate.own;
             let next = first + usize::from(sum % rate.of);
@@ -254,7 +252,7 @@ mod tests {
         }
     }
 
-    /// How many ways there are for two clocks at most 3 ticks apart: 3 behind to 3 ahead of the other.
+    /// Seven differences, from -3 to 3.
     #[test]
     fn only_how_far_clocks_are_apart_matters() {
         let clocks = apart(&[3, 3], true);

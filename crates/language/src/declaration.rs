@@ -1,7 +1,7 @@
-//! What a model file says around its code: parameters, services, clients, nodes, the adversary.
+//! The resolver's input: parameters, services, clients, nodes and the adversary, with parsed code.
 //!
-//! Whoever reads the file makes this of it, `--set` and variants included, with the code parsed;
-//! [`super::resolve()`] makes a [`super::program::Program`] of it.
+//! The loader builds a [`ModelDecl`] after applying variants and overrides. Names are still
+//! strings; [`super::resolve()`] checks them.
 
 use super::ast;
 use super::clocks::Rate;
@@ -19,14 +19,13 @@ pub struct ModelDecl {
     pub services: Vec<ServiceDecl>,
     /// The kinds of clients, in the order of the file.
     pub clients: Vec<ClientDecl>,
-    /// The nodes that the file names (`[node.host-a]`). A node that a client names with `on` and that is
-    /// not here has no variables.
+    /// The declared nodes (`[node.host-a]`). A node named only by `on` has no variables.
     pub nodes: Vec<NodeDecl>,
-    /// What the adversary may do.
+    /// The allowed faults.
     pub adversary: AdversaryDecl,
 }
 
-/// A value that a parameter has.
+/// The value of a parameter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Constant {
     /// A number.
@@ -44,20 +43,20 @@ pub struct Parameter {
     pub name: String,
     /// Its value.
     pub value: Constant,
-    /// The words that it chooses from, if it is a choice.
+    /// The allowed words, if it is a choice.
     pub one_of: Option<Vec<String>>,
-    /// Where it stands, as the page knows it: [`LocatedDiagnostic::parameter`] repeats it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
-    /// Whether the page itself uses it (`servers = "servers"`): then code need not.
+    /// Whether the TOML uses it (`servers = "servers"`), so that code need not.
     pub used: bool,
 }
 
 /// One code text that has been parsed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct SourceCode {
-    /// The text itself, that spans belong to: acts are named by the text of their heads.
+    /// The source text. Internal actions are named by the text of their headers.
     pub text: String,
-    /// What stands there.
+    /// The syntax tree.
     pub code: ast::Code,
 }
 
@@ -68,16 +67,16 @@ pub struct ServiceDecl {
     pub name: String,
     /// How many servers it has, at least 1.
     pub servers: u8,
-    /// How many of them make a holder; more than half of them without.
+    /// The number of servers that must grant a lock; a majority by default.
     pub quorum: Option<u8>,
     /// Its code: a position in [`ModelDecl::sources`].
     pub source: u16,
-    /// Whether calls may leave out arguments at the end that can be `none`: of a library piece, which does
-    /// not know what its callers have.
+    /// Whether calls may omit trailing arguments that can be `none`. Library components need this
+    /// to serve different callers.
     pub lenient: bool,
-    /// The parameters of a library piece (`fencing = "off"`). They come before those of the file.
+    /// The parameters of a library component, which shadow those of the file.
     pub parameters: Vec<Parameter>,
-    /// How long messages to it and from it travel; a call and its answer are one step without.
+    /// The message delay; without one, a call and its reply are one step.
     pub delay: Option<Delay>,
 }
 
@@ -88,7 +87,7 @@ pub struct ClientDecl {
     pub name: String,
     /// Its copies, at least one. Copies without parameters of their own are interchangeable.
     pub copies: Vec<CopyDecl>,
-    /// The node that its copies live on, unless a copy says another; each has its own without.
+    /// The default node of its copies; without one, each copy has its own.
     pub on: Option<String>,
     /// `pace = "any"`.
     pub any_pace: bool,
@@ -97,7 +96,7 @@ pub struct ClientDecl {
 }
 
 impl ClientDecl {
-    /// The node that a copy lives on by name: other clients can live there too.
+    /// The explicitly named node of a copy, which other clients may share.
     #[must_use]
     pub fn node_of<'a>(&'a self, copy: &'a CopyDecl) -> Option<&'a str> {
         copy.on.as_deref().or(self.on.as_deref())
@@ -107,11 +106,11 @@ impl ClientDecl {
 /// One copy of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CopyDecl {
-    /// Its name, unlike that of every other client.
+    /// Its unique name.
     pub name: String,
-    /// The node that this copy lives on, if it says one.
+    /// Overrides [`ClientDecl::on`].
     pub on: Option<String>,
-    /// The parameters of this copy (`length = 30`). They come before those of the file.
+    /// Its own parameters (`length = 30`), which shadow those of the file.
     pub parameters: Vec<Parameter>,
 }
 
@@ -124,54 +123,51 @@ pub struct NodeDecl {
     pub source: u16,
 }
 
-/// Faults that every system knows: no code declares them.
+/// The built-in faults, which code cannot declare.
 pub const OWN_FAULTS: [&str; 2] = ["crash", "restart"];
 
-/// What the adversary may do, by names that [`super::resolve()`] looks up.
+/// The allowed faults, with unresolved names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AdversaryDecl {
     /// Pauses.
     pub pauses: Vec<PauseDecl>,
-    /// Threads of which pauses are said by name (`worker.heart`, `A.heart`): a pause of their whole node stops the
-    /// others only.
+    /// Threads with their own pause rule (`worker.heart`), which their node's pauses exclude.
     pub apart: Vec<String>,
-    /// Declared faults: the service, the fault, how often. Others may not happen.
+    /// Budgets of declared faults. Unlisted faults cannot occur.
     pub faults: Vec<FaultDecl>,
-    /// What is lost.
+    /// Message loss and duplication.
     pub losses: Vec<LossDecl>,
     /// Crashes and restarts.
     pub crashes: Vec<CrashDecl>,
     /// Partitions of the network.
     pub partition: Option<PartitionDecl>,
-    /// Clocks that differ from true time.
+    /// Clock faults.
     pub clocks: Vec<ClockDecl>,
 }
 
 /// `partition = { between = ["worker", "lock"], times = 1, length = 5 }`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionDecl {
-    /// Who can be on different sides: services (each of their servers), and clients as in
-    /// [`PauseDecl::of`]. Everybody if it is empty.
+    /// The services and clients that can be separated; all if empty.
     pub between: Vec<String>,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub count: Bound,
-    /// For how many ticks at most; for ever without bound.
+    /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
-    /// Where it stands, as the page knows it: [`LocatedDiagnostic::parameter`] repeats it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }
 
 /// A rule about pauses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PauseDecl {
-    /// Who may be paused: a kind of client (the nodes of its copies), a copy (its node), a thread
-    /// (`worker.heart` of every copy, `A.heart`), a node. Every node if it is empty.
+    /// The targets: client kinds, clients, nodes or threads (`A.heart`). All nodes if empty.
     pub of: Vec<String>,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub count: Bound,
-    /// For how many ticks at most; for ever without bound.
+    /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
-    /// Where it stands, as the page knows it: [`LocatedDiagnostic::parameter`] repeats it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }
 
@@ -182,9 +178,9 @@ pub struct FaultDecl {
     pub service: String,
     /// The fault that its code declares.
     pub fault: String,
-    /// How often it may happen.
+    /// The budget: the maximum number of occurrences.
     pub budget: Bound,
-    /// Where it stands, as the page knows it: [`LocatedDiagnostic::parameter`] repeats it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }
 
@@ -193,79 +189,75 @@ pub struct FaultDecl {
 pub struct LossDecl {
     /// The service.
     pub service: String,
-    /// The operation; every one without.
+    /// The operation; all if absent.
     pub operation: Option<String>,
-    /// What is lost.
+    /// The kind of message fault.
     pub what: LossKind,
-    /// How often.
+    /// The budget: the maximum number of occurrences.
     pub budget: Bound,
-    /// Where it stands, as the page knows it: [`LocatedDiagnostic::parameter`] repeats it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }
 
 /// `cell.restart = 1`, `worker.crash = "any"`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CrashDecl {
-    /// What may crash: a service (each of its servers), a kind of client (the nodes of its copies), a copy
-    /// (its node), a node.
+    /// The targets: services, client kinds, clients or nodes.
     pub of: Vec<String>,
-    /// Whether it is down for a while, or for ever; otherwise it begins anew at once.
+    /// Whether the machine stays down, possibly for ever, instead of restarting immediately.
     pub stays_down: bool,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub count: Bound,
-    /// Where it stands, as the page knows it: [`LocatedDiagnostic::parameter`] repeats it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }
 
-/// `[clock]`, `[clock.cell]`. What is not said here is as the wider table says.
+/// `[clock]`, `[clock.cell]`. Absent keys are inherited from the less specific table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClockDecl {
-    /// Whose clocks: those of a service's servers, of the nodes of a kind of client, of one client, or of
-    /// one node. Everybody's without.
+    /// The service, client kind, client or node; all if absent.
     pub of: Option<String>,
-    /// How far they are off, and where that stands.
+    /// The initial offset and its location key.
     pub offset: Option<(Offset, u32)>,
-    /// At which rates they can run, and where that stands.
+    /// The possible rates and their location key.
     pub rate: Option<(Vec<Rate>, u32)>,
-    /// How they jump, and where that stands.
+    /// The jump rule and its location key.
     pub jump: Option<(JumpDecl, u32)>,
-    /// Where the table stands, as the page knows it.
+    /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }
 
-/// How far clocks are off at the beginning.
+/// The initial offset of clocks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Offset {
-    /// At most so many ticks from one another, in both directions.
+    /// The maximum skew between two clocks.
     Apart(Ticks),
-    /// Exactly one of these ahead of true time.
+    /// One of these offsets from real time.
     OneOf(Vec<i16>),
-    /// However far.
+    /// Unbounded.
     Any,
 }
 
 /// `jump = { ahead = 3, back = 3, times = 1 }`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JumpDecl {
-    /// By how many ticks at most ahead.
+    /// The largest forward jump, in ticks.
     pub ahead: Ticks,
-    /// By how many at most back.
+    /// The largest backward jump, in ticks.
     pub back: Ticks,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub times: Bound,
 }
 
-/// A mistake, and in which of the page's texts it stands.
+/// A diagnostic with the source or declaration that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LocatedDiagnostic {
     /// The code text: a position in [`ModelDecl::sources`]. `None` if it is not about code.
     pub source: Option<u16>,
-    /// What is wrong; its span lies in that code text.
+    /// The error, whose span refers to `source`.
     pub diagnostic: Diagnostic,
-    /// Another place of the same code text that takes part in it, and what to say there.
+    /// A secondary span in the same source, with its label.
     pub beside: Option<(ast::Span, String)>,
-    /// The place of the page that it is about (an unused parameter, a fault that does not exist): the
-    /// `place` of a [`Parameter`], [`PauseDecl`], [`FaultDecl`], [`LossDecl`],
-    /// [`CrashDecl`] or [`ClockDecl`].
+    /// The `place` of the declaration at fault, such as a [`Parameter`] or [`FaultDecl`].
     pub parameter: Option<u32>,
 }

@@ -1,24 +1,24 @@
-//! A mistake in code, before anybody knows in which file the code stands.
+//! Diagnostics for code, with spans relative to the code text. The loader maps them to files.
 
 use super::ast::Span;
 
-/// What is wrong in a code text, where, what is allowed there, and the way out.
+/// An error in a code text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// Which bytes of the code text are underlined.
+    /// The underlined bytes.
     pub span: Span,
-    /// What is wrong, as one line.
+    /// The one-line message.
     pub title: String,
-    /// What to say beneath the underlined words; nothing if it is empty.
+    /// The label under the span; may be empty.
     pub label: String,
-    /// Reasons, and lists of what is allowed.
+    /// Explanations and lists of allowed values.
     pub notes: Vec<String>,
-    /// Ways out.
+    /// Suggested fixes.
     pub help: Vec<String>,
 }
 
 impl Diagnostic {
-    /// A mistake at this place.
+    /// An error at this span.
     #[must_use]
     pub fn new(span: Span, title: impl Into<String>, label: impl Into<String>) -> Diagnostic {
         Diagnostic {
@@ -30,14 +30,14 @@ impl Diagnostic {
         }
     }
 
-    /// Adds a reason, or a list of what is allowed.
+    /// Adds an explanation.
     #[must_use]
     pub fn note(mut self, note: impl Into<String>) -> Diagnostic {
         self.notes.push(note.into());
         self
     }
 
-    /// Adds ways out.
+    /// Adds suggested fixes.
     #[must_use]
     pub fn help(mut self, help: impl IntoIterator<Item = String>) -> Diagnostic {
         self.help.extend(help);

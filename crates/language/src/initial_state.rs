@@ -1,10 +1,10 @@
-//! What is open at the beginning: variables that can begin with any value, and how clocks run.
+//! Nondeterministic initial state: variables declared `= any`, clock rates and offsets.
 //!
-//! It is settled before anything else happens, and for variables that do not survive a restart again after each.
+//! These are chosen before any other transition, and volatile variables again after each restart.
 
 use super::program::{ClientId, Literal, Machine, Program, ServerId, ServiceId, Type, Variable};
 
-/// Who has variables of its own.
+/// The owner of a set of variables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VariableOwner {
     /// All servers of a service together.
@@ -18,7 +18,7 @@ pub enum VariableOwner {
 }
 
 impl Variable {
-    /// Whether it can begin with any value (`door: 0..2 = any`), or each of its parts if it is a table.
+    /// Whether its initial value, or that of each table entry, is nondeterministic.
     #[must_use]
     pub fn is_open(&self) -> bool {
         let mut value = &self.initial;
@@ -30,13 +30,13 @@ impl Variable {
 }
 
 impl Program {
-    /// Whether something has to be settled before anything can happen.
+    /// Whether the initial state needs any choice.
     #[must_use]
     pub fn is_open(&self) -> bool {
         self.adversary.clocks.have_to_be_set() || !self.open_variables(&self.homes()).is_empty()
     }
 
-    /// Everybody who has variables, in the order in which they are settled.
+    /// All variable owners, in initialisation order.
     #[must_use]
     pub fn homes(&self) -> Vec<VariableOwner> {
         let mut homes = Vec::new();
@@ -57,7 +57,7 @@ impl Program {
         homes
     }
 
-    /// The variables that begin with any value each time that a machine begins anew.
+    /// The variables chosen nondeterministically each time a machine restarts.
     #[must_use]
     pub fn open_after_restart(&self, machine: Machine) -> Vec<(VariableOwner, usize)> {
         let homes = match machine {
@@ -74,7 +74,7 @@ impl Program {
         open
     }
 
-    /// The variables that somebody has.
+    /// The variables of an owner.
     #[must_use]
     pub fn variables_of(&self, home: VariableOwner) -> &[Variable] {
         match home {
@@ -88,7 +88,7 @@ impl Program {
         }
     }
 
-    /// The variables that can begin with any value, by their positions.
+    /// The indexes of the variables declared `= any`.
     #[must_use]
     pub fn open_variables(&self, homes: &[VariableOwner]) -> Vec<(VariableOwner, usize)> {
         let of = |home: &VariableOwner| {
@@ -100,8 +100,7 @@ impl Program {
         homes.iter().flat_map(of).collect()
     }
 
-    /// The values that a variable of this type can begin with, if it can begin with any. `none` is not one of
-    /// them.
+    /// The values that `= any` ranges over, which exclude `none`.
     #[must_use]
     pub fn beginnings(&self, ty: &Type) -> Vec<Literal> {
         match ty {

@@ -1,12 +1,11 @@
-//! What a thread can still need where it rests; the rest is forgotten.
+//! Live-variable analysis for dead-variable reset, a state-space reduction.
 //!
-//! A variable is *live* at a line if some path from there reads it before it is set. So is the last read
-//! of a protected value if some path leads to a call that can write from it before it is read anew, and
-//! the grant of a lock if some path leads to a call that can write what the lock guards, before a
-//! new grant is certain. What is not live is the same as if it had never been: forgetting it lets a round of a
-//! protocol end where it began.
+//! A variable is live if some path reads it before assigning it. The last read of a protected value
+//! is live if a write can be based on it before the next read. A grant is live if a guarded write
+//! can happen before a new grant is certain. Resetting dead values at yield points lets a protocol
+//! round return to the state it started in.
 //!
-//! Where something is unsure, it counts as live.
+//! The analysis over-approximates: anything uncertain is live.
 
 mod belief_timers;
 mod dataflow;
@@ -21,7 +20,7 @@ use super::program::{
 use dataflow::{Live, lives};
 use operation::Effect;
 
-/// Works out what is forgotten at each rest of the program.
+/// Fills in the dead variables of every yield point.
 pub(super) fn fill(program: &mut Program) {
     let effects = operation::effects(program);
     let mut forgets: Vec<(usize, Vec<DeadVariables>)> = Vec::new();
@@ -49,7 +48,6 @@ pub(super) fn fill(program: &mut Program) {
     }
 }
 
-/// What the threads of a kind of client forget.
 fn of_kind(
     program: &Program,
     kind: usize,
@@ -61,14 +59,14 @@ fn of_kind(
     let handlers: Vec<&Code> = known.handlers.iter().map(|one| code_of(one.code)).collect();
     let others = known.other_codes().map(code_of);
     let all: Vec<&Code> = threads.iter().copied().chain(others).collect();
-    // What a handler needs can be needed at any time.
+    // Handlers can run at any time.
     let mut always = Live::default();
     for handler in &handlers {
         let lives = lives(handler, program, effects, None);
         always.add(&lives.at(0));
         always.state.extend(belief_timers::timers_of(handler));
     }
-    // After a restart nothing is left but what is durable, and everything may read that.
+    // Only durable state survives a restart, and any code may read it.
     if let Some(code) = known.on_restart {
         always.state.extend(belief_timers::timers_of(code_of(code)));
     }
@@ -134,7 +132,7 @@ fn can_restart(program: &Program, kind: u8) -> bool {
 }
 
 impl Program {
-    /// What is dead at each rest of a thread, followed by what is dead while it is stopped.
+    /// The dead variables at each yield point of a thread, then those while it is stopped.
     pub fn forgets_by_rest(&self, thread: ThreadId) -> Vec<DeadVariables> {
         let rests = self.thread_code(thread).rests.iter();
         rests
@@ -157,7 +155,8 @@ impl Program {
             reads: (0..).take(self.data.len()).collect(),
             grants: (0..).take(self.locks.len()).collect(),
         };
-        // What handlers, beliefs and restarts need outlives the thread. It is live at every rest.
+        // Values needed by handlers, beliefs and restarts outlive the thread and are live at every
+        // yield point.
         if !kind.handlers.is_empty()
             || !belief_timers::timers_of(code).is_empty()
             || can_restart(self, number)

@@ -1,10 +1,9 @@
-//! Messages: how long they travel, and how many a thread can have under way.
+//! Network topology: links between senders and servers, and the numbering of in-flight messages.
 //!
-//! Where a service has a delay, each request and each answer is a *letter* between a thread and a server; what
-//! a server sends on behalf of a thread is one from server to server.
-//! A thread goes on as soon as it has answers enough, or its time is over; what nobody waits for any more
-//! stays under way all the same. For an onlooker a letter is a thread of the same client, whose only act
-//! is what its operation does: so a write that lands late is judged by when it was sent.
+//! With a delay, requests and replies are messages. A caller continues once it has a quorum or
+//! times out; its remaining messages stay in flight. Each message slot has a [`ThreadId`] after
+//! those of the real threads. Monitors treat it as a thread of the sending client, so a late write
+//! is judged by the state in which it was sent.
 
 use super::capacity;
 use super::program::{
@@ -13,14 +12,13 @@ use super::program::{
 };
 
 impl Link {
-    /// The letters that can be under way on it.
+    /// The ids of its message slots.
     #[must_use]
     pub fn letters(&self) -> std::ops::Range<ThreadId> {
         self.first..self.first + self.room
     }
 
-    /// Whether what is sent on both goes from one server to another, the same two. The threads differ on whose
-    /// behalf it is sent.
+    /// Whether both links connect the same two servers, on behalf of any threads.
     #[must_use]
     pub fn is_beside(&self, other: &Link) -> bool {
         let ends = |link: &Link| (link.from.server, link.service, link.server);
@@ -41,20 +39,20 @@ impl Network {
         self.delay(service).is_some_and(|delay| delay.reorders)
     }
 
-    /// Whether messages travel at all.
+    /// Whether no service has a delay.
     #[must_use]
     pub fn is_instant(&self) -> bool {
         self.delays.iter().all(Option::is_none)
     }
 
-    /// Whether the model says how many messages are under way at most, and leaves out executions with more.
+    /// Whether the model bounds messages in flight, pruning executions with more.
     #[must_use]
     pub fn leaves_out(&self) -> bool {
         let mut delays = self.delays.iter().flatten();
         delays.any(|delay| delay.under_way.is_some())
     }
 
-    /// The position of the link of a letter; `None` for a thread that is one.
+    /// The index of a message's link; `None` for a real thread.
     #[must_use]
     pub fn link_of(&self, letter: ThreadId) -> Option<usize> {
         self.links
@@ -62,7 +60,7 @@ impl Network {
             .position(|link| link.letters().contains(&letter))
     }
 
-    /// The position of the link between who sends and a server.
+    /// The index of the link from a sender to a server.
     #[must_use]
     pub fn link(&self, from: Sender, service: ServiceId, server: ServerId) -> Option<usize> {
         let wanted = (from, service, server);
@@ -73,20 +71,20 @@ impl Network {
 }
 
 impl Program {
-    /// Who has sent a letter; a thread sends for itself.
+    /// The sender of a message, or the thread itself.
     #[must_use]
     pub fn sent_by(&self, thread: ThreadId) -> Sender {
         let link = self.network.link_of(thread);
         link.map_or(Sender::of(thread), |link| self.network.links[link].from)
     }
 
-    /// The thread itself, or the one on whose behalf the letter was sent.
+    /// The thread itself, or the one on whose behalf the message was sent.
     #[must_use]
     pub fn sender(&self, thread: ThreadId) -> ThreadId {
         self.sent_by(thread).thread
     }
 
-    /// Where what somebody sends comes from.
+    /// The machine of a sender.
     #[must_use]
     pub fn origin(&self, from: Sender) -> Machine {
         match from.server {
@@ -95,20 +93,20 @@ impl Program {
         }
     }
 
-    /// Whose thread, or letter, it is.
+    /// The client of a thread or message.
     #[must_use]
     pub fn client_of(&self, thread: ThreadId) -> ClientId {
         self.threads[usize::from(self.sender(thread))].client
     }
 
-    /// How many threads and letters there are.
+    /// The number of threads and message slots.
     #[must_use]
     pub fn threads_and_letters(&self) -> usize {
         let last = self.network.links.last();
         last.map_or(self.threads.len(), |link| link.letters().end.into())
     }
 
-    /// Notices of services with a delay can be late by as much as their messages.
+    /// Adds each service's message delay to its notifications.
     pub(super) fn delay_notices(&mut self) {
         for (service, known) in (0..).zip(&self.services) {
             let Some(delay) = self.network.delay(service) else {
@@ -127,11 +125,10 @@ impl Program {
         }
     }
 
-    /// Gives each thread room for as many letters as it can have under way, and then each server for those that
-    /// it can send on behalf of a thread.
+    /// Allocates message slots: first for threads, then for servers sending on their behalf.
     ///
     /// # Errors
-    /// If there are more than can be numbered, in words.
+    /// If the slots do not fit in a [`ThreadId`].
     pub fn make_links(&mut self) -> Result<(), String> {
         let own = self.all_threads().map(Sender::of);
         let mut senders: Vec<Sender> = own.collect();
@@ -169,7 +166,6 @@ impl Program {
         Ok(())
     }
 
-    /// Whether a server can send something to itself: not if it always sends to the others.
     fn sends_to_itself(&self, service: ServiceId) -> bool {
         let operations = &self.services[usize::from(service)].operations;
         let mut codes = operations

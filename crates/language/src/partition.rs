@@ -1,13 +1,13 @@
-//! Partitions: the network falls into two sides, and nothing gets from one to the other.
+//! Network partitions: the possible two-way splits, and which machines they can separate.
 
 use super::program::{Adversary, CodeId, Machine, PartitionRule, Program, ServiceId, ThreadId};
 
-/// So many machines at most can be separated: each way to do it is a free choice.
+/// The maximum number of separable machines, since every split is explored.
 pub const MOST_APART: usize = 8;
 
 impl PartitionRule {
-    /// The ways in which these machines can fall into two sides, each said by its smaller side: one machine
-    /// alone first, then two, and so on. Of two sides that are as large either can be the one that is said.
+    /// All splits, each given by its smaller side, in order of size. An even split is listed once
+    /// for each side.
     #[must_use]
     pub fn ways(&self) -> Vec<Vec<Machine>> {
         let members = 0..self.of.len();
@@ -44,13 +44,13 @@ impl Adversary {
 }
 
 impl Program {
-    /// Where a thread runs, or a letter was sent.
+    /// The machine where a thread runs or a message was sent.
     #[must_use]
     pub fn home(&self, thread: ThreadId) -> Machine {
         self.origin(self.sent_by(thread))
     }
 
-    /// Whether code is what a service of several servers does as a whole.
+    /// Whether the code is a service-wide action or fault of a service with several servers.
     #[must_use]
     pub fn is_of_all_servers(&self, service: ServiceId, code: CodeId) -> bool {
         let known = &self.services[usize::from(service)];
@@ -68,7 +68,7 @@ impl Program {
         self.adversary.can_separate(one, other)
     }
 
-    /// Whether a client may call a service in vain, as a partition lies between them.
+    /// Whether a partition can separate a client from this service.
     #[must_use]
     pub fn can_be_cut_off(&self, service: ServiceId) -> bool {
         let nodes = (0..).take(self.nodes.len()).map(Machine::Node);

@@ -1,9 +1,8 @@
-//! A program: code whose names, types and bounds have been checked, and whose parameters are numbers.
+//! The resolved program: the common input of the interpreter and the compiler.
 //!
-//! This is what the interpreter ([`fencepost_semantics::interpreter`]) and the compiler ([`fencepost_compiler`]) both begin
-//! with. Control flow has become *lines* that follow one another, with jumps: a place in a thread is
-//! the number of a line. A thread *rests* at some of them (see [`YieldPoint`]); between two rests lies one
-//! step. Everything else is still as it was written, and knows where.
+//! Names are indexes, types and bounds are checked, and parameters are folded. Control flow is a
+//! flat list of [`Instruction`]s with jumps. A thread runs atomically from one [`YieldPoint`] to
+//! the next; that is one step.
 
 use std::collections::BTreeSet;
 
@@ -24,21 +23,21 @@ pub type ThreadId = u8;
 pub type LockId = u8;
 /// A `data` field, by its position in [`Program::data`].
 pub type DataId = u8;
-/// A piece of code, by its position in [`Program::codes`].
+/// A routine, by its position in [`Program::codes`].
 pub type CodeId = u16;
-/// A line, by its position in [`Code::lines`].
+/// A program counter: a position in [`Code::lines`].
 pub type Pc = u16;
 /// A class of counters that are compared with one another, by its position in [`Program::classes`].
 pub type ClassId = u8;
 /// A number that may be unlimited; `None` means without bound.
 pub type Bound = Option<u16>;
 
-/// A whole model, ready to be executed. Parameters are folded: nothing here is named by one any more.
+/// A resolved model, ready to execute.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Program {
     /// The services, in the order of the file.
     pub services: Vec<Service>,
-    /// Every client by itself, copies included, in the order of the file.
+    /// All clients, with copies expanded, in file order.
     pub clients: Vec<Client>,
     /// The kinds of clients: copies that run the same code with the same parameters share one.
     pub kinds: Vec<ClientKind>,
@@ -46,26 +45,26 @@ pub struct Program {
     pub nodes: Vec<Node>,
     /// Every thread of every client, client by client.
     pub threads: Vec<Thread>,
-    /// All code: operations, acts, faults, threads, handlers.
+    /// All routines: operations, internal actions, faults, threads and handlers.
     pub codes: Vec<Code>,
     /// The locks: `grant` fields, one for each index if they have any.
     pub locks: Vec<Lock>,
     /// The protected values: `data` fields, one for each index if they have any.
     pub data: Vec<DataField>,
-    /// The notices, by name.
+    /// The notifications.
     pub notices: Vec<Notification>,
     /// The effects, by name.
     pub effects: Vec<String>,
     /// The classes of counters.
     pub classes: Vec<CounterClass>,
-    /// What the adversary may do.
+    /// The allowed faults.
     pub adversary: Adversary,
-    /// How messages travel.
+    /// Message delays and links.
     pub network: Network,
 }
 
 impl Program {
-    /// What people call a thread: as its client, and by its own name if the client has several.
+    /// A thread's display name: `client`, or `client/thread` if there are several.
     #[must_use]
     pub fn thread_name(&self, number: ThreadId) -> String {
         let thread = &self.threads[usize::from(number)];
@@ -85,7 +84,7 @@ impl Program {
         codes.any(|code| self.codes[usize::from(code)].lines.contains(&starts))
     }
 
-    /// What people call a node or a server: `lock[2]` if there are several.
+    /// A machine's display name, such as `lock[2]`.
     #[must_use]
     pub fn machine_name(&self, machine: Machine) -> String {
         match machine {
@@ -100,7 +99,7 @@ impl Program {
         }
     }
 
-    /// What people call who sends something.
+    /// A sender's display name.
     #[must_use]
     pub fn sender_name(&self, from: Sender) -> String {
         let thread = self.thread_name(from.thread);
@@ -113,7 +112,7 @@ impl Program {
         }
     }
 
-    /// Whether a variable of a kind of client can be read after a restart, whatever its threads do now.
+    /// Whether a client variable is durable and some client of its kind can restart.
     #[must_use]
     pub fn outlasts_restarts(&self, kind: u8, variable: u16) -> bool {
         let known = &self.kinds[usize::from(kind)].state[usize::from(variable)];
@@ -137,7 +136,7 @@ impl Program {
         self.clients[usize::from(client)].node
     }
 
-    /// On whose clock that runs which all servers of a service agree on: a single server's is its own.
+    /// The clock of a service's shared state. A single server uses its own.
     #[must_use]
     pub fn clock_of_shared(&self, service: ServiceId) -> ClockOwner {
         match self.services[usize::from(service)].servers {
@@ -160,12 +159,12 @@ pub struct Service {
     pub shared: Vec<Variable>,
     /// The operations, in the order of the text.
     pub operations: Vec<Operation>,
-    /// Acts of the servers themselves (`when`).
+    /// The internal actions (`when`).
     pub acts: Vec<InternalAction>,
-    /// Declared faults that the adversary may use; those that it may not are left out of nothing: they
-    /// are here with a budget of zero, so that coverage can tell "not allowed" from "never happened".
+    /// All declared faults. Disallowed ones have budget zero, so coverage can distinguish "not
+    /// allowed" from "never happened".
     pub faults: Vec<Fault>,
-    /// What a server does when it begins anew; nothing if none ever does.
+    /// The restart handler, if there is one and a server can restart.
     pub on_restart: Option<CodeId>,
 }
 
@@ -174,16 +173,15 @@ pub struct Service {
 pub struct Variable {
     /// Its name, as the author wrote it.
     pub name: String,
-    /// What it can hold.
+    /// Its type.
     pub ty: Type,
-    /// What it holds at the beginning.
+    /// The initial value.
     pub initial: Literal,
-    /// Whether a restart leaves it as it is.
+    /// Whether it survives a restart.
     pub survives: bool,
 }
 
-/// What a variable can hold. `none` is a value of every type but [`Type::YesNo`], [`Type::Timer`],
-/// collections, records that are declared as variables, and numbers and choices that are declared.
+/// A type. Yes/no, timers, collections, records, and declared numbers and choices cannot be `none`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Type {
     /// `yes` or `no`.
@@ -212,19 +210,18 @@ pub enum Type {
     Id,
     /// A counter of this class: 0 is below all that were raised. It may be `none`, which has no order.
     Counter(ClassId),
-    /// A timer of at most so many ticks.
+    /// A timer with this maximum duration.
     Timer(Ticks),
-    /// A reading of a clock, or none: at most so far in the past and in the future, in ticks. What is
-    /// further away is kept at that distance, where no comparison can tell the difference.
+    /// A clock reading relative to now, or none. See [`crate::instants`].
     Instant {
-        /// How far back.
+        /// The maximum distance into the past.
         past: Ticks,
-        /// How far ahead.
+        /// The maximum distance into the future.
         ahead: Ticks,
     },
-    /// A queue of at most so many.
+    /// A queue with this capacity.
     Queue(Box<Type>, u8),
-    /// A set of at most so many, kept in order of insertion renamed to a sorted order.
+    /// A set with this capacity.
     Set(Box<Type>, u8),
     /// A record.
     Record(Vec<(String, Type)>),
@@ -240,7 +237,7 @@ pub enum Type {
     Version(DataId),
 }
 
-/// A finite domain that tables and binders go over.
+/// A finite domain of table indexes or bound variables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Domain {
     /// All clients.
@@ -249,14 +246,13 @@ pub enum Domain {
     Server(ServiceId),
     /// The numbers from the first to the second.
     Number(i32, i32),
-    /// So many words.
+    /// A choice with this many words.
     Choice(u8),
     /// `yes`, `no`.
     YesNo,
 }
 
-/// A value as it is written in a program. (What variables hold at run time is the business of those who
-/// run it.)
+/// A constant. Each engine has its own representation of runtime values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Literal {
     /// `nobody`, `none`.
@@ -273,9 +269,9 @@ pub enum Literal {
     Server(ServerId),
     /// The counter that is below all others.
     Lowest,
-    /// A timer that is over; a queue or set that is empty; a lock that is free.
+    /// An expired timer, an empty collection or a free lock.
     Empty,
-    /// A free choice among all values of the type (`primary: server = any`).
+    /// A nondeterministic value of the type (`primary: server = any`).
     Any,
     /// A record.
     Record(Vec<Literal>),
@@ -290,9 +286,9 @@ pub struct Operation {
     pub name: String,
     /// How many arguments it takes: the first locals of its code.
     pub arguments: u8,
-    /// How many values a positive answer has; 0 is a plain yes.
+    /// The types of a positive reply's values; empty for a plain yes.
     pub answers: Vec<Type>,
-    /// What it does.
+    /// The body.
     pub code: CodeId,
     /// The protected values that it can write on some path.
     pub can_write: Vec<DataId>,
@@ -304,23 +300,22 @@ pub struct Operation {
     pub can_clear: Vec<LockId>,
 }
 
-/// An act of a server itself.
+/// A guarded action that a server takes by itself (`when`).
 #[derive(Clone, Debug, PartialEq)]
 pub struct InternalAction {
-    /// How people know it: the text of its head, `when silent[c] is over`.
+    /// Its header text, such as `when silent[c] is over`.
     pub name: String,
-    /// What its binders go over; they are the first locals of its code.
+    /// The domains of its bound variables, which are its first locals.
     pub binders: Vec<Domain>,
-    /// Whether it looks at or changes something of one server; otherwise it is an act of the service as
-    /// a whole, and happens once and not once a server.
+    /// Whether it accesses per-server state. Otherwise it runs once for the whole service.
     pub of_each_server: bool,
-    /// When it happens.
+    /// The guard.
     pub condition: Expr,
-    /// How many ticks late it may be.
+    /// The maximum delay in ticks.
     pub within: Ticks,
-    /// What it does.
+    /// The body.
     pub code: CodeId,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
@@ -329,24 +324,24 @@ pub struct InternalAction {
 pub struct Fault {
     /// Its name.
     pub name: String,
-    /// What its binders go over; they are the first locals of its code.
+    /// The domains of its bound variables, which are its first locals.
     pub binders: Vec<Domain>,
     /// As [`InternalAction::of_each_server`].
     pub of_each_server: bool,
-    /// When it can happen.
+    /// The guard; always enabled if absent.
     pub condition: Option<Expr>,
     /// How often it may happen; `Some(0)` if the file does not allow it.
     pub budget: Bound,
-    /// What it does.
+    /// The body.
     pub code: CodeId,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 /// A client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Client {
-    /// What people call it.
+    /// Its name.
     pub name: String,
     /// The kind that it is a copy of.
     pub kind: u8,
@@ -356,20 +351,20 @@ pub struct Client {
     pub threads: std::ops::Range<ThreadId>,
 }
 
-/// What copies of a client share.
+/// The code and declarations shared by copies of a client.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClientKind {
     /// Its name in the file.
     pub name: String,
     /// The variables that each copy has.
     pub state: Vec<Variable>,
-    /// What each does about notices.
+    /// The notification handlers.
     pub handlers: Vec<Handler>,
-    /// `pace = "any"`: its threads are slow for free.
+    /// `pace = "any"`: its threads may be slow without counting as a fault.
     pub any_pace: bool,
     /// The threads' names and codes, in the order of the text.
     pub threads: Vec<ThreadKind>,
-    /// What each does when it begins anew, before its threads: one step. Nothing if none ever does.
+    /// The restart handler, if a copy can restart. It runs as one step before the threads.
     pub on_restart: Option<CodeId>,
 }
 
@@ -381,25 +376,25 @@ impl ClientKind {
     }
 }
 
-/// A thread as its kind of client has it.
+/// A thread declaration of a client kind.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ThreadKind {
     /// Its name; the client's for the only thread.
     pub name: String,
-    /// What it does.
+    /// The body.
     pub code: CodeId,
-    /// Whether it is stopped at the beginning.
+    /// Whether it is initially stopped.
     pub stopped: bool,
 }
 
-/// What a client does about a notice: one step of a handler.
+/// A notification handler, which runs as one step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Handler {
-    /// The notice.
+    /// The notification.
     pub notice: u8,
-    /// The local that takes the value, if any: then the first of its code.
+    /// Whether its first local receives the payload.
     pub takes_value: bool,
-    /// What it does.
+    /// The body.
     pub code: CodeId,
 }
 
@@ -417,11 +412,11 @@ pub struct Node {
 pub struct Thread {
     /// Its name.
     pub name: String,
-    /// Whose it is.
+    /// Its client.
     pub client: ClientId,
     /// Which of its client's threads it is.
     pub number: u8,
-    /// What it does.
+    /// The body.
     pub code: CodeId,
 }
 
@@ -430,13 +425,13 @@ pub struct Thread {
 pub struct Lock {
     /// Its name: `service.field`, with the index if it has one.
     pub name: String,
-    /// The service that promises it.
+    /// The service that grants it.
     pub service: ServiceId,
     /// Whether the field is shared: then all servers of the service count as one.
     pub shared: bool,
-    /// How many servers make a holder.
+    /// The number of servers that must grant it.
     pub quorum: u8,
-    /// The longest promise in ticks; `None` if some have no end.
+    /// The longest guaranteed lease in ticks; `None` if some never expire.
     pub longest: Option<Ticks>,
 }
 
@@ -447,18 +442,18 @@ pub struct DataField {
     pub name: String,
     /// The service that keeps it.
     pub service: ServiceId,
-    /// Whether it is shared; otherwise each server has its own value, and its name has the server.
+    /// The server that stores it; `None` if it is shared.
     pub server: Option<ServerId>,
     /// The lock that guards it; the only lock if the file has one; `None` without locks.
     pub guard: Option<LockId>,
 }
 
-/// A notice.
+/// A notification (`notice` in models).
 #[derive(Clone, Debug, PartialEq)]
 pub struct Notification {
     /// Its name.
     pub name: String,
-    /// The type of the value that it brings, if it brings one.
+    /// The payload type, if any.
     pub value: Option<Type>,
 }
 
@@ -467,66 +462,63 @@ pub struct Notification {
 pub struct CounterClass {
     /// The names of the variables in it, for messages.
     pub members: Vec<String>,
-    /// Whether their numbers may be renamed to ranks; otherwise they are bounded.
+    /// Whether values may be normalised to ranks; otherwise they are bounded.
     pub ranks: bool,
-    /// The highest number that is explored without renaming.
+    /// The highest value explored without normalisation.
     pub bound: u16,
 }
 
-/// A piece of code: lines, and the locals that they use.
+/// A routine: instructions and their local variables.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Code {
-    /// What it is: `lock.acquire`, `worker`, `on notice lost`, for messages and coverage.
+    /// Its name in messages and coverage, such as `lock.acquire`.
     pub name: String,
-    /// Its lines. Execution begins with the first.
+    /// The instructions. Execution starts at the first.
     pub lines: Vec<Instruction>,
-    /// Where each line stands in the code text; an empty span for lines that nobody wrote.
+    /// The span of each instruction; empty for generated ones.
     pub spans: Vec<Span>,
-    /// The code text that the spans belong to: an index that the page knows (see `spec`).
+    /// The index of the source text that the spans refer to.
     pub source: u16,
     /// Its locals: arguments and binders first.
     pub locals: Vec<Variable>,
-    /// Where a thread rests, by line; for operations that wait, where they do.
+    /// The yield points, in instruction order.
     pub rests: Vec<YieldPoint>,
 }
 
-/// A place at which a thread (or an operation that waits) stops until its next step.
+/// A control location where a thread or waiting operation is suspended between steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct YieldPoint {
-    /// The line that is next. [`Instruction::Step`], a wait, an await, a call, or what stands at the beginning.
+    /// The next instruction: a label, a wait, an await, a call or the entry point.
     pub pc: Pc,
     /// The label of the step that is next, if it has one.
     pub label: Option<String>,
-    /// What nothing can read any more before it is set again: forgotten when the thread comes to rest
-    /// here. See [`super::live_variables`].
+    /// The values reset on reaching this point. See [`super::live_variables`].
     pub forget: DeadVariables,
 }
 
-/// What a thread forgets at a rest.
+/// The values that are dead at a yield point.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeadVariables {
     /// Its own locals.
     pub locals: Vec<u16>,
-    /// Variables of its client, as far as this thread is concerned: they are forgotten if every thread of
-    /// the client says so where it rests.
+    /// Client variables; reset only when dead for all threads of the client.
     pub state: Vec<u16>,
-    /// Protected values whose last read this thread can use no more.
+    /// Protected values whose last read is dead.
     pub reads: Vec<DataId>,
-    /// Locks under whose grant this thread can do nothing more: no call that could write or end the
-    /// grant. Forgotten if every thread of the client says so.
+    /// Locks whose grant is dead; reset only when dead for all threads of the client.
     pub grants: Vec<LockId>,
 }
 
-/// One line.
+/// An instruction of a routine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Instruction {
     /// A label: the step ends here, unless it has done nothing yet. The next step begins here.
     Step,
-    /// Goes on with another line.
+    /// An unconditional jump.
     Jump(Pc),
-    /// Goes on with the next line if it is so, and with another otherwise.
+    /// Falls through if the condition holds, and jumps otherwise.
     Branch(Expr, Pc),
-    /// A free choice of the line to go on with (`either`).
+    /// A nondeterministic jump (`either`).
     Either(Vec<Pc>),
     /// An assignment.
     Set(Place, Expr),
@@ -534,13 +526,13 @@ pub enum Instruction {
     Grant {
         /// The field.
         place: Place,
-        /// Who is promised the lock; `nobody` clears it.
+        /// The grantee; `nobody` clears the field.
         to: Expr,
-        /// For how many ticks of the server's clock; `None` until given back.
+        /// The lease length on the server's clock; until released if absent.
         length: Option<Expr>,
-        /// How many ticks of true time are promised; as long as it lasts without.
+        /// The guaranteed length in real time; defaults to `length`.
         promised: Option<Expr>,
-        /// Whether it joins a promise that runs, and promises nothing new.
+        /// Whether it replicates an existing lease (`copy of`) instead of starting one.
         joins: bool,
     },
     /// `owner = nobody`: clears the field.
@@ -549,59 +541,57 @@ pub enum Instruction {
     Revoke(Place),
     /// A new number, higher than all of its class.
     Raise(Place),
-    /// Starts a timer for so many ticks.
+    /// Starts a timer with this duration.
     StartTimer(Place, Expr),
     /// Adds a value at the end of a queue, or to a set. To exceed its bound is an error of the model.
     Push(Place, Expr),
-    /// Takes a value out of a queue or a set, wherever it stands; nothing happens if it is not there.
+    /// Removes a value from a queue or set, if present.
     Remove(Place, Expr),
     /// Reads a protected value: the snapshot of the calling thread.
     Read(DataPlace),
     /// Replaces a protected value.
     Write(DataPlace, Basis),
-    /// Ends an operation: no.
+    /// Ends an operation with a negative reply.
     Refuse,
-    /// Ends an operation: silence.
+    /// Ends an operation without a reply.
     NoAnswer,
     /// Ends an operation: these values, or a plain yes.
     Return(Vec<Expr>),
-    /// Calls an operation. The answer goes to places, and then the next line follows; so it does without an
-    /// answer.
+    /// Calls an operation, stores the result and continues, even if the call fails.
     Call(Call),
-    /// Calls an operation and waits for nothing. In an operation: on behalf of the caller.
+    /// Sends a request without waiting; in an operation, on behalf of its caller.
     Send(Call),
-    /// Tells a client.
+    /// Notifies a client.
     Notify {
-        /// Whom.
+        /// The recipient.
         client: Expr,
-        /// Of what.
+        /// The notification.
         notice: u8,
-        /// The value.
+        /// The payload.
         value: Option<Expr>,
-        /// How many ticks late it may arrive.
+        /// The maximum delay in ticks.
         within: Ticks,
     },
-    /// Takes a notice, and waits until it is there, or until the time is over. The place gets its value, or
-    /// `yes` if it has none; `none` or `no` if the time was over.
+    /// Waits for a notification. The result is its payload or `yes`; on timeout, `none` or `no`.
     Await {
-        /// Which.
+        /// The notification.
         notice: u8,
-        /// Where the value goes.
+        /// The result's destination.
         into: Option<Place>,
-        /// For how many ticks; without end if `None`.
+        /// The timeout, in ticks of the local clock.
         within: Option<Expr>,
     },
-    /// The step ends; the next one can be taken after so many ticks: 1 is the next tick. In an operation:
-    /// the rest of it runs so many ticks later; 0 is as a step of its own in the same tick.
+    /// Ends the step and sleeps; 1 is the next tick. An operation may wait 0 ticks, which starts a
+    /// new step in the same tick.
     Wait {
-        /// At least.
+        /// The minimum number of ticks.
         least: Expr,
-        /// At most, as a free choice; `None` is any number.
+        /// The upper bound of the nondeterministic duration; `None` is unbounded.
         most: Option<Expr>,
     },
-    /// The step ends; the next one is taken when this is so.
+    /// Ends the step and blocks until the condition holds.
     WaitUntil(Expr),
-    /// The step ends; the next one is taken whenever it likes. The thread wants nothing.
+    /// Ends the step and idles for any time, without wanting a lock.
     WaitAny,
     /// The step ends, and the next one begins here, in the next tick (`continue`, `retry`).
     NextTick,
@@ -609,27 +599,26 @@ pub enum Instruction {
     Want(LockId),
     /// The client acts as holder from now on.
     Hold {
-        /// Of which lock.
+        /// The lock.
         lock: LockId,
         /// The timer that ends the belief.
         while_: Option<Place>,
-        /// The token that it will show.
+        /// The fencing token.
         with: Option<Expr>,
     },
-    /// The client acts as holder no more.
+    /// The client stops acting as holder.
     Drop(LockId),
-    /// Shows a snapshot to the world: a kept one, or the last read of a protected value.
+    /// Exposes a snapshot externally.
     Serve(Snapshot),
-    /// An act outside that should happen once for each job.
+    /// An external side effect that should happen once per job.
     Effect(u8, Option<Expr>),
-    /// Starts a thread of the own client, by its number there. To start a running one is an error of the
-    /// model.
+    /// Starts a thread of the same client. Starting a running thread is a model error.
     StartThread(u8),
-    /// Stops a thread of the own client.
+    /// Stops a thread of the same client.
     StopThread(u8),
     /// The thread ends.
     Stop,
-    /// The code ends: a handler or an act is done, an operation answers with a plain yes.
+    /// Ends the routine. An operation replies with a plain yes.
     End,
 }
 
@@ -640,29 +629,29 @@ pub struct DataPlace {
     pub first: DataId,
     /// How many values it has for each server: 1, or the number of indices.
     pub count: u8,
-    /// Which of them: 0-based, as a number.
+    /// The 0-based index.
     pub index: Option<Box<Expr>>,
     /// Whether each server has its own: then the value is `first + server * count + index`.
     pub of_each_server: bool,
 }
 
-/// From what a written value is computed.
+/// The snapshot that a written value is derived from.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Basis {
     /// The last read of the calling thread.
     LastRead,
     /// A snapshot kept as a value.
     Copy(Expr),
-    /// Nothing.
+    /// None: a blind write.
     Blind,
 }
 
-/// A snapshot that is shown.
+/// The operand of `serve`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Snapshot {
-    /// The last read of the own thread.
+    /// The current thread's last read.
     LastRead(DataId),
-    /// A kept one.
+    /// A stored snapshot.
     Copy(Expr),
 }
 
@@ -675,34 +664,34 @@ pub struct Call {
     pub operation: u8,
     /// The arguments.
     pub args: Vec<Expr>,
-    /// Whom.
+    /// The servers that are called.
     pub to: CallTarget,
-    /// How many positive answers are enough.
+    /// The number of positive replies required.
     pub enough: u8,
-    /// What the answer amounts to.
+    /// How the replies are combined into a result.
     pub answer: ReplyMode,
-    /// Where it goes; nowhere if nobody looks at it.
+    /// The result's destinations; empty if it is ignored.
     pub into: Vec<Place>,
-    /// For how many ticks the caller waits.
+    /// The timeout, in ticks of the local clock.
     pub within: Option<Expr>,
 }
 
-/// Which servers are called.
+/// The servers that are called.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CallTarget {
     /// One, by its number.
     One(Expr),
-    /// Any one: a free choice.
+    /// One, chosen nondeterministically.
     AnyOne,
     /// All.
     All,
     /// All but the one that sends.
     Others,
-    /// Those for which this is so; the local of this number stands for the server in it.
+    /// Those that satisfy the condition, with the server bound to this local.
     Those(u16, Expr),
 }
 
-/// What an answer amounts to.
+/// How the replies are combined into a result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReplyMode {
     /// Whether there were enough positive answers.
@@ -722,14 +711,14 @@ pub enum ReplyMode {
     Each,
 }
 
-/// Where something is kept.
+/// An assignable location: a variable or part of one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Place {
     /// The variable.
     pub base: Base,
-    /// From there: an index of a table, a field of a record.
+    /// Table indexes and record fields, applied in order.
     pub path: Vec<PathStep>,
-    /// What is kept there.
+    /// Its type.
     pub ty: Type,
 }
 
@@ -747,7 +736,7 @@ pub enum PathStep {
 pub enum Base {
     /// Of the server that executes the code.
     Server(u16),
-    /// Of another server of the own service: not allowed; all servers see `shared`.
+    /// Shared by all servers of the service.
     Shared(u16),
     /// Of the client that executes the code.
     Client(u16),
@@ -757,84 +746,83 @@ pub enum Base {
     Local(u16),
 }
 
-/// An expression. It has no effect; only [`Expr::Pick`] and [`Expr::AnyOf`] are free choices.
+/// A side-effect-free expression. Only [`Expr::Pick`] and [`Expr::AnyOf`] are nondeterministic.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Expr {
     /// A value.
     Value(Literal),
-    /// What is kept somewhere.
+    /// The value of a place.
     Load(Place),
     /// The client that calls, or on whose behalf a server sends.
     Caller,
-    /// The own client.
+    /// The executing client.
     MeClient,
-    /// The own server.
+    /// The executing server.
     MeServer,
-    /// The own clock, now.
+    /// `now`: the local clock.
     Now,
     /// Not.
     Not(Box<Expr>),
-    /// And; the second is looked at only if the first is so.
+    /// Short-circuit conjunction.
     And(Box<Expr>, Box<Expr>),
-    /// Or, likewise.
+    /// Short-circuit disjunction.
     Or(Box<Expr>, Box<Expr>),
     /// Equal; `none` equals only `none`.
     Is(Box<Expr>, Box<Expr>),
-    /// Less. To order `none` is an error of the model. Greater and the like are made of this.
+    /// Less than, to which all orderings reduce. Ordering `none` is a model error.
     Less(Box<Expr>, Box<Expr>),
     /// A sum; instants can be moved by numbers.
     Plus(Box<Expr>, Box<Expr>),
     /// A difference.
     Minus(Box<Expr>, Box<Expr>),
-    /// One of two: the condition, what it is if that is so, and what otherwise.
+    /// A conditional: condition, then, else.
     Choose(Box<Expr>, Box<Expr>, Box<Expr>),
     /// Whether a timer runs.
     IsRunning(Place),
-    /// How many ticks a timer or a grant has left; `none` for a grant without end, 0 for one that is free.
+    /// The remaining ticks of a timer or grant: `none` without expiry, 0 if free.
     LeftOf(Place),
     /// The version of a protected value.
     VersionOf(DataPlace),
-    /// The snapshot that a read of this value would make now: what an operation that reads returns when its
-    /// caller keeps a copy.
+    /// A snapshot of the current protected value.
     SnapshotOf(DataPlace),
-    /// Whether a thread of the own client is stopped.
+    /// Whether a thread of the same client is stopped.
     IsStopped(u8),
-    /// Whether a server of the own service is up.
+    /// Whether a server of the same service is up.
     IsUp(Box<Expr>),
     /// How many members a collection has.
     LengthOf(Place),
     /// Whether a collection has this member.
     In(Box<Expr>, Place),
-    /// The first member (`first of`, `first p in q where C`), or none. The local stands for the member.
+    /// The first member that satisfies the filter, or none. The local is the bound variable.
     First(Place, Option<(u16, Box<Expr>)>),
-    /// A member for which the condition is so: a free choice; none if there is none.
+    /// Any member of a collection that satisfies the filter, or none.
     Pick(Place, Option<(u16, Box<Expr>)>),
-    /// A member of a domain for which the condition is so: a free choice; none if there is none.
+    /// Any member of a domain that satisfies the filter, or none.
     AnyOf(Domain, Option<(u16, Box<Expr>)>),
-    /// An id that nobody has.
+    /// An unused id.
     FreshId,
     /// A new record.
     Record(Vec<Expr>),
 }
 
-/// How long messages travel, at least and at most; at least one tick.
+/// The delay of messages, at least one tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Delay {
-    /// At least.
+    /// The minimum number of ticks.
     pub least: Ticks,
-    /// At most.
+    /// The maximum number of ticks.
     pub most: Ticks,
-    /// Whether they can take any longer, for ever too.
+    /// Whether the delay is unbounded, possibly infinite.
     pub endless: bool,
-    /// Whether they overtake one another on the way from one thread to one server.
+    /// Whether messages on one link can be reordered.
     pub reorders: bool,
-    /// How many can be under way from one thread to one server: executions with more are left out. Without, it
-    /// follows from how long they travel.
+    /// The bound on in-flight messages per link; executions with more are pruned. If absent, the
+    /// capacity is derived from the delay.
     pub under_way: Option<u8>,
 }
 
 impl Delay {
-    /// So many ticks at least and at most, and one after the other.
+    /// A bounded delay with in-order delivery.
     #[must_use]
     pub fn new(least: Ticks, most: Ticks) -> Delay {
         Delay {
@@ -846,30 +834,30 @@ impl Delay {
         }
     }
 
-    /// Whether a message with so many ticks left at most can arrive in this tick.
+    /// Whether a message `left` ticks before its deadline can be delivered now.
     #[must_use]
     pub fn may_arrive(&self, left: Ticks) -> bool {
         left <= self.most - self.least
     }
 
-    /// Whether it has to.
+    /// Whether it must be delivered now.
     #[must_use]
     pub fn is_due(&self, left: Ticks) -> bool {
         left == 0 && !self.endless
     }
 }
 
-/// What is between clients and services.
+/// Message delays and links.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Network {
     /// The delay of each service; `None` if a call and its answer happen inside the caller's step. Services
     /// that are not in here have none.
     pub delays: Vec<Option<Delay>>,
-    /// The links on which something can be under way, sorted.
+    /// The links that can carry messages, sorted.
     pub links: Vec<Link>,
 }
 
-/// Who sends something.
+/// The origin of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sender {
     /// The thread that sends it, or that has called the operation that does.
@@ -889,38 +877,38 @@ impl Sender {
     }
 }
 
-/// The way from somebody to a server, and back.
+/// A bidirectional channel between a sender and a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Link {
-    /// Who sends requests on it.
+    /// The origin of requests.
     pub from: Sender,
     /// The service to which they go.
     pub service: ServiceId,
     /// The server.
     pub server: ServerId,
-    /// The number of its first letter, as if that were a thread. The others follow.
+    /// The id of its first message slot. The others are consecutive.
     pub first: ThreadId,
-    /// How many letters there can be at once.
+    /// The capacity: the number of message slots.
     pub room: u8,
 }
 
-/// What the adversary may do.
+/// The allowed faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Adversary {
     /// Pauses, by rule.
     pub pauses: Vec<PauseRule>,
-    /// Requests and answers that are lost, by rule.
+    /// Message loss and duplication.
     pub losses: Vec<LossRule>,
     /// Crashes and restarts, by rule.
     pub crashes: Vec<CrashRule>,
     /// Partitions of the network.
     pub partition: Option<PartitionRule>,
-    /// Clocks that differ from true time.
+    /// Clock faults.
     pub clocks: Clocks,
 }
 
 impl Adversary {
-    /// How often requests to a service can arrive twice; never if it is `Some(0)`.
+    /// The total duplication budget of a service.
     #[must_use]
     pub fn doubles(&self, service: ServiceId) -> Bound {
         let rules = self.losses.iter();
@@ -932,7 +920,7 @@ impl Adversary {
             })
     }
 
-    /// Everything that can crash or restart, once and in order.
+    /// The machines that can crash or restart, sorted and distinct.
     #[must_use]
     pub fn machines(&self) -> Vec<Machine> {
         let rules = self.crashes.iter().filter(|rule| rule.count != Some(0));
@@ -940,7 +928,7 @@ impl Adversary {
         all.into_iter().collect()
     }
 
-    /// Whether this can begin anew, after a crash or at once.
+    /// Whether the machine can restart, immediately or after a crash.
     #[must_use]
     pub fn can_restart(&self, machine: Machine) -> bool {
         self.may(machine, |_| true)
@@ -958,7 +946,7 @@ impl Adversary {
     }
 }
 
-/// What crashes as one.
+/// A unit of failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Machine {
     /// A node with all its clients.
@@ -967,40 +955,40 @@ pub enum Machine {
     Server(ServiceId, ServerId),
 }
 
-/// What may crash or restart, and how often in all.
+/// Allows crashes or restarts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CrashRule {
-    /// What.
+    /// The targets.
     pub of: Vec<Machine>,
-    /// Whether it is down for a while, or for ever; otherwise it begins anew at once.
+    /// Whether the machine stays down, possibly for ever, instead of restarting immediately.
     pub stays_down: bool,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub count: Bound,
 }
 
-/// Who may be separated by partitions, how often in all and for how long.
+/// Allows network partitions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionRule {
-    /// Who can be on either side; everybody else reaches all, and is reached by all.
+    /// The separable machines. All others stay connected to both sides.
     pub of: Vec<Machine>,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub count: Bound,
-    /// For how many ticks at most, at least 1; for ever without bound.
+    /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
 }
 
-/// Who may be paused, how often in all and how long.
+/// Allows pauses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PauseRule {
-    /// Who.
+    /// The targets.
     pub of: Vec<PauseTarget>,
-    /// How often in all.
+    /// The budget: the maximum number of occurrences.
     pub count: Bound,
-    /// For how many ticks at most, at least 1; for ever without bound.
+    /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
 }
 
-/// What is paused.
+/// The target of a pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum PauseTarget {
     /// A node with all threads of all its clients.
@@ -1009,28 +997,27 @@ pub enum PauseTarget {
     Thread(ThreadId),
 }
 
-/// Requests that may not arrive, answers that may be lost after the operation took effect, or requests that
-/// may arrive twice. Each call in which that happens at some servers is one fault, whatever their number;
-/// where messages travel, each message.
+/// Allows message loss or duplication. On the instant network each affected call counts as one
+/// fault, however many servers it involves; with a delay, each message does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LossRule {
     /// Of which service.
     pub service: ServiceId,
-    /// Of which operation; of all without.
+    /// The operation; all if absent.
     pub operation: Option<u8>,
-    /// What is lost.
+    /// The kind of message fault.
     pub what: LossKind,
-    /// How often.
+    /// The budget: the maximum number of occurrences.
     pub budget: Bound,
 }
 
-/// What is lost.
+/// The kind of message fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LossKind {
     /// The request: nothing happens at the server. At least one server is reached by each call.
     Request,
-    /// The answer: the operation took effect, and its caller does not hear.
+    /// The reply: the operation has taken effect.
     Answer,
-    /// Nothing: a request that travels arrives a second time.
+    /// Duplication: a request is delivered twice.
     Nothing,
 }

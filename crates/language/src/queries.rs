@@ -1,11 +1,10 @@
-//! What an operation asks about, to tell people of its answer.
+//! Recognises operations that test lock ownership, so that traces can explain their replies.
 
 use super::program::{Expr, Program, ServiceId};
 use super::resolve::visit;
 
 impl Program {
-    /// Whether the answer of an operation says if its caller holds a lock: the service has one, and the
-    /// operation compares somebody with the caller.
+    /// Whether the service has a lock and the operation compares a value with its caller.
     #[must_use]
     pub fn asks_for_the_holder(&self, service: ServiceId, operation: u8) -> bool {
         let has_lock = self.locks.iter().any(|lock| lock.service == service);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::program::{CodeId, Instruction, Program};
 
 impl Program {
-    /// The code of clients, acts and allowed faults, and of every operation that they can call.
+    /// The code of clients, internal actions and allowed faults, and of their transitive callees.
     pub fn reachable_codes(&self) -> BTreeSet<CodeId> {
         let mut roots: BTreeSet<CodeId> = self.threads.iter().map(|thread| thread.code).collect();
         for client in &self.clients {

@@ -1,6 +1,6 @@
-//! What people write who come from other languages, and how it is said here.
+//! Hints that translate syntax from other programming languages, for error messages.
 
-/// The operator of another language that a text begins with, and the words for it here.
+/// A leading C-style operator and its equivalent keywords.
 pub(super) fn operator(text: &str) -> Option<(&'static str, &'static [&'static str])> {
     const OPERATORS: [(&str, &[&str]); 5] = [
         ("==", &["is"]),
@@ -14,7 +14,6 @@ pub(super) fn operator(text: &str) -> Option<(&'static str, &'static [&'static s
         .find(|(sign, _)| text.starts_with(sign))
 }
 
-/// How to say here what a word says in other languages.
 pub(super) fn instead_of(word: &str) -> Option<&'static str> {
     Some(match word {
         "true" => "write `yes`",
@@ -53,7 +52,6 @@ pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<String> {
 mod tests {
     use crate::parse;
 
-    /// The ways out that are shown for a line of an operation.
     fn ways_out(line: &str) -> Vec<String> {
         let (_, mistakes) = parse(&format!("operation x\n  {line}\n    return\n"));
         mistakes

@@ -1,4 +1,4 @@
-//! Code texts: where each stands, so that a mistake in it is shown in the file that a person wrote.
+//! Maps spans in embedded code to locations in the enclosing file, and caches parse results.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -8,7 +8,7 @@ use fencepost_language::ast::{Code, Span};
 use fencepost_language::diagnostic::Diagnostic;
 use fencepost_language::document::{Location, SourceText, SpecError};
 
-/// A code text: part of a model file, a file beside it, or a piece of the library.
+/// A code text: part of a model file, an included file or a library component.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Source {
     text: Arc<SourceText>,
@@ -16,7 +16,6 @@ pub struct Source {
 }
 
 impl Source {
-    /// The whole of a text.
     pub(super) fn whole(text: &Arc<SourceText>) -> Source {
         Source {
             text: Arc::clone(text),
@@ -24,7 +23,7 @@ impl Source {
         }
     }
 
-    /// The content of a string, which has to stand in the file as it is: without escapes.
+    /// The content of a TOML string, which must have no escapes so that offsets are exact.
     pub(super) fn of_string(string: &Location) -> Result<Source, SpecError> {
         let span = verbatim(string).ok_or_else(|| {
             SpecError::at(string, "code has to stand in `'''`", "a text with escapes")
@@ -37,7 +36,7 @@ impl Source {
         })
     }
 
-    /// What it is part of: the path of a file, or what stands for it.
+    /// The file path, or a name in its place.
     #[must_use]
     pub fn origin(&self) -> &str {
         &self.text.origin
@@ -62,14 +61,12 @@ impl Source {
         Location::new(&self.text, shifted(span.start)..shifted(span.end))
     }
 
-    /// A mistake in the code as one of the file.
     pub(super) fn mistake(&self, found: &Diagnostic) -> SpecError {
         let error = SpecError::at(&self.place(&found.span), &*found.title, &*found.label);
         told(error, found)
     }
 }
 
-/// The error with the reasons and the ways out.
 pub(super) fn told(error: SpecError, found: &Diagnostic) -> SpecError {
     let error = found
         .notes
@@ -78,7 +75,7 @@ pub(super) fn told(error: SpecError, found: &Diagnostic) -> SpecError {
     error.help(found.help.iter())
 }
 
-/// Where the content of a string stands, if it stands there as it is.
+/// The span of a string's content, unless it has escapes.
 fn verbatim(string: &Location) -> Option<Range<usize>> {
     let span = string.span();
     let written = &string.text().content[span.clone()];
@@ -91,7 +88,7 @@ fn verbatim(string: &Location) -> Option<Range<usize>> {
     if quotes.starts_with('"') && content.contains('\\') {
         return None;
     }
-    // A newline right behind the quotes belongs to them.
+    // TOML drops a newline directly after the opening quotes.
     let newline = match quotes.len() {
         3 if content.starts_with("\r\n") => 2,
         3 if content.starts_with('\n') => 1,
@@ -101,14 +98,13 @@ fn verbatim(string: &Location) -> Option<Range<usize>> {
     Some(start..start + content.len() - newline)
 }
 
-/// A code text that has been parsed.
 #[derive(Debug)]
 pub(super) struct Parsed {
     pub code: Code,
     pub mistakes: Vec<Diagnostic>,
 }
 
-/// What has been parsed already. A sweep reads the same code a thousand times.
+/// A sweep loads the same code for every cell.
 #[derive(Debug, Default)]
 pub(super) struct Parses(Mutex<HashMap<String, Arc<Parsed>>>);
 

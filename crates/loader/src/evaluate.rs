@@ -1,21 +1,18 @@
-//! Numbers of the page that are worked out from parameters: `quorum = "wait-for + 1"`.
+//! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
 use fencepost_language::declaration::{Constant, Parameter};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::syntax_hints::minus;
 
-/// Why an expression has no value: what is wrong, and a way out.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct NoValue {
     pub what: String,
     pub help: Option<String>,
 }
 
-/// The deepest nesting of parentheses.
 const DEEPEST: usize = 32;
 
-/// The value of an expression: numbers, parameters, `+`, `-`, `*`, `/` and parentheses. A parameter that
-/// occurs in it is used.
+/// Evaluates an expression and marks its parameters as used.
 pub(super) fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, NoValue> {
     let tokens = tokens(text)?;
     let mut reader = Reader {
@@ -178,7 +175,7 @@ fn too_large() -> NoValue {
     no("a number in it is too large")
 }
 
-/// A division has to come out even: nobody should have to guess how it is rounded.
+/// Division must be exact, so that there is no rounding rule to guess.
 fn quotient(value: i64, by: i64) -> Result<i64, NoValue> {
     match value.checked_rem(by) {
         Some(0) => Ok(value / by),

@@ -1,4 +1,4 @@
-//! `expect`: the verdicts that a variant deserves.
+//! Reads and validates `expect`, the expected verdicts of a variant.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +15,11 @@ use super::model::Model;
 pub enum ExpectedVerdict {
     /// Holds in every execution of any length.
     Proved,
-    /// Holds in every execution within the bounds of the world.
+    /// Holds in every execution within the model's bounds.
     ProvedWithinBounds,
     /// Does not hold.
     Violated,
-    /// A note, and there is an example of it.
+    /// An informational property has a witness.
     Reached,
 }
 
@@ -44,7 +44,7 @@ impl ExpectedVerdict {
     }
 }
 
-/// An expected verdict, and where the model file says so.
+/// An expected verdict and its location.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Expected {
     /// The verdict.
@@ -58,17 +58,15 @@ pub struct Expected {
 /// The expectation that a bound or a guard leaves a property undecided.
 pub(super) const UNKNOWN: &str = "unknown";
 
-/// What bounds a variant.
 pub(super) struct Bounds<'a> {
-    /// What is known before a search, one phrase each.
+    /// The bounds known before a search.
     pub known: &'a [String],
-    /// Whether these are all that there can be. A search of a program can find others, such as those of
-    /// counters.
+    /// Whether the search cannot add bounds, such as those of counters.
     pub complete: bool,
 }
 
-/// Reads the expectations about one variant: a model, if its code is whole, and what bounds it.
-/// The second result has the properties that are expected to be [`UNKNOWN`].
+/// Returns the expected verdicts and the properties expected to be [`UNKNOWN`]. `model` is absent
+/// if the variant has errors.
 pub(super) fn read(
     field: &Field<'_>,
     model: Option<&Model>,
@@ -147,7 +145,7 @@ fn property(entry: &Entry) -> Result<Property, SpecError> {
     })
 }
 
-/// Whether this can become of the property: a note is reached, and everything else violated.
+/// Notes can be reached; other properties can be violated.
 pub(super) fn fits(verdict: ExpectedVerdict, property: Property) -> bool {
     match verdict {
         ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => true,
@@ -182,7 +180,7 @@ fn verdict(property: Property, entry: &Entry) -> Result<ExpectedVerdict, SpecErr
     })
 }
 
-/// A complete search proves as much as the bounds allow, no more and no less.
+/// Checks that the expected kind of proof matches the variant's bounds.
 fn within_bounds(
     verdict: ExpectedVerdict,
     entry: &Entry,

@@ -1,4 +1,4 @@
-//! The keys of what can go wrong. They can be set and swept though no table of the file has them.
+//! The fault keys and their ranges. They can be overridden and swept even if the file omits them.
 
 use std::ops::RangeInclusive;
 
@@ -7,7 +7,7 @@ use fencepost_language::document::keys::{Key, names, range};
 
 use super::keys;
 
-/// All that are there for these services and kinds of clients; what code declares comes on top.
+/// The built-in fault keys, excluding faults declared in code.
 pub(super) fn all(services: &[&str], clients: &[&str]) -> Vec<String> {
     let machines = [services, clients].concat();
     let losses: Vec<&str> = names(keys::LOSSES).collect();
@@ -26,7 +26,7 @@ pub(super) fn all(services: &[&str], clients: &[&str]) -> Vec<String> {
     .concat()
 }
 
-/// Keys that are said of everybody, and of each name.
+/// Each key globally and for each name.
 fn of_table(table: &str, of: &[&str], keys: &[&str]) -> Vec<String> {
     let tables = of.iter().map(|name| format!("{table}.{name}"));
     let tables = std::iter::once(table.to_string()).chain(tables);
@@ -34,7 +34,7 @@ fn of_table(table: &str, of: &[&str], keys: &[&str]) -> Vec<String> {
     each.collect()
 }
 
-/// The numbers that a key of these tables takes; none if it takes no number, or is of another table.
+/// The range of a numeric key. Fault keys need not be in the file.
 pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
     let is_one_of = |keys: &[Key], key: &str| names(keys).any(|known| known == key);
     let parts: Vec<&str> = key.split('.').collect();

@@ -1,16 +1,15 @@
-//! The rules by which a protected value refuses what comes too late.
+//! Fencing rules: how a resource rejects requests from stale lock holders.
 
-/// The rule by which the resource accepts and refuses.
+/// The resource's fencing rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Fencing {
     /// Accept everything.
     Off,
-    /// Refuse a write whose token is below the bar; an accepted write raises the bar.
+    /// Refuse a write whose token is below the highest accepted so far.
     On,
-    /// As [`Fencing::On`], and a read carries the token too: refused below the bar, raises it
-    /// otherwise.
+    /// As [`Fencing::On`], but reads also check and record the token.
     Reads,
-    /// As [`Fencing::On`], but a token equal to the bar is refused as well.
+    /// As [`Fencing::On`], but an equal token is refused too.
     Strict,
     /// No token: accept a write only if the version is still the one that was read.
     Cas,
@@ -46,7 +45,7 @@ impl Fencing {
         }
     }
 
-    /// Every rule by its words; `writes` says more clearly what `on` does.
+    /// All spellings; `writes` is a clearer alias of `on`.
     pub(crate) fn words() -> Vec<(&'static str, Fencing)> {
         let rules = Fencing::ALL.into_iter().map(|rule| (rule.name(), rule));
         rules.chain([("writes", Fencing::On)]).collect()

@@ -1,4 +1,5 @@
-//! Files as they should be laid out: the code in them, and nothing else of them, is written anew.
+//! File handling for `fencepost fmt`: finds files and formats their code, leaving the surrounding
+//! TOML unchanged.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -10,10 +11,9 @@ use fencepost_language::document::{Errors, SourceText, SpecError, harmless, read
 
 use super::code::Source;
 
-/// Tables of a model file whose tables have code.
 const WITH_CODE: [&str; 3] = ["service", "client", "node"];
 
-/// Words that lines at the left margin of code begin with.
+/// Top-level keywords that identify a code file.
 const OF_CODE: [&str; 12] = [
     "state",
     "volatile",
@@ -29,26 +29,25 @@ const OF_CODE: [&str; 12] = [
     "loop",
 ];
 
-/// A text, and how it should be laid out.
+/// A text before and after formatting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Formatted {
-    /// The path of the file, or what stands for it.
+    /// The file path, or a name in its place.
     pub origin: String,
-    /// The text as it is.
+    /// The original.
     pub before: String,
-    /// The text as it should be.
+    /// The formatted text.
     pub after: String,
 }
 
-/// The first line that is laid out otherwise, for a person: without line ends, and with the spaces at its
-/// end as dots.
+/// The first line that formatting changes, with trailing spaces shown as dots.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
     /// Its number, from 1.
     pub line: usize,
-    /// What is there; `None` if the text has ended.
+    /// The original line; `None` past the end.
     pub before: Option<String>,
-    /// What should be there; `None` if the text should have ended.
+    /// The formatted line; `None` past the end.
     pub after: Option<String>,
 }
 
@@ -67,7 +66,7 @@ impl Formatted {
         Formatted::of(&path.display().to_string(), text, is_model)
     }
 
-    /// The same of a text without a name: a model file if it looks like one, otherwise code.
+    /// Formats a text, detecting whether it is a model file or code.
     ///
     /// # Errors
     /// If it cannot be parsed.
@@ -91,7 +90,7 @@ impl Formatted {
         })
     }
 
-    /// Where the text is first laid out otherwise than it should be, if it is.
+    /// The first change, if any.
     #[must_use]
     pub fn difference(&self) -> Option<Difference> {
         if self.before == self.after {
@@ -109,7 +108,7 @@ impl Formatted {
     }
 }
 
-/// A line with what cannot be seen at its end.
+/// Makes trailing spaces visible.
 fn shown(line: &str) -> String {
     let line = harmless(line.trim_end_matches('\r'));
     let seen = line.trim_end_matches(' ');
@@ -117,7 +116,6 @@ fn shown(line: &str) -> String {
     format!("{seen}{dots}")
 }
 
-/// A model file with its code laid out anew; all else stays as it is.
 fn model(text: &Arc<SourceText>) -> Result<String, Vec<SpecError>> {
     let document = toml::parse(text).map_err(|error| vec![error])?;
     let mut errors = Errors::default();
@@ -131,7 +129,6 @@ fn model(text: &Arc<SourceText>) -> Result<String, Vec<SpecError>> {
     errors.unless(|| changed(&text.content, changes))
 }
 
-/// The code texts of a model file.
 fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
     let tables = WITH_CODE.iter().filter_map(|key| document.entry(key));
     let tables = tables.filter_map(|entry| entry.node.table());
@@ -140,7 +137,7 @@ fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
     codes.filter(|entry| entry.node.text().is_some())
 }
 
-/// What to write in the place of a code text. One that stands in a single line is left alone.
+/// The replacement for a code string. Single-line strings are left alone.
 fn change(
     text: &SourceText,
     entry: &Entry,
@@ -152,7 +149,7 @@ fn change(
     let source = Source::of_string(place).map_err(|error| vec![error])?;
     let span = source.place(&(0..source.code().len())).span();
     let mut code = formatted(&source)?;
-    // Code that begins right behind the quotes gets a line of its own.
+    // Start the code on its own line.
     if !text.content[..span.start].ends_with('\n') {
         let line_end = if code.contains("\r\n") { "\r\n" } else { "\n" };
         code.insert_str(0, line_end);
@@ -167,7 +164,6 @@ fn formatted(source: &Source) -> Result<String, Vec<SpecError>> {
     })
 }
 
-/// The text with these spans replaced.
 fn changed(text: &str, mut changes: Vec<(Range<usize>, String)>) -> String {
     changes.sort_by_key(|(span, _)| span.start);
     let mut changed = String::new();
@@ -180,12 +176,11 @@ fn changed(text: &str, mut changes: Vec<(Range<usize>, String)>) -> String {
     changed + &text[from..]
 }
 
-/// The files that a path of the command line stands for: the file, or those with code in a directory and
-/// in all directories below it, in the order of their paths. Hidden ones, and what is only linked to, are
-/// not looked at.
+/// The file itself, or the sorted code files under a directory, skipping hidden entries and
+/// symlinks.
 ///
 /// # Errors
-/// If there is nothing of this name, if it cannot be read, or if a directory has no file with code.
+/// If the path is missing or unreadable, or a directory has no code files.
 pub fn files(path: &Path) -> Result<Vec<PathBuf>, SpecError> {
     let unreadable = |error: io::Error| match error.kind() {
         io::ErrorKind::NotFound => {
@@ -227,8 +222,7 @@ fn collect(directory: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// Whether a file of a directory is one of ours and has code. Other programs have `.toml` and `.lock` files
-/// as well.
+/// Checks the content, since other tools also use `.toml` and `.lock`.
 fn has_code(path: &Path) -> bool {
     let begins: fn(&str) -> bool = if has_extension(path, "toml") {
         begins_table_with_code

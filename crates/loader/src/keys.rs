@@ -1,4 +1,4 @@
-//! The keys of the long form, and the numbers that they take.
+//! The keys and numeric ranges of the long form, shared by the reader, overrides and the schema.
 
 use std::ops::RangeInclusive;
 
@@ -6,28 +6,22 @@ use fencepost_language::document::keys::{FORMAT, Key, key};
 
 use super::library::Piece;
 
-/// The most services of a model.
 pub(super) const MOST_SERVICES: usize = 8;
 
-/// The most characters of a name.
 pub(super) const LONGEST_NAME: usize = 32;
 
 /// The largest number that a parameter of the library takes.
 pub(super) const LARGEST: u16 = 10_000;
 
-/// How often a fault may happen.
 pub(super) const BUDGET: RangeInclusive<u16> = 0..=1000;
 
-/// How many ticks a message can take.
 pub(super) const DELAY: RangeInclusive<u16> = 1..=100;
 
-/// How messages travel: keys of `[network]` and of `[network.SERVICE]`.
 pub(super) const TRAVEL: [&str; 3] = ["delay", "under-way", "reorder"];
 
-/// How many messages can be under way from one thread to one server.
+/// The range of the bound on in-flight messages per link.
 pub(super) const UNDER_WAY: RangeInclusive<u16> = 1..=12;
 
-/// Words of the language that a name would be mistaken for.
 pub(super) const RESERVED: [&str; 10] = [
     "any", "all", "none", "nobody", "majority", "me", "caller", "now", "yes", "no",
 ];
@@ -40,7 +34,6 @@ pub(super) const TOP: &[Key] = &[
     key("bounds", r#"["at most 2 rounds for each client"]"#),
 ];
 
-/// Tables of a model file.
 const TABLES: &[Key] = &[
     key("parameter", "[parameter]"),
     key("service", "[service.lock]"),
@@ -65,24 +58,21 @@ pub(super) const CLIENT: &[Key] = &[
     key("pace", r#""any""#),
 ];
 
-/// Where code comes from.
 const CODE: &[Key] = &[
     key("code", "'''…'''"),
     key("file", r#""my.lock""#),
     key("use", r#""library/store""#),
 ];
 
-/// Keys of `[node.NAME]`.
 pub(super) const NODE: &[Key] = &[key("code", "'''…'''"), key("file", r#""my.lock""#)];
 
-/// Keys of the table that `pauses` can be.
 pub(super) const PAUSES: &[Key] = &[
     key("count", "1"),
     key("length", "14"),
     key("of", r#"["A"]"#),
 ];
 
-/// The key of what is said of one thread.
+/// Keys of `[adversary.CLIENT.THREAD]`.
 pub(super) const PAUSES_ALONE: &[Key] = &[key("pauses", r#""any""#)];
 
 /// Keys of `[network.SERVICE.OPERATION]`.
@@ -92,51 +82,42 @@ pub(super) const LOSSES: &[Key] = &[
     key("duplicates", "1"),
 ];
 
-/// Keys of the table that `partition` can be.
 pub(super) const PARTITION: &[Key] = &[
     key("between", r#"["worker", "lock"]"#),
     key("times", "1"),
     key("length", "5"),
 ];
 
-/// For how many ticks a partition may last.
 pub(super) const PARTITION_LENGTH: RangeInclusive<u16> = 1..=1000;
 
-/// Keys of `[clock]` and `[clock.NAME]`.
 pub(super) const CLOCK: &[Key] = &[
     key("offset", "3"),
     key("rate", r#"["7/8", "1", "9/8"]"#),
     key("jump", "{ ahead = 3, back = 3, times = 1 }"),
 ];
 
-/// Keys of the table that `jump` is.
 pub(super) const JUMP: &[Key] = &[key("ahead", "3"), key("back", "3"), key("times", "1")];
 
 /// By how many ticks clocks may differ, or jump.
 pub(super) const CLOCK_TICKS: RangeInclusive<u16> = 0..=100;
 
-/// How often clocks may jump.
 pub(super) const JUMPS: RangeInclusive<u16> = 0..=10;
 
-/// Both sides of a rate.
+/// A rate's numerator and denominator.
 pub(super) const RATE: RangeInclusive<u16> = 1..=100;
 
-/// Keys of the whole file.
 pub(super) fn model() -> Vec<Key> {
     [FORMAT, TOP, TABLES].concat()
 }
 
-/// Keys of `[service.NAME]`, with those of the piece of the library that it uses.
 pub(super) fn service(piece: Option<&Piece>) -> Vec<Key> {
     [SERVICE, CODE, &of_piece(piece)].concat()
 }
 
-/// Keys of `[client.NAME]`, likewise.
 pub(super) fn client(piece: Option<&Piece>) -> Vec<Key> {
     [CLIENT, CODE, &of_piece(piece)].concat()
 }
 
-/// The keys that a piece of the library adds.
 pub(super) fn of_piece(piece: Option<&Piece>) -> Vec<Key> {
     let wanted = piece.into_iter().flat_map(|piece| piece.parameters);
     wanted.map(|wanted| wanted.key).collect()

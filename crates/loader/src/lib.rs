@@ -1,14 +1,11 @@
-//! The page around the code: model files and overrides, read, checked, and turned into programs.
+//! Loads model files: validates the TOML, applies variants and overrides, and resolves the code.
 //!
-//! A [`ModelFile`] is parsed and checked as a whole, its variants included. Whatever is wrong becomes
-//! a [`SpecError`] that points at the mistake, in the page as in the code, says
-//! what is allowed there, and, if it can, names the way out. A mistake hides no other.
+//! A [`ModelFile`] is validated with all its variants, and independent errors are reported together
+//! as located [`SpecError`]s. Selecting a variant gives a [`Model`].
 //!
-//! There are two forms. The long one (`long`) has services and clients with code. The short one
-//! (`short`) has a lock, a resource and clients that are lists of steps; it stands for a long one that
-//! is made of the pieces of the `library`, and it is that text which is read.
-//!
-//! Reading order: `model_file`, `model`, `long`, `short`, `setting`, `variant`, `expectation`.
+//! The long form (`long`) declares services and clients with code. The short form (`short`) lists a
+//! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
+//! text is loaded.
 
 mod code;
 mod evaluate;
@@ -48,7 +45,7 @@ pub use variant::Variant;
 pub use expectation::{Expected, ExpectedVerdict};
 pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
 
-/// The first of several mistakes, for who can tell of one only.
+/// The first error, for callers that can report only one.
 #[must_use]
 pub fn first(mistakes: Vec<SpecError>) -> SpecError {
     let nothing = || SpecError::new("the model cannot be read");

@@ -1,4 +1,4 @@
-//! A model with everything decided: a variant with what was set, as a program.
+//! [`Model`], one resolved configuration of a model file, and its construction from a document.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -18,17 +18,15 @@ use super::{long, overrides};
 /// A model that is ready to be checked.
 #[derive(Clone, Debug)]
 pub struct Model {
-    /// What is executed.
+    /// The resolved program.
     pub program: Arc<Program>,
-    /// Where the code of the program stands: [`fencepost_language::program::Code::source`] is a position
-    /// here.
+    /// The source texts, indexed by [`fencepost_language::program::Code::source`].
     pub sources: Arc<[Source]>,
     bounds: Vec<String>,
     fencing: Option<Fencing>,
     line: String,
-    /// What the short form says, if that is what was written.
     pub(super) short: Option<Arc<Short>>,
-    /// The numbers that a long form sets, by their keys.
+    /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
     /// The format of the model file.
     pub format: FileFormat,
@@ -45,33 +43,33 @@ impl Model {
             .asks(property, &self.program, self.short.as_deref())
     }
 
-    /// What limits a claim about this model, one phrase each; a complete search proves its claims within
-    /// these bounds. A search can find others, such as those of counters.
+    /// The bounds that qualify a proof, one phrase each. A search may add others, such as counter
+    /// bounds.
     #[must_use]
     pub fn bounds(&self) -> Vec<String> {
         self.bounds.clone()
     }
 
-    /// The rule by which the protected value refuses writes, if the model says one by name.
+    /// The fencing rule, if the model names one.
     #[must_use]
     pub fn fencing(&self) -> Option<Fencing> {
         self.fencing
     }
 
-    /// Everything about it that changes verdicts and that is no code, in one line.
+    /// A one-line summary of the settings that affect verdicts.
     #[must_use]
     pub fn line(&self) -> String {
         self.line.clone()
     }
 
-    /// What people call a client; empty if there is none of this number.
+    /// A client's name; empty for an unknown id.
     #[must_use]
     pub fn client_name(&self, client: ClientId) -> &str {
         let client = self.program.clients.get(usize::from(client));
         client.map_or("", |client| &client.name)
     }
 
-    /// When a client begins to ask for the lock: when it likes, unless a short form says a tick.
+    /// When a client first requests the lock. Only the short form can fix a tick.
     #[must_use]
     pub fn arrives(&self, client: ClientId) -> Arrival {
         let setup = self
@@ -81,7 +79,7 @@ impl Model {
         setup.map_or(Arrival::Any, |setup| setup.arrives)
     }
 
-    /// Whether the adversary may pause anybody.
+    /// Whether any pause is allowed.
     #[must_use]
     pub fn has_pauses(&self) -> bool {
         self.pauses().any(|rule| !rule.of.is_empty())
@@ -100,31 +98,27 @@ impl Model {
         })
     }
 
-    /// The rules by which the adversary pauses at all: a budget of zero allows nothing.
+    /// The pause rules with a non-zero budget.
     fn pauses(&self) -> impl Iterator<Item = &PauseRule> {
         let rules = self.program.adversary.pauses.iter();
         rules.filter(|rule| rule.count != Some(0))
     }
 }
 
-/// What makes models of one file.
 #[derive(Debug)]
 pub(super) struct Maker {
-    /// What messages call the file.
     pub origin: String,
-    /// Where files beside it are; nowhere if it is not on disk.
+    /// The base directory of included files; `None` if the model is not on disk.
     pub directory: Option<PathBuf>,
     pub parses: Parses,
     pub format: FileFormat,
 }
 
 impl Maker {
-    /// The model of a tree, with everything that was set.
     pub(super) fn model(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         self.model_or_mistakes(root, false)
     }
 
-    /// The model of the tree of a file as it is written.
     pub(super) fn as_written(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         self.model_or_mistakes(root, true)
     }
@@ -146,7 +140,7 @@ impl Maker {
         })
     }
 
-    /// The text of the long form of a tree: what a short form stands for, or nothing for a long one.
+    /// The long-form text of a short form; `None` for a long form.
     pub(super) fn expanded(root: &Node) -> Result<Option<String>, Vec<SpecError>> {
         if short::is_long(root) {
             return Ok(None);
@@ -185,7 +179,7 @@ impl Maker {
     }
 }
 
-/// What the resolver found, in the file that a person wrote.
+/// Maps a resolver diagnostic to its file location.
 fn mistake(read: &long::Read, root: &Node, found: &LocatedDiagnostic) -> SpecError {
     let source = found
         .source

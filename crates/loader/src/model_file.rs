@@ -1,4 +1,6 @@
-//! A model file: read, checked, and ready to give programs.
+//! [`ModelFile`]: a validated document from which models are built.
+//!
+//! Settings apply in layers: the file, then a variant or schedule, then overrides in order.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -19,16 +21,16 @@ use super::settings::Settings;
 use super::variant::{self, Variant};
 use super::{form, overrides, short};
 
-/// How late the changes of a schedule are: after the model, before the command line.
+/// The override layer of a schedule.
 const SCHEDULE: usize = 1;
 
-/// How late the first override is: after the model, and the variant or the schedule.
+/// The layer of the first command-line override.
 const FIRST_OVERRIDE: usize = 2;
 
 /// A model file in either form that has been read and checked, its variants included.
 #[derive(Clone, Debug)]
 pub struct ModelFile {
-    /// The path it was read from, or what stands for it.
+    /// The file path, or a name in its place.
     pub origin: String,
     /// The name of the model.
     pub name: String,
@@ -43,18 +45,18 @@ pub struct ModelFile {
 }
 
 impl ModelFile {
-    /// Reads a model file from its text; `origin` is what messages call it.
+    /// Parses a model file; `origin` names it in messages.
     ///
     /// # Errors
-    /// All mistakes in the model and in its variants, in the order of their places.
+    /// All errors in the model and its variants, in source order.
     pub fn parse(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
         ModelFile::of_text(origin, text, None)
     }
 
-    /// Reads a model file from disk, and files with code that lie beside it.
+    /// Reads a model file and the code files it includes.
     ///
     /// # Errors
-    /// If the file cannot be read, is longer than 1 MiB or not UTF-8, or has mistakes in it.
+    /// If the file is unreadable, longer than 1 MiB, not UTF-8, or invalid.
     pub fn read(path: &Path) -> Result<ModelFile, Vec<SpecError>> {
         let text = read::text(path, "the model file").map_err(|error| vec![error])?;
         let directory = path.parent().unwrap_or(Path::new(""));
@@ -120,7 +122,7 @@ impl ModelFile {
         Ok(model.program)
     }
 
-    /// As [`ModelFile::program`], with where its code stands, what bounds it, and its fencing rule.
+    /// As [`ModelFile::program`], with sources, bounds and the fencing rule.
     ///
     /// # Errors
     /// As [`ModelFile::program`].
@@ -152,8 +154,7 @@ impl ModelFile {
         Ok(Settings::of(&self.changed(variant, overrides)?))
     }
 
-    /// The file has no mistakes as it stands: what is wrong follows from the first override without which
-    /// all was well.
+    /// The file itself is valid, so errors are attributed to the first override that breaks it.
     fn blamed(
         &self,
         errors: Vec<SpecError>,
@@ -191,8 +192,8 @@ impl ModelFile {
         self.maker.model(&changed.map_err(|error| vec![error])?)
     }
 
-    /// The text of the long form of a variant with these overrides: a whole model file, laid out as it
-    /// should be. A model in the long form is its own text.
+    /// The formatted long-form text of a variant with overrides. A long-form file is returned
+    /// unchanged.
     ///
     /// # Errors
     /// As [`ModelFile::program`].
@@ -228,8 +229,7 @@ impl ModelFile {
         }
     }
 
-    /// What a word of a sweep stands for in this model, if it takes numbers: a whole key, a short name,
-    /// or, in the long form, a parameter.
+    /// Resolves a sweep axis: a numeric key, an alias or a parameter.
     pub fn quantity(&self, word: &str) -> Option<Quantity> {
         if self.is_short() {
             return Quantity::named(word);
@@ -278,7 +278,6 @@ impl ModelFile {
         }
     }
 
-    /// The tree of a variant with these overrides.
     fn changed(&self, variant: Option<&str>, overrides: &[Override]) -> Result<Node, SpecError> {
         let mut document = self.document.clone();
         if let Some(name) = variant {

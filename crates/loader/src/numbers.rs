@@ -1,4 +1,4 @@
-//! The numbers of a model, for who works with them: sweeps, schedules, the study guide.
+//! Accessors for a model's numeric settings, used by sweeps, schedules and the study guide.
 
 use fencepost_language::program::{Bound, ClientId, Ticks};
 
@@ -22,7 +22,7 @@ impl Model {
             .unwrap_or(0)
     }
 
-    /// How many servers the first lock has; none without a lock.
+    /// The number of servers of the first lock; 0 without a lock.
     #[must_use]
     pub fn servers(&self) -> u8 {
         let lock = self.program.locks.first();
@@ -31,7 +31,7 @@ impl Model {
         })
     }
 
-    /// How many servers of the first lock make a holder; none without a lock.
+    /// The quorum of the first lock; 0 without a lock.
     #[must_use]
     pub fn quorum(&self) -> u8 {
         self.program.locks.first().map_or(0, |lock| lock.quorum)
@@ -44,7 +44,7 @@ impl Model {
         lengths.collect::<Option<Vec<_>>>()?.into_iter().max()
     }
 
-    /// Every key of the page that takes a number, and the number; what has no bound is no number.
+    /// The numeric keys and their values, omitting unbounded ones.
     #[must_use]
     pub fn numbers(&self) -> Vec<(String, u16)> {
         match &self.short {

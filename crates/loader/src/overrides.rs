@@ -1,10 +1,8 @@
-//! One value of a long form, changed: by a variant or on the command line.
+//! Applies variant settings and `--set` overrides to long-form documents.
 //!
-//! A key is the name of a parameter (`ttl`), a key of a service (`lock.servers`, `store.fencing`), of a
-//! client (`client.worker.copies`, `client.*.pace`, `client.A.length`), or of `adversary`, `network` or
-//! `clock` (`adversary.pauses.length`, `adversary.cell.evict`, `network.lock.loss`, `clock.offset`).
-//! `resource.fencing`, which `--fencing` sets, is the parameter `fencing`, or that of the only service that
-//! has it.
+//! A key names a parameter (`ttl`), or a setting of a service (`lock.servers`), a client
+//! (`client.*.pace`), the adversary, the network or the clocks. `resource.fencing`, set by
+//! `--fencing`, maps to the `fencing` parameter of the file or of the only service that has one.
 
 use std::ops::RangeInclusive;
 
@@ -23,10 +21,10 @@ const FENCING: &str = "resource.fencing";
 /// Tables whose keys may be new to the file.
 const OPEN: [&str; 3] = ["adversary", "network", "clock"];
 
-/// Changes the tree of a model; `entry` has a dotted key.
+/// Applies an override with a dotted key. The value is validated when the tree is read.
 ///
 /// # Errors
-/// If there is no such key to change. Whether the value fits the key shows when the tree is read.
+/// If the key is unknown.
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     let mut entry = entry.clone().in_layer(layer);
     if entry.key == FENCING {
@@ -72,14 +70,12 @@ pub(super) fn settable(root: &Node) -> Vec<String> {
         .collect()
 }
 
-/// The numbers that a key takes; none if it takes no number, or is no key of this model. Those of what can go wrong
-/// need not be in the file.
+/// The range of a numeric key. Fault keys need not be in the file.
 pub(super) fn range(root: &Node, key: &str) -> Option<RangeInclusive<u16>> {
     let is_number = || settable(root).iter().any(|known| known == key) && is_number(root, key);
     faults::numbers(key).or_else(|| is_number().then_some(0..=keys::LARGEST))
 }
 
-/// The keys of the long form that have a number, and the number.
 pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
     let number = |key: &str| {
         let found = match parameter(root, key) {
@@ -97,7 +93,6 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
         .collect()
 }
 
-/// Whether a key takes a number: it has one, or can only have one.
 fn is_number(root: &Node, key: &str) -> bool {
     let has_number = |node: &Node| {
         let value = node.entry("value").map_or(node, |value| &value.node);
@@ -144,7 +139,7 @@ fn parameter<'a>(root: &'a Node, name: &str) -> Option<&'a Entry> {
     entries(root, "parameter").find(|entry| entry.key == name)
 }
 
-/// `--fencing`: the entry says then which key it means.
+/// Rewrites the key of `--fencing` to the one this model uses.
 fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
     let stores: Vec<&Entry> = entries(root, "service")
         .filter(|service| keys_of_service(service).contains(&"fencing"))
@@ -177,7 +172,6 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// The keys of a service that can be set: all but where its code comes from.
 fn keys_of_service(service: &Entry) -> Vec<&'static str> {
     names(keys::SERVICE)
         .chain(of_piece(&service.node))
@@ -196,7 +190,7 @@ fn has_key(root: &Node, service: &str, key: &str) -> bool {
     service.is_some_and(|service| keys_of_service(service).contains(&key))
 }
 
-/// A parameter keeps its list of words, and stays a number, or yes or no.
+/// An override preserves the parameter's type and word list.
 fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), SpecError> {
     let parameters = root.table_mut().and_then(|root| root.get_mut("parameter"));
     let table = parameters.and_then(Node::table_mut);
@@ -214,11 +208,10 @@ fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), Sp
     Ok(())
 }
 
-/// The new value of a parameter that has had this one.
 fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecError> {
     let is_argument = entry.key_place.is_argument();
     let allowed = match (&known.value, &entry.node.value) {
-        // Reports say it so.
+        // Reports print booleans as `yes` and `no`.
         (Value::Flag(_), Value::Text(word)) if is_argument && word == "yes" => {
             return Ok(Value::Flag(true));
         }
@@ -241,7 +234,7 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
     Err(field.must_be(allowed))
 }
 
-/// Puts the value into the table at this path, which is made if it is not there.
+/// Sets a value, creating missing tables.
 fn put(root: &mut Node, path: &[&str], key: &str, entry: &Entry) -> Result<(), SpecError> {
     let mut node = root;
     for (depth, name) in path.iter().enumerate() {

@@ -1,13 +1,13 @@
-//! What is asked of a model, and what decides a check of it.
+//! Which properties apply to a model, and which violations fail a check under each fencing rule.
 
 use fencepost_semantics::property::Property;
 
 use crate::{Fencing, Model};
 
 impl Model {
-    /// Why the property says nothing about this model, or `None` if it does.
+    /// Why the property does not apply to this model, if so.
     ///
-    /// A property that nothing in the model could violate is not "proved"; it is not asked.
+    /// A property that nothing could violate is skipped instead of being proved vacuously.
     #[must_use]
     pub fn not_asked(&self, property: Property) -> Option<String> {
         let reason = property.not_asked(&self.program)?;
@@ -18,25 +18,22 @@ impl Model {
         })
     }
 
-    /// Whether what violates the property is a note in this model: worth knowing, and no failure.
+    /// Whether a violation is only informational in this model.
     ///
-    /// That two clients believe at the same instant is a note under every fencing rule: with leases and
-    /// pauses it cannot be avoided, and what it does at the resource is judged there.
+    /// Overlapping beliefs are informational under every fencing rule: leases with pauses cannot
+    /// avoid them, and their consequences are checked at the resource.
     #[must_use]
     pub fn notes(&self, property: Property) -> bool {
         let is_unavoidable = property == Property::BeliefOverlap && self.fencing().is_some();
         property.is_note() || is_unavoidable
     }
 
-    /// Whether a violation fails a check in which no property was asked for by name.
+    /// Whether a violation fails a check in which no property was selected explicitly.
     ///
-    /// The lock service has to keep its own promises, and the resource those of its rule. Without
-    /// fencing, and with the wrong fence `ask`, the lock alone is relied on to protect the resource
-    /// from both kinds of corruption. `on` and `strict` promise that no stale write lands on top of a
-    /// newer one, and nothing about lost updates. `cas` promises that no update is lost, and neither
-    /// an order of grants nor that a live holder's write succeeds. `reads` and `owner` promise
-    /// everything at the resource. A model without a fencing rule has to keep everything that is asked
-    /// of it. What the model [notes](Model::notes) never fails it.
+    /// A model must keep the guarantees of its lock and its fencing rule. `on` and `strict` do not
+    /// guarantee against lost updates. `cas` guarantees neither grant order nor that a live
+    /// holder's write succeeds. With any other rule, or none, every property counts except
+    /// [notes](Model::notes).
     #[must_use]
     pub fn decides(&self, property: Property) -> bool {
         if self.notes(property) {

@@ -1,26 +1,25 @@
-//! What is set in a model, key by key: it tells its variants apart.
+//! A model's settings as a flat key-value map, for computing differences between variants.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use fencepost_language::document::node::{Node, Value};
 
-/// Tables that say what can go wrong, in contrast to what the system does.
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 
-/// Tables that are said by the keys in them: `--set fence=reads`, not `--set parameter.fence.value=reads`.
+/// Table names omitted from keys: `--set fence=reads`, not `--set parameter.fence.value=reads`.
 const UNSAID: [&str; 2] = ["parameter", "service"];
 
 /// The values of a model by their keys, both as `--set` takes them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Settings(BTreeMap<String, String>);
 
-/// A value that one model has, and another has not.
+/// A difference in one setting.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Change {
     /// Its key.
     pub key: String,
-    /// The value, as TOML; none if the key has to go.
+    /// The new value as TOML; `None` if the key is removed.
     pub value: Option<String>,
 }
 
@@ -62,14 +61,14 @@ impl Settings {
         }
     }
 
-    /// What can go wrong in this model: the keys, each with its value.
+    /// The fault settings.
     pub fn faults(&self) -> impl Iterator<Item = (&str, &str)> {
         let all = self.0.iter();
         all.filter(|(key, _)| is_fault(key))
             .map(|(key, value)| (&**key, &**value))
     }
 
-    /// What has to be changed to get from here to there.
+    /// The changes that turn these settings into `other`.
     #[must_use]
     pub fn changes_to(&self, other: &Settings) -> Vec<Change> {
         let change = |key: &String, value| Change {
@@ -85,7 +84,7 @@ impl Settings {
 }
 
 impl Change {
-    /// Whether it is about what can go wrong, which nobody can choose.
+    /// Whether it changes the fault model instead of the system.
     #[must_use]
     pub fn is_of_faults(&self) -> bool {
         is_fault(&self.key)
@@ -97,12 +96,11 @@ fn is_fault(key: &str) -> bool {
     FAULTS.contains(&table)
 }
 
-/// What a table in a list is called.
 fn name(node: &Node) -> Option<&str> {
     node.entry("name")?.node.text()
 }
 
-/// The key that stands for a path in the file.
+/// The `--set` key for a document path.
 fn said(path: &[&str]) -> String {
     let path = match path {
         [table, rest @ ..] if UNSAID.contains(table) => rest,

@@ -1,4 +1,4 @@
-//! What `fencepost new NAME` writes: a small commented model that passes its own check.
+//! The template of `fencepost new`: a small commented model that passes its check.
 
 /// The text of a new model of this name, in kebab-case.
 #[must_use]
@@ -6,5 +6,4 @@ pub fn text(name: &str) -> String {
     TEMPLATE.replace("NAME", name)
 }
 
-/// The template; `NAME` is the name of the model.
 const TEMPLATE: &str = include_str!("template.toml");

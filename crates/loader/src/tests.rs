@@ -1,4 +1,4 @@
-//! Whole files, in both forms.
+//! Loader tests on whole files: diagnostics, overrides and short-form expansion.
 
 use fencepost_language::document::Override;
 use fencepost_language::program::{PauseTarget, Program};
@@ -7,7 +7,6 @@ use fencepost_test_support::catalogue;
 use super::formatted::Formatted;
 use super::*;
 
-/// A model in the long form, with its page as given.
 fn long(page: &str) -> String {
     format!(
         "name = \"a\"\n{page}\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\n{LOCK}'''\n\
@@ -34,7 +33,6 @@ const WORKER: &str = "thread work
     done: drop
 ";
 
-/// The mistakes of a file: line, column and title of each.
 fn mistakes(text: &str) -> Vec<String> {
     let found = ModelFile::parse("a.toml", text).map(drop).unwrap_err();
     found.iter().map(told).collect()
@@ -240,7 +238,7 @@ fn a_new_model_has_no_mistakes() {
     read("new.toml", &template::text("new"));
 }
 
-/// A program without where its lines stand: comments are aligned only for people.
+/// Spans differ because formatting realigns comments.
 fn without_spans(program: &Program) -> Program {
     let mut program = program.clone();
     for code in &mut program.codes {
@@ -256,7 +254,7 @@ fn without_spans(program: &Program) -> Program {
     program
 }
 
-/// What a person sees with `--expanded` is what is checked, and laid out as `fmt` does it.
+/// The output of `--expanded` is formatted and resolves to the checked program.
 #[test]
 fn the_text_in_full_is_the_same_model() {
     for (name, text) in fencepost_test_support::effort::sample(catalogue::entries()) {
@@ -277,7 +275,6 @@ fn the_text_in_full_is_the_same_model() {
     }
 }
 
-/// Any program of steps under any rule becomes code without a mistake.
 #[test]
 #[ignore = "exhaustive"]
 fn every_short_form_can_be_written_in_full() {
@@ -490,7 +487,6 @@ fn code_can_lie_beside_the_model() {
     assert_eq!(wrong[0].line_and_column(), Some((2, 10)));
 }
 
-/// A word that cannot be chosen is one mistake, whatever the code makes of it.
 #[test]
 fn a_choice_that_cannot_be_is_said_once() {
     let of_page = |word: &str| {
@@ -517,7 +513,6 @@ fn a_choice_that_cannot_be_is_said_once() {
     }
 }
 
-/// What may happen never, is said in the same word everywhere.
 #[test]
 fn a_fault_that_never_happens_is_none() {
     let program = |rules: &str| -> std::sync::Arc<Program> {
@@ -535,8 +530,8 @@ fn a_fault_that_never_happens_is_none() {
     assert!(none.adversary.machines().is_empty());
 }
 
-/// What is said of a thread by name is not covered by what is said of its client or of all: a pause of the whole node
-/// would stop it too, so that the other threads are paused one by one.
+/// Pausing the whole node would also stop the thread with its own rule, so the others are paused
+/// individually.
 #[test]
 fn a_thread_of_which_pauses_are_said_by_name_is_set_apart() {
     let pauses = |rules: &str| -> Vec<Vec<PauseTarget>> {

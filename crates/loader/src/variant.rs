@@ -1,4 +1,4 @@
-//! `[[variant]]`: the same model with a few values changed, and the verdicts it deserves.
+//! Reads `[[variant]]`: named sets of overrides with expected verdicts.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,9 @@ use super::expectation::{self, Bounds, Expected};
 use super::model::Model;
 use super::{form, short};
 
-/// How late a variant's changes are: after the model, before the command line.
+/// Variants override the model, and the command line overrides variants.
 const LAYER: usize = 1;
 
-/// The most characters of a variant's name.
 const LONGEST_NAME: usize = 60;
 
 /// A named variant of a model.
@@ -29,7 +28,7 @@ pub struct Variant {
     pub expect: BTreeMap<Property, Expected>,
     /// The properties that a bound or a guard is expected to leave unknown.
     pub expect_unknown: PropertySet,
-    /// The line at which the model file begins to describe it, from 1.
+    /// The 1-based line of its declaration.
     pub line: usize,
     /// The column of its first character in that line, from 1.
     pub column: usize,
@@ -37,14 +36,13 @@ pub struct Variant {
 }
 
 impl Variant {
-    /// Changes the tree of the model into that of this variant.
     pub(super) fn apply(&self, root: &mut Node) -> Result<(), SpecError> {
         let mut settings = self.settings.iter();
         settings.try_for_each(|entry| form::apply(root, entry, LAYER))
     }
 }
 
-/// Reads all variants of a model, and checks each with what makes models of trees.
+/// Reads all variants and validates each by building its model.
 pub(super) fn read_all(
     root: &Node,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
@@ -76,7 +74,7 @@ pub(super) fn read_all(
     variants
 }
 
-/// Reads one variant; the answer has the node of its name too.
+/// Also returns the node of the variant's name.
 fn read<'a>(
     node: &'a Node,
     root: &Node,
@@ -110,7 +108,7 @@ fn read<'a>(
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
     let found = model(&changed).map_err(|mistakes| errors.extend(mistakes));
     if let Some(expect) = fields.optional("expect") {
-        // Without its changes it is another model, of which nothing is expected here.
+        // Expectations cannot be validated if the overrides failed to apply.
         let found = found.ok().filter(|_| is_applied);
         let known = found.as_ref().map_or_else(Vec::new, Model::bounds);
         let bounds = Bounds {
@@ -123,7 +121,6 @@ fn read<'a>(
     Some((variant, field.node))
 }
 
-/// A name says what is different. In a short form it is in kebab-case.
 fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {
     if !is_long {
         return field.kebab_case().map(ToString::to_string);

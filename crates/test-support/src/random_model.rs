@@ -1,7 +1,7 @@
-//! Model files that nobody wrote: small, and full of odd combinations of all that the language has.
+//! Generates small random model files for differential tests, deterministically from a seed.
 //!
-//! What a model has is made of pieces: variables, with lines that change them and conditions that ask for
-//! them. A program is some of these pieces, their lines in any order and at any depth.
+//! A model combines fragments, each a variable with statements that change it and conditions that
+//! test it, in random order and nesting.
 
 use super::rng::Rng;
 

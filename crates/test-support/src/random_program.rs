@@ -1,4 +1,5 @@
-//! Programs that nobody wrote: small, legal, and full of odd combinations.
+//! Generates small, valid random programs directly, bypassing the parser and resolver. The same
+//! seed gives the same program.
 
 use std::ops::Range;
 use std::sync::Arc;

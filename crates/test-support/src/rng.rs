@@ -1,4 +1,4 @@
-//! Chance that can be had again: what looks random, and the seeds that a test tries.
+//! A seeded xorshift generator, and helpers that run a test over a range of seeds.
 
 use std::ops::Range;
 

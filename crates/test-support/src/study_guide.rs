@@ -1,4 +1,4 @@
-//! The world of the study guide, made by hand.
+//! The study guide's model, built directly as a `Program` so that tests need no loader.
 
 use fencepost_language::program::{
     Adversary, Base, Basis, Call, CallTarget, Client, ClientKind, Code, CounterClass, DataField,

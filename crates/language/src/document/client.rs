@@ -1,13 +1,13 @@
-//! Clients and variants: lists of tables, and names.
+//! Validation of `[[name]]` table arrays and of client names.
 
 use super::SpecError;
 use super::fields::Field;
 use super::node::{Node, Value};
 
-/// The most clients of a model: letters in the value, and lanes in a drawing, run out.
+/// The maximum number of clients, limited by the initials and lanes available in traces.
 pub const MOST_CLIENTS: usize = 8;
 
-/// The most characters of a client's name: it heads a narrow lane in drawings.
+/// The maximum length of a client name, which heads a narrow lane in diagrams.
 pub const LONGEST_NAME: usize = 12;
 
 /// The tables of a list that is written as `[[name]]`.

@@ -1,4 +1,6 @@
-//! A mistake in what a person wrote: what is wrong, where, what is allowed there, and the way out.
+//! [`SpecError`]: an error in user input, rendered with source snippets by `annotate-snippets`.
+//!
+//! All text is sanitised when rendered, because it may quote the input.
 
 use std::fmt;
 use std::ops::Range;
@@ -10,27 +12,27 @@ use annotate_snippets::{
 
 use super::text::{Location, SourceText, harmless};
 
-/// A mistake in a model file, in an override, or in the name of a model.
+/// An error in a model file, an override or a model name.
 ///
-/// Shown with [`fmt::Display`] it is a report of several lines without colour.
+/// [`fmt::Display`] renders a multi-line report without colour.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SpecError(Box<Mistake>);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Mistake {
     title: String,
-    /// Where it is wrong, and what to say beneath the underlined words.
+    /// The primary location and its label.
     spot: Option<(Location, String)>,
-    /// Another place that takes part in it.
+    /// A secondary location.
     context: Option<(Location, String)>,
-    /// The file that cannot be shown.
+    /// The file, when there is no snippet to show.
     path: Option<String>,
     notes: Vec<String>,
     help: Vec<String>,
 }
 
 impl SpecError {
-    /// A mistake that has no place in a text.
+    /// An error without a location.
     pub fn new(title: impl Into<String>) -> SpecError {
         SpecError(Box::new(Mistake {
             title: title.into(),
@@ -42,20 +44,20 @@ impl SpecError {
         }))
     }
 
-    /// A mistake at this place; the label, unless it is empty, goes beneath the underlined words.
+    /// An error at this location. The label may be empty.
     pub fn at(place: &Location, title: impl Into<String>, label: impl Into<String>) -> SpecError {
         let mut error = SpecError::new(title);
         error.0.spot = Some((place.clone(), label.into()));
         error
     }
 
-    /// Shows another place that takes part in the mistake.
+    /// Adds a secondary location.
     pub fn beside(mut self, place: &Location, label: impl Into<String>) -> SpecError {
         self.0.context = Some((place.clone(), label.into()));
         self
     }
 
-    /// Points first at what was set: the place in the file is wrong only since then.
+    /// Makes the override that caused the error its primary location.
     pub fn because_of(mut self, set: &Location) -> SpecError {
         if let Some((place, label)) = &self.0.spot
             && !place.is_argument()
@@ -70,32 +72,31 @@ impl SpecError {
         self
     }
 
-    /// Names the file or directory that cannot be shown.
+    /// Names the file or directory when there is no snippet to show.
     pub fn in_file(mut self, path: impl Into<String>) -> SpecError {
         self.0.path = Some(path.into());
         self
     }
 
-    /// Adds a reason or a list of what is allowed.
+    /// Adds an explanation.
     pub fn note(mut self, note: impl Into<String>) -> SpecError {
         self.0.notes.push(note.into());
         self
     }
 
-    /// Adds ways out.
+    /// Adds suggested fixes.
     pub fn help(mut self, help: impl IntoIterator<Item = impl Into<String>>) -> SpecError {
         self.0.help.extend(help.into_iter().map(Into::into));
         self
     }
 
-    /// What is wrong, as one line.
+    /// The one-line message.
     #[must_use]
     pub fn title(&self) -> &str {
         &self.0.title
     }
 
-    /// What the mistake stands in: the path of a model file, or an option of the command line.
-    /// `None` if it is not about a place in a text.
+    /// The file path or command-line option containing the error, if it has a location.
     #[must_use]
     pub fn origin(&self) -> Option<&str> {
         let (place, _) = self.0.spot.as_ref()?;
@@ -108,7 +109,7 @@ impl SpecError {
         self.0.spot.as_ref().map(|(place, _)| place.span())
     }
 
-    /// Line and column of the mistake, both from 1; columns count characters.
+    /// The 1-based line and column; columns count characters.
     #[must_use]
     pub fn line_and_column(&self) -> Option<(usize, usize)> {
         self.0
@@ -117,8 +118,7 @@ impl SpecError {
             .map(|(place, _)| place.line_and_column())
     }
 
-    /// The whole report, several lines without a newline at the end. Control characters of the text
-    /// it quotes are replaced; with `color` there are those that colour the report.
+    /// The multi-line report, sanitised and without a trailing newline.
     #[must_use]
     pub fn render(&self, color: bool) -> String {
         let renderer = if color {
@@ -148,7 +148,6 @@ impl SpecError {
             .elements(messages)
     }
 
-    /// One snippet of each text that takes part.
     fn snippets(&self) -> Vec<Element<'_>> {
         let spot = annotation(&self.0.spot, AnnotationKind::Primary);
         let context = annotation(&self.0.context, AnnotationKind::Context);
@@ -165,8 +164,7 @@ impl SpecError {
     }
 }
 
-/// A second text is led in by `-->` as the first one is. What the library writes there, `:::`, would begin a
-/// command for the runner of a CI system.
+/// Replaces the library's `:::` marker by `-->`, since CI runners would parse it as a command.
 fn arrows(rendered: &str) -> String {
     let is_colour_or_gap = |c: char| c.is_ascii_digit() || "\u{1b}[;m ".contains(c);
     let lines = rendered
@@ -200,7 +198,6 @@ fn snippet<'a>(
         .into()
 }
 
-/// Words of ours may repeat words of a file, and paths may contain anything.
 fn shown(words: &str) -> String {
     harmless(words)
 }

@@ -1,24 +1,23 @@
-//! All mistakes of a file, and not only the first.
+//! Error accumulation, so that one run reports all errors of a file.
 
 use super::SpecError;
 use super::fields::Fields;
 use super::keys::Key;
 use super::node::Node;
 
-/// The most errors reported for one file.
 const MAX_REPORTED: usize = 100;
 
-/// Mistakes found so far.
+/// The errors found so far.
 #[derive(Debug, Default)]
 pub struct Errors(Vec<SpecError>);
 
 impl Errors {
-    /// The value, or nothing and one mistake more.
+    /// Returns the value, or records the error.
     pub fn take<T>(&mut self, result: Result<T, SpecError>) -> Option<T> {
         result.map_err(|error| self.0.push(error)).ok()
     }
 
-    /// The fields of a table, as far as there is one. A key that is not allowed hides no other mistake.
+    /// The fields of a table. Unknown keys are recorded without masking other errors.
     pub fn fields<'a>(
         &mut self,
         path: impl Into<String>,
@@ -46,8 +45,7 @@ impl Errors {
         self.0.is_empty()
     }
 
-    /// Each mistake once, in the order in which a person comes upon them: the model file from its
-    /// beginning to its end, then files beside it.
+    /// The distinct errors in source order: the model file first, then included files.
     pub fn sorted(self) -> Vec<SpecError> {
         let first = self.0.iter().find_map(SpecError::origin);
         let first = first.map(ToString::to_string);
@@ -72,7 +70,7 @@ impl Errors {
         errors
     }
 
-    /// The answer if there are no mistakes.
+    /// Builds the result if there are no errors.
     pub fn unless<T>(self, answer: impl FnOnce() -> T) -> Result<T, Vec<SpecError>> {
         if self.is_empty() {
             Ok(answer())

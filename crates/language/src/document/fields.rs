@@ -1,4 +1,4 @@
-//! Keyed lookup that knows the allowed keys, and values that know what is allowed in their place.
+//! Typed access to TOML tables, with errors for unknown keys, missing keys and invalid values.
 
 use std::ops::RangeInclusive;
 
@@ -8,20 +8,20 @@ use super::node::{Entry, Node, Table, Value};
 use super::text::Location;
 use super::wording::{did_you_mean, listed, nearest, quoted};
 
-/// The most bytes of what is allowed that a title repeats.
+/// Longer lists of allowed values go in the label instead of the title.
 const LONGEST_TITLE: usize = 64;
 
 /// The keys and values of one table of a model file.
 pub struct Fields<'a> {
     /// Its dotted name, as in an override; empty for the file as a whole.
     path: String,
-    /// What messages call the file as a whole.
+    /// The file's name in messages.
     file: &'static str,
-    /// What to underline if a key is missing.
+    /// The location reported for a missing key.
     place: Location,
     table: &'a Table,
     allowed: Vec<Key>,
-    /// For each key that is not allowed the one that was probably meant, and the mistake.
+    /// For each unknown key, the closest allowed key and the error.
     misspelled: Vec<(Option<&'static str>, SpecError)>,
 }
 
@@ -34,9 +34,7 @@ pub struct Field<'a> {
 }
 
 impl<'a> Fields<'a> {
-    /// The fields of the table with this dotted name; of a file as a whole the name is empty, and messages call
-    /// it "the model file" or the like. Unknown keys do not hide what is wrong with the others: each is one of
-    /// the mistakes, and the fields are there all the same.
+    /// The fields of a table, and one error per unknown key. `path` is empty for the root.
     pub(super) fn of_table(
         path: impl Into<String>,
         file: &'static str,
@@ -93,7 +91,7 @@ impl<'a> Fields<'a> {
         })
     }
 
-    /// The value of a key that has to be there. Where it is there with a slip of the pen, that is the mistake.
+    /// The value of a required key. If it is misspelt, only that is reported.
     pub fn required(&self, key: &str) -> Result<Field<'a>, SpecError> {
         let slip = || {
             let mut slips = self.misspelled.iter();
@@ -109,12 +107,12 @@ impl<'a> Fields<'a> {
         self.table.get(key)
     }
 
-    /// What to underline where something is missing.
+    /// The location reported for a missing key.
     pub fn place(&self) -> &Location {
         &self.place
     }
 
-    /// The mistake of leaving a key out.
+    /// The error for a missing key.
     pub fn missing(&self, key: &str) -> SpecError {
         let example = self.allowed.iter().find(|allowed| allowed.name == key);
         let example = example.map_or("", |key| key.example);
@@ -135,7 +133,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// What messages call these fields.
+    /// The table's name in messages.
     pub fn described(&self) -> String {
         if self.path.is_empty() {
             self.file.into()
@@ -146,7 +144,7 @@ impl<'a> Fields<'a> {
 }
 
 impl<'a> Field<'a> {
-    /// The mistake of a value that is none of what is allowed.
+    /// The error for a value that is not allowed.
     pub fn must_be(&self, allowed: &str) -> SpecError {
         must_be(&quoted(&self.path), allowed, self.node)
     }
@@ -162,7 +160,7 @@ impl<'a> Field<'a> {
         self.bound_or_word("`any`", range)
     }
 
-    /// How often something may happen: a bound, or `none`, which is never.
+    /// A fault budget: a bound, or `none` for zero.
     pub fn budget(&self, range: RangeInclusive<u16>) -> Result<Option<u16>, SpecError> {
         if self.node.text() == Some("none") {
             return Ok(Some(0));
@@ -216,7 +214,7 @@ impl<'a> Field<'a> {
         }
     }
 
-    /// Words, at least one.
+    /// A non-blank string.
     pub fn text(&self) -> Result<&'a str, SpecError> {
         match self.node.text() {
             Some(text) if !text.trim().is_empty() => Ok(text),
@@ -243,8 +241,7 @@ impl<'a> Field<'a> {
     }
 }
 
-/// The mistake of a value that is none of what is allowed. What is allowed stands in the title if it is
-/// short, and beneath the underlined words if it is a long list.
+/// The error for a value that is not allowed.
 pub fn must_be(what: &str, allowed: &str, node: &Node) -> SpecError {
     let found = node.described();
     if allowed.len() <= LONGEST_TITLE {

@@ -1,4 +1,4 @@
-//! A file of the other kind: a schedule where a model is meant, or a model where a schedule is meant.
+//! Detects a schedule file passed as a model, and the reverse.
 
 use super::SpecError;
 use super::node::{Entry, Node};
@@ -10,10 +10,10 @@ const OF_SCHEDULES: &str = "model";
 /// Tables that every model has and no schedule.
 const OF_MODELS: [&str; 4] = ["lock", "service", "resource", "adversary"];
 
-/// Makes sure that a file which is read as a model is not clearly a schedule.
+/// Rejects a schedule file.
 ///
 /// # Errors
-/// If it is one, with the verb that takes it.
+/// If it is one, naming the right subcommand.
 pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
     match (document.entry(OF_SCHEDULES), table_of_models(document)) {
         (Some(entry), None) => Err(other(entry, ["schedule", "model"])
@@ -22,10 +22,10 @@ pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
     }
 }
 
-/// Makes sure that a file which is read as a schedule is not clearly a model.
+/// Rejects a model file.
 ///
 /// # Errors
-/// If it is one, with the verb that takes it.
+/// If it is one, naming the right subcommand.
 pub fn no_model(document: &Node) -> Result<(), SpecError> {
     match (document.entry(OF_SCHEDULES), table_of_models(document)) {
         (None, Some(entry)) => Err(other(entry, ["model", "schedule"]).help([format!(
@@ -49,7 +49,7 @@ fn other(entry: &Entry, [is, is_not]: [&str; 2]) -> SpecError {
     )
 }
 
-/// The file in a command that can be pasted.
+/// The shell-quoted path.
 fn file(entry: &Entry) -> String {
     for_a_shell(&entry.key_place.text().origin)
 }

@@ -1,6 +1,7 @@
-//! The keys of a model file. The reader of files and the reader of overrides use the same lists.
+//! The keys and numeric ranges of the short form, shared by the file reader, overrides and the
+//! schema.
 
-/// A key, and what a line with it can look like.
+/// A key with an example value for error messages.
 #[derive(Clone, Copy, Debug)]
 pub struct Key {
     /// The key as it is written.
@@ -70,7 +71,7 @@ pub const VARIANT: &[Key] = &[
     key("expect", r#"{ stale-overwrite = "proved" }"#),
 ];
 
-/// The numbers that keys take, both ends included. Ticks where nothing else is said.
+/// The inclusive ranges of numeric keys. Durations are in ticks.
 pub mod range {
     use std::ops::RangeInclusive;
 

@@ -1,11 +1,7 @@
-//! What a person writes, as a tree whose nodes know their place, and the means to read it.
+//! TOML documents with source locations, used to read model files and schedules.
 //!
-//! Whatever is wrong becomes a [`SpecError`] that points at the mistake, says what is allowed there, and,
-//! if it can, names the way out. Unknown keys are mistakes everywhere. Model files ([`fencepost_loader`]) and
-//! schedules ([`fencepost::schedule`]) are both read with this.
-//!
-//! Reading order: `text` and `toml` (from text to a tree of `node`s), `fields` (keyed lookup that knows
-//! what is allowed, from `keys`), `kind` (a file that is no model at all), `setting` (an override), `error`.
+//! [`toml`] parses [`text`] into a tree of [`node`]s, [`overrides`] edits the tree, and [`fields`]
+//! reads it. Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
 
 pub mod client;
 mod error;
@@ -27,5 +23,5 @@ pub use overrides::Override;
 pub use quantity::{NUMERIC_KEYS, Quantity};
 pub use text::{Location, SourceText, harmless};
 
-/// The model that is meant when none is named.
+/// The model used when none is named.
 pub const DEFAULT_MODEL: &str = "study-guide";

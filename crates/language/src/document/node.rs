@@ -1,10 +1,10 @@
-//! A model file as a tree in which everything knows its place, so that a mistake can be shown where
-//! it was made, even after an override has put a word from the command line into the tree.
+//! The TOML document tree. Every key and value keeps its own source location, so errors point to
+//! the right text even after overrides are merged in.
 
 use super::text::Location;
 use super::wording::quoted;
 
-/// A value and where it stands.
+/// A value with its location.
 #[derive(Clone, Debug)]
 pub struct Node {
     /// The parsed value.
@@ -13,14 +13,14 @@ pub struct Node {
     pub place: Location,
 }
 
-/// A value as TOML knows it.
+/// A TOML value.
 #[derive(Clone, Debug)]
 pub enum Value {
-    /// Words.
+    /// A string.
     Text(String),
     /// A whole number.
     Whole(i64),
-    /// A number that is not whole, or beyond all bounds, as it was written.
+    /// A float or out-of-range integer, as written.
     Number(String),
     /// `true` or `false`.
     Flag(bool),
@@ -51,7 +51,7 @@ pub struct Entry {
 }
 
 impl Value {
-    /// The value as TOML: one that is no table or list of tables stands in one line.
+    /// The value as inline TOML.
     pub fn written(&self) -> String {
         match self {
             Value::Text(text) => written_text(text),
@@ -77,7 +77,6 @@ impl Value {
     }
 }
 
-/// A text in quotes.
 fn written_text(text: &str) -> String {
     let mut written = String::from('"');
     for character in text.chars() {
@@ -106,7 +105,7 @@ impl Table {
         entry.map(|entry| &mut entry.node)
     }
 
-    /// Puts the entry in the place of the one with the same key, or after all others.
+    /// Replaces the entry with the same key, or appends it.
     pub fn put(&mut self, entry: Entry) {
         match self.entries.iter_mut().find(|old| old.key == entry.key) {
             Some(old) => *old = entry,
@@ -170,7 +169,7 @@ impl Node {
         self.table()?.get(key)
     }
 
-    /// What stands here, for a message: "the word `ten`".
+    /// A description for error messages: "the word `ten`".
     pub fn described(&self) -> String {
         match &self.value {
             Value::Text(text) if text.trim().is_empty() => "an empty text".into(),
@@ -187,7 +186,7 @@ impl Node {
         }
     }
 
-    /// The same value, said so late (see [`Location::layer`]).
+    /// Assigns it to an override layer (see [`Location::layer`]).
     pub fn in_layer(self, layer: usize) -> Node {
         let value = match self.value {
             Value::List(list) => {

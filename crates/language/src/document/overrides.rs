@@ -1,4 +1,4 @@
-//! One value of a model, changed: by a variant or on the command line.
+//! Parses `--set KEY=VALUE` overrides and applies them to short-form documents.
 
 use std::sync::Arc;
 
@@ -9,11 +9,10 @@ use super::text::{Location, SourceText};
 use super::wording::{did_you_mean, listed, quoted};
 use super::{SpecError, toml};
 
-/// A change of one value, as `--set KEY=VALUE` gives it.
+/// An override of one value: `--set KEY=VALUE`.
 ///
-/// The key is dotted: `lock.ttl`, `client.A.rounds`, `client.*.rounds` for all clients,
-/// `adversary.pauses.length`, `seeded-fault`. The value is TOML; what is not TOML is a plain word, so
-/// that `resource.fencing=on` needs no quotes.
+/// Keys are dotted: `lock.ttl`, `client.A.rounds`, or `client.*.rounds` for all clients. A value
+/// that is not TOML is read as a string, so `resource.fencing=on` needs no quotes.
 #[derive(Clone, Debug)]
 pub struct Override {
     text: Arc<SourceText>,
@@ -21,12 +20,10 @@ pub struct Override {
 }
 
 impl Override {
-    /// Reads the argument of `--set`.
+    /// Parses the argument of `--set`. The key and value are validated when applied to a model.
     ///
     /// # Errors
-    /// If there is no `=` or no key before it, or if the value opens a quote, a list or a table and
-    /// is no TOML. Whether there is such a key, and whether the value fits it, shows when the
-    /// override meets a model.
+    /// If the key or `=` is missing, or a quoted string, list or table is malformed.
     pub fn parse(argument: &str) -> Result<Override, SpecError> {
         let text = SourceText::argument("--set", argument);
         let Some(equals) = argument.find('=') else {
@@ -48,8 +45,7 @@ impl Override {
         Ok(Override { text, entry })
     }
 
-    /// The override that an option of its own stands for, such as `--fencing on`. The value is a
-    /// plain word.
+    /// An override with a string value, for options such as `--fencing on`.
     #[must_use]
     pub fn new(key: &str, value: &str) -> Override {
         let text = SourceText::argument("--set", format!("{key}={value}"));
@@ -61,7 +57,7 @@ impl Override {
         Override { text, entry }
     }
 
-    /// One number of an axis. Mistakes are shown at these places, where the axis was written.
+    /// One value of a sweep axis. Errors point to the axis's locations.
     pub fn number(key: &str, key_place: Location, number: u16, place: Location) -> Override {
         Override {
             text: SourceText::argument("--set", format!("{key}={number}")),
@@ -81,8 +77,7 @@ impl Override {
         &self.entry.key
     }
 
-    /// `KEY=VALUE` as it was written: what to give to `--set` to say the same again. A shell may need
-    /// quotes around it.
+    /// The original `KEY=VALUE`, not shell-quoted.
     #[must_use]
     pub fn argument(&self) -> String {
         self.text.content.clone()
@@ -112,7 +107,7 @@ fn value(text: &Arc<SourceText>, start: usize) -> Result<Node, SpecError> {
     }
 }
 
-/// All from here to the end as plain words.
+/// The remaining text as a string.
 fn word(text: &Arc<SourceText>, start: usize) -> Node {
     let rest = &text.content[start..];
     let word = rest.trim();
@@ -123,10 +118,10 @@ fn word(text: &Arc<SourceText>, start: usize) -> Node {
     }
 }
 
-/// Changes the tree of a model; `entry` has a dotted key.
+/// Applies an override with a dotted key. The value is validated when the tree is read.
 ///
 /// # Errors
-/// If there is no such key to change. Whether the value fits the key shows when the tree is read.
+/// If the key is unknown.
 pub fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     let entry = entry.clone().in_layer(layer);
     let parts: Vec<_> = entry.key.split('.').collect();
@@ -221,7 +216,6 @@ fn client_name(client: &Node) -> Option<&str> {
     client.entry("name")?.node.text()
 }
 
-/// What is wrong with a key that leads nowhere.
 fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
     let place = &entry.key_place;
     match parts {
@@ -266,7 +260,6 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
     }
 }
 
-/// How to name one value of a table, where the entry stands.
 fn one_value(entry: &Entry, key: &str) -> String {
     if entry.key_place.is_argument() {
         format!("name one value: `{key}`")
@@ -282,7 +275,7 @@ fn no_such_key(root: &Node, entry: &Entry, note: &str) -> SpecError {
         .help(did_you_mean(&entry.key, settable_by_name(root)).or_else(|| full_key(&entry.key)))
 }
 
-/// The hint for somebody who has left out the table of a key.
+/// Suggests the dotted key when the table name was omitted.
 fn full_key(key: &str) -> Option<String> {
     let is_last_part = |full: &String| full.rsplit('.').next() == Some(key);
     let full = settable().into_iter().find(is_last_part)?;

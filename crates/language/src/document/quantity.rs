@@ -1,4 +1,4 @@
-//! The keys that take a number: within which bounds, what is counted, and what people call it.
+//! The numeric keys that a sweep can vary, with their aliases, units and ranges.
 
 use std::ops::RangeInclusive;
 
@@ -15,26 +15,26 @@ pub const NUMERIC_KEYS: [&str; 7] = [
     "client.NAME.attempts",
 ];
 
-/// Tables and keys that can be set, though to no number. A client cannot have such a name.
+/// Table names, which are never read as client names.
 const OTHER_TABLES: [&str; 5] = ["lock", "resource", "adversary", "client", "variant"];
 
-/// What a numeric key stands for.
+/// A numeric key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Quantity {
     /// The whole dotted key.
     pub key: String,
-    /// What people call it for short: `ttl`, `pause`, `B.arrives`.
+    /// Its alias: `ttl`, `pause`, `B.arrives`.
     pub short: String,
-    /// What it is, in words.
+    /// Its description.
     pub what: String,
-    /// What it is counted in; empty for a plain number of what `what` says.
+    /// Its unit; empty for a count.
     pub unit: &'static str,
     /// The numbers that the key takes.
     pub range: RangeInclusive<u16>,
 }
 
 impl Quantity {
-    /// The quantity that this word stands for: a whole key or its short name.
+    /// Looks up a dotted key or an alias.
     pub fn named(word: &str) -> Option<Quantity> {
         let parts: Vec<_> = word.split('.').collect();
         match parts[..] {
@@ -83,7 +83,7 @@ impl Quantity {
         let parts = |key: &str| key.split('.').map(str::to_string).collect::<Vec<_>>();
         let (one, other) = (parts(one), parts(other));
         let shared = one.iter().zip(&other);
-        // `adversary.pauses` sets what `adversary.pauses.length` sets, and `*` means everybody.
+        // A key overlaps its prefixes, and `*` matches any client.
         shared
             .into_iter()
             .all(|(one, other)| one == other || one == "*" || other == "*")
@@ -106,7 +106,6 @@ fn fixed(
     }
 }
 
-/// A number of one client, or of all of them.
 fn of_client(client: &str, key: &str) -> Option<Quantity> {
     let (what, unit, range) = match key {
         "arrives" => ("arrival", "ticks", range::ARRIVES),

@@ -1,4 +1,4 @@
-//! The text of a file on disk, or of standard input: the one way in for all that is read.
+//! Reads files and standard input, with a size limit and UTF-8 validation.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -7,11 +7,10 @@ use std::path::Path;
 use super::SpecError;
 use super::text::{Location, SourceText};
 
-/// The longest file, in bytes. Far more than a person writes; it keeps a wrong path, such as that of a
-/// disk image, from filling the memory.
+/// Keeps a wrong path, such as a disk image, from exhausting memory.
 const LONGEST_FILE: u64 = 1 << 20;
 
-/// What messages call standard input.
+/// The name of standard input in messages.
 pub const STANDARD_INPUT: &str = "standard input";
 
 /// Reads a whole file; `what` is what messages call it, "the model file" or the like.
@@ -22,7 +21,7 @@ pub fn text(path: &Path, what: &str) -> Result<String, SpecError> {
     text_of(File::open(path), &path.display().to_string(), what)
 }
 
-/// The same of standard input.
+/// Reads standard input.
 ///
 /// # Errors
 /// As [`text`].
@@ -52,7 +51,7 @@ fn bytes(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Vec<u8
     Ok(bytes)
 }
 
-/// Shows the good text up to the first byte that is none.
+/// Points at the first invalid byte.
 fn not_utf8(origin: &str, what: &str, error: &std::string::FromUtf8Error) -> SpecError {
     let good = error.utf8_error().valid_up_to();
     let bytes = error.as_bytes();

@@ -1,14 +1,16 @@
-//! Where something was said: a text, and a span in it.
+//! Source texts, locations within them, and sanitising of untrusted text for display.
+//!
+//! A [`Location`] always lies within its text, on character boundaries.
 
 use std::ops::Range;
 use std::sync::Arc;
 
-/// A text that a person wrote: a model file, or one argument of the command line.
+/// The text of a file or of one command-line argument.
 #[derive(Debug, PartialEq, Eq)]
 pub struct SourceText {
     /// The path of the file, or the option of the command line.
     pub origin: String,
-    /// What stands there.
+    /// The text.
     pub content: String,
     /// Whether it comes from the command line.
     pub is_argument: bool,
@@ -39,13 +41,13 @@ impl SourceText {
 pub struct Location {
     text: Arc<SourceText>,
     span: Range<usize>,
-    /// How late it was said: 0 in the model itself, 1 in a variant, more on the command line. Where
-    /// several things contradict one another, the latest is the one to point at.
+    /// 0 for the model, 1 for a variant, higher for overrides. Conflicts are blamed on the highest
+    /// layer.
     layer: usize,
 }
 
 impl Location {
-    /// The span, moved so that it lies in the text and splits no character.
+    /// A location, adjusted to lie within the text and on character boundaries.
     pub fn new(text: &Arc<SourceText>, span: Range<usize>) -> Location {
         let start = floor(&text.content, span.start);
         let end = floor(&text.content, span.end).max(start);
@@ -56,7 +58,7 @@ impl Location {
         }
     }
 
-    /// The same place, said so late.
+    /// Assigns it to an override layer (see [`Location::layer`]).
     pub fn in_layer(self, layer: usize) -> Location {
         Location { layer, ..self }
     }
@@ -76,7 +78,7 @@ impl Location {
         self.span.clone()
     }
 
-    /// Whether it was said on the command line.
+    /// Whether it is in a command-line argument.
     pub fn is_argument(&self) -> bool {
         self.text.is_argument
     }
@@ -100,8 +102,7 @@ fn floor(content: &str, position: usize) -> usize {
     position
 }
 
-/// The text with every character that could command a terminal or reorder a line replaced by one of
-/// the same length in bytes, so that spans stay true.
+/// Replaces unsafe characters by placeholders of equal byte length, so that spans stay valid.
 pub fn harmless(content: &str) -> String {
     let mut characters = content.chars().peekable();
     let mut harmless = String::with_capacity(content.len());
@@ -121,8 +122,8 @@ pub fn harmless(content: &str) -> String {
     harmless
 }
 
-/// What a terminal obeys or what deceives a reader: control characters, line separators, and the invisible
-/// ones that turn the direction of text or hide words in it. Those that join letters are text.
+/// Whether a character is unsafe to display: controls, line separators, and bidirectional or
+/// invisible formatting other than joiners.
 pub fn is_harmful(character: char) -> bool {
     character.is_control()
         || matches!(character,

@@ -1,4 +1,4 @@
-//! From text to tree: TOML, with the place of every key and value.
+//! Parses TOML into a document tree with the location of every key and value.
 
 use std::sync::Arc;
 
@@ -38,8 +38,7 @@ fn syntax(text: &Arc<SourceText>, offset: usize, error: &Error) -> SpecError {
         .help(help.then_some("text of several lines, such as code, stands between `'''` and `'''`"))
 }
 
-/// Whether the last line of this, or the one before, begins a text in simple quotation marks and does not
-/// end it.
+/// Whether one of the last two lines has an unterminated single-line string.
 fn opens_text(before: &str) -> bool {
     let opens = |line: &str| {
         let value = line.split_once('=').map_or("", |(_, value)| value.trim());
@@ -51,7 +50,7 @@ fn opens_text(before: &str) -> bool {
 
 struct Converter<'a> {
     text: &'a Arc<SourceText>,
-    /// Where in the text the parsed part begins.
+    /// The start of the parsed part within the text.
     offset: usize,
 }
 

@@ -1,11 +1,11 @@
-//! Words in messages: lists of what is allowed, and "did you mean".
+//! Text helpers for messages: quoting, plurals, lists, and spelling suggestions by
+//! Damerau–Levenshtein distance.
 
 use super::text::harmless;
 
-/// The most characters of a person's text that a message repeats.
 const LONGEST_QUOTE: usize = 40;
 
-/// A person's text in backticks: on one line, harmless, and not too long.
+/// User text in backticks: single-line, sanitised and abbreviated.
 pub fn quoted(text: &str) -> String {
     let one_line = harmless(text).replace(['\n', '\r', '\t'], " ");
     let mut shown: String = one_line.chars().take(LONGEST_QUOTE).collect();
@@ -26,7 +26,7 @@ pub fn counted(number: impl ToString, noun: &str) -> String {
     format!("{number} {noun}{plural}")
 }
 
-/// A number with its thousands apart.
+/// A number with thousands separators.
 pub fn grouped(number: usize) -> String {
     let digits = number.to_string();
     let parts: Vec<_> = digits
@@ -38,7 +38,7 @@ pub fn grouped(number: usize) -> String {
     parts.join(",")
 }
 
-/// An argument of a command as a shell has to read it.
+/// Shell-quotes an argument.
 pub fn for_a_shell(argument: &str) -> String {
     let quoted = shlex::try_quote(argument);
     quoted.as_deref().unwrap_or(argument).to_string()

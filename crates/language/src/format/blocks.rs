@@ -1,4 +1,4 @@
-//! Which line belongs to which block, and how far each is indented.
+//! Recovers the block structure of code and computes indentation and label alignment.
 
 use std::collections::{HashMap, HashSet};
 
@@ -7,61 +7,53 @@ use super::spacing::spaced;
 use crate::parse::block::label_body_indent;
 use crate::parse::token::{Line, Piece, Token};
 
-/// How far a block is indented below what it belongs to.
 const INDENT: usize = 2;
 
-/// What a line opens if deeper ones stand below it.
+/// The kind of block that a line introduces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Opens {
-    /// A block whose labels may be in line with those around it.
+    /// Labels may align with those of the enclosing block.
     Block,
-    /// A block whose labels have nothing to do with those around it.
+    /// Starts a new alignment group.
     Apart,
-    /// Declarations of variables.
     Fields,
 }
 
-/// A number of a block, in the order in which blocks begin.
 type Number = usize;
 
-/// Lines that stand equally deep.
 #[derive(Debug)]
 struct Block {
-    /// How deep they stand as the author has written them.
+    /// The original indentation.
     written: usize,
     below: Below,
-    /// Blocks of the same neighbourhood may have their labels in line.
+    /// Blocks in one group may align their labels.
     neighbourhood: usize,
-    /// How deep it lies in its neighbourhood, in spaces.
+    /// The indentation relative to the group.
     deep: usize,
     has_fields: bool,
     names: Names,
 }
 
-/// What a block stands below.
 #[derive(Clone, Copy, Debug)]
 enum Below {
-    /// Nothing: it stands at the left margin.
     Margin,
-    /// A line of that block.
     Line(Number),
-    /// A label of that block, which its first line stands behind.
+    /// The block starts on the line of a label in that block.
     Label(Number),
 }
 
 /// The names in front of the colons of a block: labels, or declared variables.
 #[derive(Debug, Default)]
 struct Names {
-    /// How wide the widest is, with its colon and a space.
+    /// The widest name, including its colon and a space.
     needed: usize,
-    /// How wide the author made them, if all are equally wide.
+    /// The original width, if it is the same for all names.
     agreed: Option<usize>,
-    /// Whether the author left more than a space behind one of them.
+    /// Whether any name was followed by several spaces.
     has_gap: bool,
 }
 
 impl Names {
-    /// Adds the name that is followed by a colon and these pieces.
     fn add(&mut self, pieces: &[Piece]) {
         let (name, colon, rest) = (&pieces[0].span, &pieces[1].span, &pieces[2].span);
         let written = rest.start - name.start;
@@ -74,38 +66,32 @@ impl Names {
     }
 }
 
-/// A part of a line, and the block that it stands in. A line is a single part, or a label and what stands
-/// behind it.
+/// A label or a statement of a line, with its block.
 #[derive(Clone, Debug)]
 struct Part {
     block: Number,
     pieces: std::ops::Range<usize>,
 }
 
-/// Where a line stands.
 #[derive(Debug)]
 struct Placed {
     parts: Vec<Part>,
-    /// The blocks that it is in, from the outermost on.
+    /// The enclosing blocks, outermost first.
     within: Vec<Number>,
     opens: Opens,
 }
 
-/// How far everything is indented.
 #[derive(Debug)]
 pub(super) struct Layout {
     blocks: Vec<Block>,
-    /// How far each block is indented.
     indents: Vec<usize>,
-    /// How wide the names of each block are made.
+    /// The width of each block's name column.
     widths: Vec<usize>,
-    /// Where each line with code stands.
     placed: Vec<Placed>,
 }
 
 impl Layout {
-    /// The layout of a text; `heads` says which lines, by the position of their first token, are
-    /// declarations, and what they open.
+    /// `heads` maps the start offset of each declaration to its block kind.
     pub(super) fn of(rows: &[Row<'_>], lines: &[Line], heads: &HashMap<usize, Opens>) -> Layout {
         let margin = lines.first().map(|line| line.indent);
         let mut builder = Builder {
@@ -139,7 +125,7 @@ impl Layout {
         }
     }
 
-    /// The code of a line, indented; `number` says which of the lines with code it is.
+    /// The formatted text of code line `number`.
     pub(super) fn written(&self, code: &str, line: &Line, number: usize) -> String {
         let mut text = String::new();
         for part in &self.placed[number].parts {
@@ -159,8 +145,7 @@ impl Layout {
         format!("{:width$} {}", spaced(code, name), spaced(code, ty))
     }
 
-    /// How far a comment on a line of its own is indented, of which so many lines with code stand above: as
-    /// the block that it is in, of those that go on or end there; as the next line, if it is in none.
+    /// A standalone comment is indented like its enclosing block, or else like the next line.
     pub(super) fn of_comment(&self, comment: &Comment<'_>, lines_above: usize) -> usize {
         let above = lines_above.checked_sub(1).map(|last| &self.placed[last]);
         let next = self.placed.get(lines_above).map(|next| next.parts[0].block);
@@ -180,7 +165,7 @@ impl Layout {
         block.map_or(0, |block| self.indents[block])
     }
 
-    /// How far a comment is indented that is all there is of the block of a declaration.
+    /// The indentation of a comment that is a declaration's only content.
     fn in_empty_block(
         &self,
         above: &Placed,
@@ -194,13 +179,11 @@ impl Layout {
     }
 }
 
-/// Finds the blocks, line by line.
 struct Builder<'a> {
     heads: &'a HashMap<usize, Opens>,
     blocks: Vec<Block>,
-    /// The blocks that the last line is in.
+    /// The enclosing blocks, outermost first.
     within: Vec<Number>,
-    /// What the last line opens.
     opens: Opens,
     neighbourhoods: usize,
 }
@@ -246,7 +229,6 @@ impl Builder<'_> {
         }
     }
 
-    /// The block of a line that stands so deep.
     fn block_at(&mut self, depth: usize) -> Number {
         while let Some(&last) = self.within.last() {
             let written = self.blocks[last].written;
@@ -305,7 +287,7 @@ fn begins_with_name(pieces: &[Piece]) -> bool {
     )
 }
 
-/// How wide the names of each block are.
+/// The width of each block's name column.
 fn widths(blocks: &[Block]) -> Vec<usize> {
     let with_labels = || {
         let blocks = blocks.iter();
@@ -333,7 +315,7 @@ fn widths(blocks: &[Block]) -> Vec<usize> {
     blocks.iter().map(width).collect()
 }
 
-/// How far each block is indented. What a block stands below comes before it.
+/// Relies on parents preceding their children.
 fn indents(blocks: &[Block], widths: &[usize]) -> Vec<usize> {
     let mut indents: Vec<usize> = Vec::new();
     for block in blocks {

@@ -1,20 +1,18 @@
-//! Comments at the ends of lines, put in columns.
+//! Aligns trailing comments in columns.
 
-/// The column of comments at the ends of lines.
+/// The first comment column.
 const FIRST: usize = 33;
 
-/// How much farther the next column is, where code reaches into one.
+/// The distance between comment columns.
 const STEP: usize = 8;
 
-/// A line of the new text.
+/// An output line before comment alignment.
 #[derive(Debug)]
 pub(super) enum Draft<'a> {
     Blank,
-    /// A comment on a line of its own, indented.
     Comment(String),
     /// The continuation of the comment at the end of the line above.
     Continued(&'a str),
-    /// Code, indented, and the comment behind it.
     Code {
         text: String,
         comment: Option<&'a str>,
@@ -22,7 +20,6 @@ pub(super) enum Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    /// The code and the comment that is put into a column, if there is one.
     fn with_comment(&self) -> Option<(&str, &'a str)> {
         match self {
             Draft::Code {
@@ -35,7 +32,6 @@ impl<'a> Draft<'a> {
     }
 }
 
-/// The lines, with their comments behind them.
 pub(super) fn put_behind(drafts: &[Draft<'_>]) -> Vec<String> {
     let together = |one: &Draft<'_>, next: &Draft<'_>| {
         one.with_comment().is_some() == next.with_comment().is_some()
@@ -43,7 +39,7 @@ pub(super) fn put_behind(drafts: &[Draft<'_>]) -> Vec<String> {
     drafts.chunk_by(together).flat_map(in_one_column).collect()
 }
 
-/// Lines that all have such a comment, or none.
+/// Either all of these lines have a trailing comment, or none does.
 fn in_one_column(drafts: &[Draft<'_>]) -> Vec<String> {
     let codes = drafts.iter().filter_map(Draft::with_comment);
     let longest = codes.map(|(code, _)| code.len()).max().unwrap_or(0);
@@ -64,7 +60,6 @@ fn in_one_column(drafts: &[Draft<'_>]) -> Vec<String> {
     drafts.iter().map(line).collect()
 }
 
-/// The first column that leaves a space behind code of this length.
 fn column_behind(length: usize) -> usize {
     let beyond = (length + 1).saturating_sub(FIRST);
     FIRST + beyond.div_ceil(STEP) * STEP

@@ -1,21 +1,16 @@
-//! Code as it should be laid out.
+//! The code formatter.
 //!
-//! Only whitespace changes, and `==` and `!=` become `is` and `is not`. So the formatted
-//! text has the same syntax tree, and what is formatted once stays as it is.
+//! Formatting is idempotent and preserves the syntax tree. It changes only whitespace, and `==` and
+//! `!=` to `is` and `is not`.
 //!
-//! - Blocks are indented by two spaces. What stands below the first statement of a step stays below it.
-//! - The statements behind the labels of a block stand in one column: as near as the longest label lets
-//!   them, or in line with those of a block around or inside theirs, if the author has put them there.
-//! - Declarations that have extra space behind a colon are a table: their types stand in one column.
-//! - There is one space around operators and behind commas, and none inside parentheses.
-//! - Comments at the ends of lines that follow each other stand in one column; comments on lines of their
-//!   own are indented as the block that they are in.
-//! - There is at most one blank line between others, and none at the beginning and the end.
-//! - A comment that begins with `##` heads a section if a line at the left margin follows, as in
-//!   `models/library/steps.lock`: what follows has columns of its own.
-//!
-//! `rows` cuts the text into lines, `blocks` says how far each is indented, `spacing` writes what stands on
-//! it, `comments` puts the comments behind.
+//! - Blocks are indented by two spaces; a labelled block aligns with its first statement.
+//! - Labelled statements of a block share a column. Existing alignment with enclosing or nested
+//!   blocks is kept.
+//! - Declarations align their types if any has extra space after its colon.
+//! - Operators and commas get single spaces.
+//! - Consecutive trailing comments share a column; standalone comments follow their block.
+//! - Repeated, leading and trailing blank lines are removed.
+//! - A `##` comment before a top-level line starts a separately aligned section.
 
 mod blocks;
 mod comments;
@@ -33,10 +28,10 @@ use super::ast::{Code, Item};
 use super::diagnostic::Diagnostic;
 use super::parse::{parse, token};
 
-/// The code text, laid out anew.
+/// Formats code.
 ///
 /// # Errors
-/// If it cannot be parsed: all that is wrong with it, in the order of the text.
+/// All syntax errors, in source order.
 pub fn format(code: &str) -> Result<String, Vec<Diagnostic>> {
     let (tree, mistakes) = parse(code);
     if !mistakes.is_empty() {
@@ -51,7 +46,7 @@ pub fn format(code: &str) -> Result<String, Vec<Diagnostic>> {
     Ok(lines.map(|line| line + line_end).collect())
 }
 
-/// Where declarations begin, and what kind of block each opens.
+/// The block kind of each declaration, by start offset.
 fn heads(tree: &Code) -> HashMap<usize, Opens> {
     let items = tree.items.iter();
     let opening = items.filter_map(|item| match &item.node {
@@ -62,7 +57,6 @@ fn heads(tree: &Code) -> HashMap<usize, Opens> {
     opening.collect()
 }
 
-/// The lines of the new text, with at most one blank line between others.
 fn drafts<'a>(code: &str, rows: &[Row<'a>], layout: &Layout) -> Vec<Draft<'a>> {
     let mut drafts = Vec::new();
     let mut lines = 0;

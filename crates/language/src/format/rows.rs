@@ -1,25 +1,20 @@
-//! The lines of a text: code, comments, and nothing.
+//! Classifies source lines as code, comment or blank for the formatter.
 
 use crate::parse::indent::width;
 use crate::parse::token::Line;
 
-/// A line of the text.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Row<'a> {
-    /// Nothing.
     Blank,
-    /// A comment on a line of its own.
     Comment(Comment<'a>),
-    /// The same, right below a comment at the end of a line, as its continuation.
+    /// A standalone comment that continues the trailing comment above.
     Continued(Comment<'a>),
-    /// Code, and the comment behind it.
     Code {
         line: &'a Line,
         comment: Option<Comment<'a>>,
     },
 }
 
-/// A comment and where it stands in its line.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Comment<'a> {
     pub(super) column: usize,
@@ -28,13 +23,11 @@ pub(super) struct Comment<'a> {
 }
 
 impl Comment<'_> {
-    /// Whether it heads a section, if a line at the left margin follows.
     pub(super) fn is_heading(&self) -> bool {
         self.text.starts_with("##")
     }
 }
 
-/// The lines of a text that has been parsed, `lines` being those with code.
 pub(super) fn rows<'a>(text: &'a str, lines: &'a [Line]) -> Vec<Row<'a>> {
     let mut rows = Vec::new();
     let mut lines = lines.iter().peekable();
@@ -59,7 +52,7 @@ fn row<'a>(written: &'a str, line: Option<&'a Line>, above: Option<&Row<'a>>) ->
     }
 }
 
-/// Code has no texts, so a `#` begins a comment wherever it stands.
+/// The language has no string literals, so `#` always starts a comment.
 fn comment(written: &str) -> Option<Comment<'_>> {
     let start = written.find('#')?;
     let text = written[start..].trim_end_matches([' ', '\t', '\r', '\n']);

@@ -1,8 +1,7 @@
-//! The space between the tokens of a line.
+//! The formatter's rules for spacing between tokens.
 
 use crate::parse::token::{Piece, Token};
 
-/// The tokens of a line, or of a part of it that begins a statement, as they should be spaced.
 pub(super) fn spaced(code: &str, pieces: &[Piece]) -> String {
     let mut text = String::new();
     for (at, piece) in pieces.iter().enumerate() {
@@ -15,7 +14,7 @@ pub(super) fn spaced(code: &str, pieces: &[Piece]) -> String {
     text
 }
 
-/// Whether a space stands before this token, which is not the first.
+/// Whether a space precedes token `at`, which must not be the first.
 fn has_space(pieces: &[Piece], at: usize) -> bool {
     match (&pieces[at - 1].token, &pieces[at].token) {
         (Token::Sign("(" | "[" | "." | ".."), _)
@@ -28,7 +27,7 @@ fn has_space(pieces: &[Piece], at: usize) -> bool {
     }
 }
 
-/// Whether the minus there stands before a value and not between two.
+/// Whether the minus is unary.
 fn is_negative(pieces: &[Piece], at: usize) -> bool {
     let Some(before) = at.checked_sub(1) else {
         return true;
@@ -40,18 +39,16 @@ fn is_negative(pieces: &[Piece], at: usize) -> bool {
     }
 }
 
-/// Whether what stands there is called by the parenthesis behind it.
 fn is_called(pieces: &[Piece], at: usize) -> bool {
     matches!(pieces[at].token, Token::Word(_)) && !joins(pieces, at)
 }
 
-/// Whether the type `yes/no` stands there.
 fn is_yes_no(pieces: &[Piece], at: usize) -> bool {
     let word_at = |at: usize| pieces.get(at).and_then(word);
     word_at(at) == Some("yes") && word_at(at + 2) == Some("no")
 }
 
-/// Whether the word there joins values or announces one, and names none itself.
+/// Whether the word is a keyword that precedes an expression.
 fn joins(pieces: &[Piece], at: usize) -> bool {
     let Some(word_here) = word(&pieces[at]) else {
         return false;
@@ -71,13 +68,13 @@ fn word(piece: &Piece) -> Option<&str> {
     }
 }
 
-/// Words at the beginning of a line behind which a value comes.
+/// Leading keywords followed by an expression.
 const ANNOUNCING: [&str; 5] = ["if", "when", "repeat", "return", "wait"];
 
-/// Words at the beginning of a line behind which a name comes.
+/// Leading keywords followed by a name.
 const NAMING: [&str; 5] = ["operation", "procedure", "fault", "send", "retry"];
 
-/// Words within a line behind which a value comes.
+/// Other keywords followed by an expression.
 const JOINING: [&str; 22] = [
     "and", "or", "not", "if", "else", "is", "in", "unless", "while", "until", "where", "when",
     "with", "for", "to", "from", "at", "within", "most", "promised", "of", "by",

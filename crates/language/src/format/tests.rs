@@ -1,15 +1,13 @@
-//! Texts and how they are laid out.
+//! Formatter tests. Each formatted example is also checked for idempotence.
 
 use super::format;
 
-/// The text laid out, which stays as it is when it is laid out again.
 fn laid_out(text: &str) -> String {
     let once = format(text).unwrap_or_else(|mistakes| panic!("{mistakes:?}\n{text}"));
     assert_eq!(format(&once).as_deref(), Ok(&*once), "the second time");
     once
 }
 
-/// What is badly laid out, and what becomes of it.
 #[track_caller]
 fn becomes(text: &str, expected: &str) {
     let after = laid_out(text);
@@ -138,7 +136,7 @@ fn labels_are_in_line_with_those_around_if_the_author_has_put_them_there() {
     ] {
         stays(text);
     }
-    // In line with nothing, and not with each other.
+    // Unaligned labels.
     for text in [
         "loop\n  loop\n    create: want\n  load:         store.read\n  save:         store.write\n",
         "loop\n  loop\n    create: want\n  load: store.read\n  save:     store.write\n",
@@ -148,7 +146,7 @@ fn labels_are_in_line_with_those_around_if_the_author_has_put_them_there() {
             "loop\n  loop\n    create: want\n  load: store.read\n  save: store.write\n",
         );
     }
-    // The labels of another thread, and those inside a step, are not around.
+    // Labels do not align across threads or with those nested in a step.
     becomes(
         "thread a\n  longest: wait 1\nthread b\n  load:    x: wait 2\n",
         "thread a\n  longest: wait 1\nthread b\n  load: x: wait 2\n",
@@ -187,7 +185,7 @@ fn comments_at_the_ends_of_lines_stand_in_columns() {
                 "  z: id"
             ),
         );
-        // Those of lines that follow each other stand in one column.
+        // Consecutive comments share a column.
         becomes(
             &format!("state # one\n{line} # two\n\n  z: id # three\n"),
             &format!(

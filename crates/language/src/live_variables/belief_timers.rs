@@ -1,4 +1,5 @@
-//! Timers of beliefs (`hold while T`): nobody reads them, and yet the belief ends with them.
+//! Forward data-flow analysis that keeps the timers of `hold while T` live. No instruction reads
+//! them, but their expiry ends the client's belief that it holds the lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,11 +9,10 @@ use crate::resolve::paths::successors;
 
 type Timers = BTreeMap<LockId, Vec<Base>>;
 
-/// For each line, the timers on which a belief of the thread can depend when it comes there.
+/// For each instruction, the timers that a belief may depend on.
 pub(super) struct Held(Vec<Timers>);
 
 impl Held {
-    /// What beliefs depend on at a line is live there.
     pub(super) fn add_to(&self, pc: Pc, live: &mut Live) {
         let timers = self
             .0
@@ -33,7 +33,6 @@ impl Held {
     }
 }
 
-/// Follows beliefs forward over the lines of a thread.
 pub(super) fn held(code: &Code) -> Held {
     let mut known: Vec<Timers> = vec![Timers::new(); code.lines.len()];
     let mut open: Vec<usize> = (0..code.lines.len()).rev().collect();
@@ -85,8 +84,7 @@ pub(super) fn timers_of(code: &Code) -> BTreeSet<u16> {
         .collect()
 }
 
-/// The client's variables that end a belief which can outlive the thread: it stops while it believes, or
-/// others stop it.
+/// The timers of beliefs that can outlive the thread because it stops or is stopped while holding.
 pub(super) fn outliving(code: &Code, stopped_by_others: bool) -> BTreeSet<u16> {
     let held = held(code);
     let stops = code.lines.iter().zip(&held.0).any(|(line, timers)| {

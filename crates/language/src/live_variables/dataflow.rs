@@ -1,4 +1,4 @@
-//! The flow of what is live, backward over the lines of one code.
+//! Backward live-variable data flow over one routine, iterated to a fixed point.
 
 use std::collections::BTreeSet;
 
@@ -10,10 +10,8 @@ use crate::program::{
 use crate::resolve::paths::successors;
 use crate::resolve::visit;
 
-/// What is live at a place.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Live {
-    /// Locals of the code.
     pub locals: BTreeSet<u16>,
     /// Variables of the client.
     pub state: BTreeSet<u16>,
@@ -24,7 +22,6 @@ pub(super) struct Live {
 }
 
 impl Live {
-    /// Adds what is live elsewhere.
     pub(super) fn add(&mut self, other: &Live) {
         self.locals.extend(&other.locals);
         self.state.extend(&other.state);
@@ -44,7 +41,7 @@ impl Live {
         }
     }
 
-    /// The whole of a place is set: what it was does not matter before.
+    /// Kills a variable if it is assigned as a whole.
     fn set(&mut self, place: &Place) {
         if !place.path.is_empty() {
             return;
@@ -61,7 +58,7 @@ impl Live {
     }
 }
 
-/// What is live at each line.
+/// The live-in set of each instruction.
 pub(super) struct Lives<'c> {
     lines: Vec<Live>,
     flow: Flow<'c>,
@@ -71,11 +68,10 @@ struct Flow<'c> {
     code: &'c Code,
     program: &'c Program,
     effects: &'c [Vec<Effect>],
-    /// The line at which a thread that has stopped can begin again.
+    /// The entry point, if the thread can be started again.
     again: Option<usize>,
 }
 
-/// Works out what is live at each line, until nothing changes.
 pub(super) fn lives<'c>(
     code: &'c Code,
     program: &'c Program,
@@ -104,18 +100,16 @@ pub(super) fn lives<'c>(
 }
 
 impl Lives<'_> {
-    /// What is live before a line.
     pub(super) fn at(&self, line: usize) -> Live {
         self.lines.get(line).cloned().unwrap_or_default()
     }
 
-    /// What is live while a thread rests at a line.
     pub(super) fn at_rest(&self, code: &Code, pc: Pc) -> Live {
         let at = usize::from(pc);
         match &code.lines[at] {
-            // How long it waits was decided when it came here.
+            // The duration has already been evaluated.
             Instruction::Wait { .. } => self.flow.after(at, &self.lines),
-            // The call is under way with its arguments. What it carries counts until it is answered.
+            // The arguments are already sent. Reads and grants stay live until the reply.
             Instruction::Call(call) => {
                 let (positive, negative) = self.flow.ways_out(at, call, &self.lines);
                 let mut live = positive;
@@ -135,7 +129,7 @@ impl Lives<'_> {
 }
 
 impl Flow<'_> {
-    /// What is live behind a line.
+    /// The live-out set.
     fn after(&self, at: usize, lines: &[Live]) -> Live {
         let mut live = Live::default();
         for next in successors(&self.code.lines, at) {
@@ -156,7 +150,7 @@ impl Flow<'_> {
         live
     }
 
-    /// What a thread that is started again needs. Its locals begin anew.
+    /// The live set for a restarted thread, whose locals are reinitialised.
     fn beginning(&self, lines: &[Live]) -> Live {
         match self.again {
             Some(line) => Live {
@@ -167,7 +161,7 @@ impl Flow<'_> {
         }
     }
 
-    /// What a line sets.
+    /// Applies the kill set.
     fn sets(&self, line: &Instruction, live: &mut Live) {
         match line {
             Instruction::Set(place, _) | Instruction::StartTimer(place, _) => live.set(place),
@@ -189,7 +183,7 @@ impl Flow<'_> {
         }
     }
 
-    /// What a line needs.
+    /// Applies the gen set.
     fn needs(&self, line: &Instruction, live: &mut Live) {
         let mut bases: Vec<Base> = Vec::new();
         let mut binders: Vec<u16> = Vec::new();
@@ -225,7 +219,7 @@ impl Flow<'_> {
             _ => {}
         }
         for base in bases {
-            // What stands for a member in a condition is no variable.
+            // A filter's bound variable is not a use.
             if !matches!(base, Base::Local(local) if binders.contains(&local)) {
                 live.use_base(base);
             }
@@ -249,7 +243,7 @@ impl Flow<'_> {
         positive
     }
 
-    /// What is live when the call was answered positively, and when it was not.
+    /// The live sets after a successful and after a failed call.
     fn ways_out(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
         let is_far = self.program.network.delay(call.service).is_some();
         let always = self.effect(call).always_positive && !is_far && !self.can_be_in_vain(call);
@@ -273,13 +267,13 @@ impl Flow<'_> {
         (at_line(positive), negative)
     }
 
-    /// Whether the next line asks whether the call was positive: then what the condition is if it was.
+    /// If the next instruction branches on the call's success, the condition's value on success.
     fn tested(&self, at: usize, call: &Call) -> Option<bool> {
         let place = call.into.first()?;
         let Some(Instruction::Branch(condition, _)) = self.code.lines.get(at + 1) else {
             return None;
         };
-        // Others may lead to the same question.
+        // The branch may have other predecessors.
         let only = (0..self.code.lines.len())
             .filter(|other| *other != at)
             .all(|other| !successors(&self.code.lines, other).contains(&(at + 1)));
@@ -289,7 +283,7 @@ impl Flow<'_> {
         says(condition, place, &call.answer)
     }
 
-    /// Whether a call can remain without an answer although the operation always gives one.
+    /// Whether a fault can prevent the reply.
     fn can_be_in_vain(&self, call: &Call) -> bool {
         let adversary = &self.program.adversary;
         let is_lossy = adversary.losses.iter().any(|rule| {
@@ -308,7 +302,7 @@ impl Flow<'_> {
     }
 }
 
-/// What a condition is if the answer was positive, if it says just that.
+/// The condition's value on success, if it tests exactly that.
 fn says(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
     match condition {
         Expr::Not(inner) => says(inner, place, answer).map(|so| !so),
@@ -327,7 +321,7 @@ fn says(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
     }
 }
 
-/// The variables that an expression itself reads, apart from its parts.
+/// The variables read by this node, excluding subexpressions.
 fn used(expr: &Expr, bases: &mut Vec<Base>) {
     match expr {
         Expr::Load(place)
@@ -341,7 +335,6 @@ fn used(expr: &Expr, bases: &mut Vec<Base>) {
     }
 }
 
-/// The local that stands for a member in the expression's condition.
 fn binder(expr: &Expr) -> Option<u16> {
     match expr {
         Expr::First(_, Some((local, _)))

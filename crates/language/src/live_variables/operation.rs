@@ -1,4 +1,5 @@
-//! What a call of an operation does with the caller's snapshots and grants.
+//! Interprocedural summaries of how operations use their caller's snapshots and grants, propagated
+//! through `send` to a fixed point.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +7,6 @@ use crate::program::{Basis, DataId, Instruction, LockId, Program};
 use crate::resolve::paths::successors;
 use crate::resolve::summary::values_of;
 
-/// What a call does.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Effect {
     /// The protected values that it may write from the caller's last read.
@@ -19,7 +19,7 @@ pub(super) struct Effect {
     pub always_positive: bool,
 }
 
-/// The effects of every operation, by service. What an operation sends, it sends for its caller.
+/// Indexed by service and operation. Includes operations sent on the caller's behalf.
 pub(super) fn effects(program: &Program) -> Vec<Vec<Effect>> {
     let mut effects: Vec<Vec<Effect>> = program
         .services
@@ -97,8 +97,7 @@ fn own_effect(lines: &[Instruction], program: &Program) -> Effect {
     effect
 }
 
-/// For each line, the protected values that have certainly been read when it is come to; `None` if it
-/// is never come to.
+/// Must-analysis: the values read on every path to each instruction; `None` if unreachable.
 fn read_before(lines: &[Instruction], program: &Program) -> Vec<Option<BTreeSet<DataId>>> {
     let mut known: Vec<Option<BTreeSet<DataId>>> = vec![None; lines.len()];
     if lines.is_empty() {

@@ -1,22 +1,18 @@
-//! Lines that stand deeper than another belong to it.
+//! Groups lines into blocks by indentation (the off-side rule).
 
 use super::cursor::Cursor;
 use super::token::{Line, Piece, Token};
 use crate::diagnostic::Diagnostic;
 
-/// A line and those that belong to it.
+/// A line and the lines indented under it.
 #[derive(Clone, Debug)]
 pub(super) struct Tree<'a> {
-    /// Where it stands.
     pub(super) indent: usize,
-    /// What stands on it.
     pub(super) pieces: &'a [Piece],
-    /// The lines that belong to it, not yet made a tree.
     pub(super) below: &'a [Line],
 }
 
-/// The lines of a block, each with those that belong to it. All of them have to stand equally deep: those
-/// that do not are mistakes, and are left out.
+/// Splits a block into trees. Inconsistently indented lines are reported and skipped.
 pub(super) fn trees<'a>(lines: &'a [Line], mistakes: &mut Vec<Diagnostic>) -> Vec<Tree<'a>> {
     let mut trees: Vec<Tree<'a>> = Vec::new();
     let Some(indent) = lines.first().map(|line| line.indent) else {
@@ -84,7 +80,6 @@ pub(crate) fn label_body_indent(indent: usize, pieces: &[Piece], below: &[Line])
     }
 }
 
-/// A line that stands between two depths.
 fn askew(line: &Line, indent: usize) -> Diagnostic {
     let span = line.pieces.first().map_or(0..0, |piece| piece.span.clone());
     Diagnostic::new(

@@ -1,28 +1,24 @@
-//! A way through the tokens of one line, and what to say where it ends.
+//! A cursor over the tokens of one line, with lookahead, depth limits and "expected …" errors.
 
 use super::token::{Piece, Token};
 use crate::ast::{Name, Span, Spanned};
 use crate::diagnostic::Diagnostic;
 use crate::{limits, syntax_hints};
 
-/// How deep expressions and blocks can lie in one another.
+/// The maximum nesting of expressions and blocks.
 pub(super) const MOST_DEPTH: usize = 64;
 
-/// What can go wrong with a line.
 pub(super) type Read<T> = Result<T, Diagnostic>;
 
-/// A way through the tokens of one line.
 pub(super) struct Cursor<'a> {
     pieces: &'a [Piece],
     at: usize,
-    /// How deep the expression is that is being read.
     pub(super) depth: usize,
     /// The most levels of operators, indexes and fields in any operand of the current chain.
     pub(super) height: usize,
 }
 
 impl<'a> Cursor<'a> {
-    /// At the beginning of a line, which has at least one token.
     pub(super) fn new(pieces: &'a [Piece]) -> Cursor<'a> {
         Cursor {
             pieces,
@@ -32,7 +28,6 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// The token so far ahead.
     pub(super) fn ahead(&self, by: usize) -> Option<&'a Token> {
         self.pieces.get(self.at + by).map(|piece| &piece.token)
     }
@@ -41,12 +36,11 @@ impl<'a> Cursor<'a> {
         self.at >= self.pieces.len()
     }
 
-    /// What is left of the line.
     pub(super) fn rest(&self) -> &'a [Piece] {
         &self.pieces[self.at..]
     }
 
-    /// Where the next token stands, or the end of the line.
+    /// The span of the next token, or the end of the line.
     pub(super) fn here(&self) -> Span {
         match self.pieces.get(self.at) {
             Some(piece) => piece.span.clone(),
@@ -57,12 +51,11 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Where the next token begins.
     pub(super) fn start(&self) -> usize {
         self.here().start
     }
 
-    /// The span from there to the last token that was taken.
+    /// The span from `start` to the last consumed token.
     pub(super) fn since(&self, start: usize) -> Span {
         let end = self
             .at
@@ -71,12 +64,10 @@ impl<'a> Cursor<'a> {
         start..end.max(start)
     }
 
-    /// The next word, if it is one.
     pub(super) fn peek_word(&self) -> Option<&'a str> {
         self.word_ahead(0)
     }
 
-    /// The word so far ahead.
     pub(super) fn word_ahead(&self, by: usize) -> Option<&'a str> {
         match self.ahead(by) {
             Some(Token::Word(word)) => Some(word),
@@ -84,7 +75,6 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Whether the next words are these.
     pub(super) fn is_at(&self, words: &[&str]) -> bool {
         (0..)
             .zip(words)
@@ -104,7 +94,6 @@ impl<'a> Cursor<'a> {
         matches!(self.ahead(0), Some(Token::Sign(next)) if *next == sign)
     }
 
-    /// Takes a sign if it is next.
     pub(super) fn take_sign(&mut self, sign: &str) -> bool {
         let is = self.is_at_sign(sign);
         if is {
@@ -113,12 +102,10 @@ impl<'a> Cursor<'a> {
         is
     }
 
-    /// Takes any token.
     pub(super) fn advance(&mut self) {
         self.at += 1;
     }
 
-    /// These words, or a mistake.
     pub(super) fn expect(&mut self, words: &[&str]) -> Read<()> {
         if self.take(words) {
             return Ok(());
@@ -133,7 +120,7 @@ impl<'a> Cursor<'a> {
         Err(self.unexpected(&format!("`{sign}`")))
     }
 
-    /// A name; `what` says of what.
+    /// Parses an identifier; `what` describes it in errors.
     pub(super) fn name(&mut self, what: &str) -> Read<Name> {
         match self.ahead(0) {
             Some(Token::Word(word)) => {
@@ -156,7 +143,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// That the line goes on where it should end.
+    /// Expects the end of the line.
     pub(super) fn end(&self) -> Read<()> {
         if self.is_at_end() {
             return Ok(());
@@ -164,7 +151,6 @@ impl<'a> Cursor<'a> {
         Err(self.unexpected("the end of the line"))
     }
 
-    /// Something else than was expected.
     pub(super) fn unexpected(&self, expected: &str) -> Diagnostic {
         let found = match self.ahead(0) {
             Some(Token::Word(word)) => format!("`{word}`"),
@@ -176,7 +162,7 @@ impl<'a> Cursor<'a> {
         Diagnostic::new(self.here(), title, "not this").help(self.way_out())
     }
 
-    /// What people mean who write the next token where it does not belong.
+    /// A hint for a commonly misplaced token.
     fn way_out(&self) -> Option<String> {
         let way = match self.ahead(0)? {
             Token::Sign("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
@@ -195,7 +181,7 @@ impl<'a> Cursor<'a> {
         limits::EXPRESSION_DEPTH.check(self.height, &self.here())
     }
 
-    /// Goes one level deeper; too deep is a mistake.
+    /// Runs `read` one nesting level deeper, enforcing the limit.
     pub(super) fn deeper<T>(&mut self, read: impl FnOnce(&mut Cursor<'a>) -> Read<T>) -> Read<T> {
         if self.depth >= MOST_DEPTH {
             return Err(Diagnostic::new(
@@ -212,12 +198,10 @@ impl<'a> Cursor<'a> {
     }
 }
 
-/// Words that name nothing.
 pub(super) fn is_reserved(word: &str) -> bool {
     RESERVED.contains(&word)
 }
 
-/// Words that name nothing.
 pub(super) const RESERVED: [&str; 31] = [
     "any",
     "all",
@@ -253,12 +237,10 @@ pub(super) const RESERVED: [&str; 31] = [
 ];
 
 impl Cursor<'_> {
-    /// A place to go back to.
     pub(super) fn mark(&self) -> usize {
         self.at
     }
 
-    /// Goes back to a place.
     pub(super) fn back_to(&mut self, mark: usize) {
         self.at = mark;
     }

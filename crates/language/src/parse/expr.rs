@@ -1,4 +1,4 @@
-//! Expressions: what binds most is read last.
+//! Recursive-descent parser for expressions, with one function per precedence level.
 
 use super::cursor::{Cursor, Read};
 use super::token::Token;
@@ -8,11 +8,10 @@ use crate::ast::{
 };
 use crate::diagnostic::Diagnostic;
 
-/// What an expression is expected to begin with, for messages.
 const BEGINNING: &str = "a value: a name, a number, a call, `yes`, `no`, `nobody`, `none`, `me`, …";
 
 impl Cursor<'_> {
-    /// An expression; `a if C else b` binds least.
+    /// The conditional `a if C else b` has the lowest precedence.
     pub(super) fn expr(&mut self) -> Read<SpannedExpr> {
         self.deeper(|line| {
             let start = line.start();
@@ -29,7 +28,7 @@ impl Cursor<'_> {
         })
     }
 
-    /// An expression that is no choice: in front of `if` and the like.
+    /// An expression without a top-level conditional.
     pub(super) fn or(&mut self) -> Read<SpannedExpr> {
         self.chain(&[("or", BinaryOp::Or)], Cursor::and)
     }
@@ -119,7 +118,6 @@ impl Cursor<'_> {
         Some(at(word, span))
     }
 
-    /// A sum: what stands in bounds, times, and sides of comparisons.
     pub(super) fn sum(&mut self) -> Read<SpannedExpr> {
         self.chain(
             &[("+", BinaryOp::Plus), ("-", BinaryOp::Minus)],
@@ -146,7 +144,7 @@ impl Cursor<'_> {
         })
     }
 
-    /// A value, and if it can be a call what belongs to that.
+    /// A postfix expression with optional call clauses.
     fn called(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         let value = self.place()?;
@@ -162,8 +160,7 @@ impl Cursor<'_> {
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
     }
 
-    /// A value with its fields, indices and arguments, and nothing behind them: what is assigned to,
-    /// pushed, sent.
+    /// A primary expression with fields, indexes and arguments, but no call clauses.
     pub(super) fn place(&mut self) -> Read<SpannedExpr> {
         let start = self.start();
         let siblings = std::mem::take(&mut self.height);
@@ -190,7 +187,7 @@ impl Cursor<'_> {
         }
     }
 
-    /// A field or an operation may have any name.
+    /// Unlike other names, these may be reserved words.
     fn field_name(&mut self) -> Read<Name> {
         match self.ahead(0) {
             Some(Token::Word(word)) => {
@@ -294,7 +291,7 @@ impl Cursor<'_> {
         if self.is_at(&["any"]) || is_first && self.is_at(&["first"]) {
             return self.deeper(|line| line.pick(start));
         }
-        // A variable may be named so, too.
+        // `record` can also be a variable name.
         if self.word_ahead(2) == Some("with") && self.take(&["record"]) {
             return self.deeper(|line| line.record_with(start));
         }
@@ -398,7 +395,7 @@ impl Cursor<'_> {
         }
     }
 
-    /// What a binder goes over: bounds, a type, or the members of a collection.
+    /// A range, a type or a collection.
     pub(super) fn domain(&mut self) -> Read<Domain> {
         if self.is_type_word() {
             return Ok(Domain::Type(self.simple_type()?));
@@ -480,7 +477,6 @@ impl Cursor<'_> {
         }
     }
 
-    /// A call, where nothing else can stand.
     pub(super) fn call(&mut self) -> Read<Call> {
         let value = self.place()?;
         let mut call = into_call(value)?;
@@ -489,10 +485,10 @@ impl Cursor<'_> {
     }
 }
 
-/// The name that `that` stands for in conditions.
+/// The implicit bound variable of `any server that is up`.
 const THAT: &str = "that";
 
-/// A value as the call that it can be: `lock.acquire`, `copy(v)`.
+/// Reinterprets an expression such as `lock.acquire` as a call.
 pub(super) fn into_call(value: SpannedExpr) -> Read<Call> {
     let blank = |service: Option<Name>, operation: Name| Call {
         service,

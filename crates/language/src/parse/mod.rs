@@ -1,9 +1,7 @@
-//! From text to the syntax tree, with every mistake that there is.
+//! The parser: recursive descent over indentation-structured lines.
 //!
-//! Code is a list of lines, and indentation says what belongs to what; so each line is read by itself, and
-//! a mistake in one hides none in another. `token` cuts lines into tokens, `block` puts lines below one
-//! another, `stmt` reads statements, `expr` expressions, `types` types and declarations, and here the
-//! declarations at the left margin are put together.
+//! Error recovery is per line, so a syntax error does not mask those on other lines. This module
+//! parses top-level declarations.
 
 pub(super) mod block;
 mod chain;
@@ -22,7 +20,7 @@ use self::token::{Line, Token};
 use super::ast::{Binder, Code, Declaration, Domain, Item, Name, Spanned, StateKind};
 use super::diagnostic::Diagnostic;
 
-/// The syntax tree of a code text, and all that is wrong with it, in the order of the text.
+/// Parses code into a syntax tree and all syntax errors, in source order.
 #[must_use]
 pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     let (lines, mistakes) = token::lines(text);
@@ -47,7 +45,7 @@ fn items(lines: &[Line], reader: &mut Reader) -> Code {
             at += 1;
             continue;
         }
-        // Statements at the left margin are the only thread of a client.
+        // Top-level statements form the client's only thread.
         let end = trees[at..]
             .iter()
             .position(self::begins_item)
@@ -74,13 +72,11 @@ fn items(lines: &[Line], reader: &mut Reader) -> Code {
     code
 }
 
-/// The position of the line of a tree.
 fn lines_of(lines: &[Line], tree: &Tree<'_>) -> usize {
     let start = tree.pieces[0].span.start;
     lines.partition_point(|line| line.pieces[0].span.start < start)
 }
 
-/// Whether a line at the left margin begins a declaration.
 fn begins_item(tree: &Tree<'_>) -> bool {
     let line = Cursor::new(tree.pieces);
     let heads: [&[&str]; 13] = [
@@ -118,11 +114,10 @@ fn item(tree: &Tree<'_>, reader: &mut Reader) -> Option<Spanned<Item>> {
     }
 }
 
-/// The first line of a declaration.
 enum Head {
     State(StateKind),
     Record(Name),
-    /// Everything else, its block still empty.
+    /// Any other declaration, with its body still empty.
     Code(Item),
 }
 

@@ -1,4 +1,4 @@
-//! Statements, line by line, and the blocks below them.
+//! Recursive-descent parser for statements and blocks, with error recovery at each line.
 
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MOST_DEPTH, Read};
@@ -8,10 +8,8 @@ use crate::ast::{Basis, Binder, Block, Expr, Guard, MaxWait, Spanned, SpannedExp
 use crate::diagnostic::Diagnostic;
 use crate::syntax_hints;
 
-/// Reads blocks of statements, and goes on after mistakes.
 pub(super) struct Reader {
     pub(super) mistakes: Vec<Diagnostic>,
-    /// How deep the block is that is being read.
     depth: usize,
 }
 
@@ -23,7 +21,6 @@ impl Reader {
         }
     }
 
-    /// The statements of a block.
     pub(super) fn block(&mut self, lines: &[Line]) -> Block {
         let trees = trees(lines, &mut self.mistakes);
         self.statements(&trees)
@@ -40,8 +37,8 @@ impl Reader {
         block
     }
 
-    /// The first statement of these lines, and how many of them it takes: `else`, `or` and `otherwise`
-    /// stand beside what they belong to.
+    /// Parses one statement. Also returns the trees consumed, including `else`, `or` and
+    /// `otherwise`.
     fn statement(&mut self, trees: &[Tree<'_>]) -> (Option<Spanned<Stmt>>, usize) {
         let tree = &trees[0];
         if self.depth >= MOST_DEPTH {
@@ -74,7 +71,7 @@ impl Reader {
             Ok(None) => false,
             Err(mistake) => {
                 self.mistakes.push(mistake);
-                // What stands below is looked at all the same.
+                // Still check the indented block for errors.
                 self.block(tree.below);
                 return (Some(at(Stmt::Error, start..start)), 1);
             }
@@ -92,14 +89,14 @@ impl Reader {
             }
             Err(mistake) => {
                 self.mistakes.push(mistake);
-                // It may have been meant to take a block: what stands below is looked at all the same.
+                // Still check the indented block for errors.
                 self.block(tree.below);
                 (Some(at(Stmt::Error, span)), 1)
             }
         }
     }
 
-    /// That a statement has a block although it takes none.
+    /// Reports a block under a statement that takes none.
     fn nothing_below(&mut self, tree: &Tree<'_>) {
         if let Some(line) = tree.below.first() {
             let span = line.pieces[0].span.clone();
@@ -115,7 +112,6 @@ impl Reader {
         }
     }
 
-    /// `name: …`, with the first statement behind it and the others below that.
     fn label(&mut self, tree: &Tree<'_>) -> Option<Spanned<Stmt>> {
         let (Some(Token::Word(_)), Some(Token::Sign(":"))) =
             (token(tree.pieces, 0), token(tree.pieces, 1))
@@ -169,7 +165,7 @@ impl Reader {
         Some(at(Stmt::Label { name, body }, span))
     }
 
-    /// A statement with a block; the answer has how many lines it takes.
+    /// Parses a statement with a block; also returns the trees consumed.
     fn compound(
         &mut self,
         line: &mut Cursor<'_>,
@@ -219,7 +215,6 @@ impl Reader {
         Ok(None)
     }
 
-    /// The block below a line, which has to be there.
     fn needed(&mut self, line: &Cursor<'_>, tree: &Tree<'_>, of: &str) -> Block {
         if tree.below.is_empty() {
             let title = format!("{of} without a block");
@@ -318,7 +313,6 @@ fn token(pieces: &[Piece], at: usize) -> Option<&Token> {
 }
 
 impl Cursor<'_> {
-    /// A statement without a block.
     fn simple(&mut self) -> Read<Stmt> {
         if let Some(statement) = self.by_keyword()? {
             return Ok(statement);
@@ -327,7 +321,7 @@ impl Cursor<'_> {
     }
 
     fn by_keyword(&mut self) -> Read<Option<Stmt>> {
-        // A word of the language can be a name as well, where it is assigned to.
+        // A keyword can also be a variable name.
         if matches!(
             self.ahead(1),
             Some(Token::Sign("=" | "," | "." | "[" | "("))
@@ -481,7 +475,7 @@ impl Cursor<'_> {
         }
     }
 
-    /// A value in front of `to` or `from`, which would make a call of it.
+    /// An operand before `to` or `from`, which must not parse as call clauses.
     fn sum_without_call(&mut self) -> Read<SpannedExpr> {
         self.place()
     }
@@ -606,7 +600,6 @@ impl Cursor<'_> {
         }
     }
 
-    /// `a, b = value`, or a call whose answer nobody looks at.
     fn assignment_or_call(&mut self) -> Read<Stmt> {
         let begin = self.here();
         let first_word = self.peek_word().map(str::to_string);
@@ -639,7 +632,7 @@ impl Cursor<'_> {
         Ok(Stmt::Assign { targets, value })
     }
 
-    /// `owner = caller for ttl promised p`, from behind the `=` or `copy of`.
+    /// The rest of `owner = caller for ttl promised p`, after `=` or `copy of`.
     fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> Read<Stmt> {
         let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
             return Err(self.unexpected("one lock to promise"));
@@ -664,7 +657,6 @@ impl Cursor<'_> {
         })
     }
 
-    /// A line that begins no statement.
     fn no_statement(&self, span: std::ops::Range<usize>, word: Option<&str>) -> Diagnostic {
         let title = match word {
             Some(word) => format!("`{word}` begins no statement like this one"),
@@ -683,7 +675,6 @@ fn is_call(value: &SpannedExpr) -> bool {
     matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
 }
 
-/// The words that statements begin with.
 const STATEMENTS: [&str; 34] = [
     "refuse",
     "return",
@@ -721,7 +712,6 @@ const STATEMENTS: [&str; 34] = [
     "all",
 ];
 
-/// The word among these that is nearest to one that was written, if one is near.
 fn nearest<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
     let distance = |word: &&&str| strsim::damerau_levenshtein(written, word);
     let near = words.iter().min_by_key(distance)?;

@@ -1,4 +1,4 @@
-//! From text to lines of tokens. Code is read line by line, and indentation is what makes blocks.
+//! The lexer: splits code into non-empty lines of tokens with their indentation, dropping comments.
 
 use winnow::ascii::digit1;
 use winnow::combinator::{alt, repeat};
@@ -10,41 +10,35 @@ use crate::ast::Span;
 use crate::diagnostic::Diagnostic;
 use crate::syntax_hints;
 
-/// What a piece of a line is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Token {
-    /// A word: letters, digits, and `-` inside it.
+    /// Letters, digits, `_` and inner hyphens.
     Word(String),
-    /// A whole number.
     Number(i64),
-    /// A sign such as `=`, `..` or `(`.
     Sign(&'static str),
 }
 
-/// A token and where it stands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Piece {
     pub(crate) token: Token,
     pub(crate) span: Span,
 }
 
-/// A line with something on it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Line {
     /// The column of its first token.
     pub(crate) indent: usize,
     /// Whether its indentation contains a tab.
     pub(crate) has_tabs: bool,
-    /// What stands on it, at least one piece.
+    /// Never empty.
     pub(crate) pieces: Vec<Piece>,
 }
 
-/// All signs, longer ones before those that they begin with.
+/// Ordered for longest match.
 const SIGNS: [&str; 17] = [
     "..", "<=", ">=", "(", ")", "[", "]", ",", ":", ".", "+", "-", "*", "/", "<", ">", "=",
 ];
 
-/// The lines of a text that have something on them; comments are left out.
 pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
     let mut lines = Vec::new();
     let mut mistakes = Vec::new();
@@ -128,7 +122,6 @@ fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<L
     })
 }
 
-/// A character that has no business there.
 fn strange(wrong: char, at: usize) -> Diagnostic {
     let span = at..at + wrong.len_utf8();
     if wrong == '"' || wrong == '\'' {
@@ -167,7 +160,7 @@ fn word(input: &mut &str) -> ModalResult<Token> {
 }
 
 fn number(input: &mut &str) -> ModalResult<Token> {
-    // What is beyond all bounds is taken for the highest number, which every bound refuses.
+    // Overflow saturates, and every later range check rejects the result.
     digit1
         .map(|digits: &str| Token::Number(digits.parse().unwrap_or(i64::MAX)))
         .parse_next(input)

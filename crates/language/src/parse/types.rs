@@ -1,4 +1,4 @@
-//! Types, and what is declared with them.
+//! Parser for types, variable declarations and parameter lists.
 
 use super::cursor::{Cursor, Read};
 use super::expr::at;
@@ -6,20 +6,17 @@ use super::token::Token;
 use crate::ast::{Declaration, Param, Spanned, TypeExpr};
 use crate::limits;
 
-/// The words that types begin with.
 const TYPE_WORDS: [&str; 12] = [
     "yes", "client", "server", "id", "counter", "timer", "instant", "grant", "data", "copy",
     "queue", "set",
 ];
 
 impl Cursor<'_> {
-    /// Whether the next word is one that a type begins with.
     pub(super) fn is_type_word(&self) -> bool {
         self.peek_word()
             .is_some_and(|word| TYPE_WORDS.contains(&word))
     }
 
-    /// A type, a choice of words included.
     pub(super) fn type_(&mut self) -> Read<Spanned<TypeExpr>> {
         if self.is_type_word() {
             return self.simple_type();
@@ -172,7 +169,6 @@ impl Cursor<'_> {
     }
 }
 
-/// What a type can be.
 const ALLOWED: &str = "types are yes/no, bounds such as 0..9, words such as `waiting or done`, client, \
                        server, id, counter, timer, instant, grant, data, `copy of store.value`, `queue of \
                        T at most n`, `set of T at most n`, and records";

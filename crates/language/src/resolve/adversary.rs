@@ -1,4 +1,4 @@
-//! What the adversary may do: names become numbers.
+//! Resolves the names in pause, loss, crash, partition and fault rules to indexes.
 
 use super::diagnostics::Report;
 use super::env::Env;
@@ -11,7 +11,6 @@ use crate::program::{
     Thread,
 };
 
-/// The rules of pauses and losses.
 pub(super) fn adversary(
     page: &ModelDecl,
     env: &Env<'_>,
@@ -108,8 +107,7 @@ fn service_named(
     found
 }
 
-/// The rules of crashes and restarts. They are known before any code is looked at: code that asks whether a
-/// server is up depends on them.
+/// Resolved before any code, because the lowering of `is up` depends on it.
 pub(super) fn crashes(page: &ModelDecl, env: &Env<'_>, report: &mut Report) -> Vec<CrashRule> {
     report.source = None;
     let mut rules = Vec::new();
@@ -133,7 +131,7 @@ pub(super) fn crashes(page: &ModelDecl, env: &Env<'_>, report: &mut Report) -> V
     rules
 }
 
-/// The rule about partitions. It is known before any code is looked at, likewise.
+/// Resolved before any code, like [`crashes`].
 pub(super) fn partition(
     page: &ModelDecl,
     env: &Env<'_>,
@@ -169,7 +167,6 @@ pub(super) fn partition(
     })
 }
 
-/// What a rule of crashes means by a name.
 fn machines(name: &str, env: &Env<'_>) -> Vec<Machine> {
     let service = env.service(name);
     let servers = service.into_iter().flat_map(|service| {
@@ -191,7 +188,6 @@ fn unknown_machine(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
         .note(format!("it can be {}", listed(&known, "or")));
 }
 
-/// The clients of this name, or of this kind.
 fn clients_named(name: &str, env: &Env<'_>) -> Vec<usize> {
     let clients = env.clients.iter().enumerate();
     clients
@@ -218,7 +214,6 @@ fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
     nodes.into_iter().map(number_of).collect()
 }
 
-/// What a rule of pauses means by a name.
 fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarget>> {
     let nodes = nodes_named(name, env);
     if !nodes.is_empty() {
@@ -242,7 +237,7 @@ fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarg
     (!found.is_empty()).then_some(found)
 }
 
-/// Where threads of a node are set apart, the others are paused one by one.
+/// If some threads of a node have their own rule, the others are paused individually.
 fn without(
     of: PauseTarget,
     apart: &[PauseTarget],
@@ -291,7 +286,6 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
         .note(format!("it can be {}", listed(&known, "or")));
 }
 
-/// How often a declared fault may happen.
 pub(super) fn budget(page: &ModelDecl, service: &str, fault: &str) -> Bound {
     let rule = page
         .adversary

@@ -1,4 +1,4 @@
-//! Calls: whom, what with, how many answers, and what becomes of them.
+//! Type-checks and lowers calls, `send` and `retry`: targets, arguments, quorums and replies.
 
 use super::emit::Mark;
 use super::lower::{Bound, Context, Found, Lower, Typed};
@@ -43,7 +43,7 @@ impl Prepared {
 }
 
 impl Lower<'_, '_> {
-    /// The call that an expression is, if it is one: `store.read` looks like a field.
+    /// The expression as a call, if it is one: `store.read` parses as a field.
     pub(super) fn as_call(&mut self, expr: &SpannedExpr) -> Option<ast::Call> {
         match &expr.node {
             ast::Expr::Call(call) => Some((**call).clone()),
@@ -86,7 +86,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Whether an expression has a call in it.
     pub(super) fn has_call(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
             ast::Expr::Call(_) => true,
@@ -104,7 +103,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A call in an expression: it is made before, and its answer kept in a local without a name.
+    /// Hoists a call out of an expression into a temporary.
     pub(super) fn call_in_expression(
         &mut self,
         call: &ast::Call,
@@ -145,7 +144,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Checks a call, apart from what becomes of its answer.
+    /// Checks everything about a call except the use of its reply.
     fn prepared(&mut self, call: &ast::Call, span: &Span, waiting: bool) -> Option<Prepared> {
         let service = self.called_service(call)?;
         let operation = self.called_operation(service, call)?;
@@ -320,7 +319,7 @@ impl Lower<'_, '_> {
         args
     }
 
-    /// Which servers are asked, and how many they are, if that is known.
+    /// The target servers and, if statically known, their number.
     fn whom(
         &mut self,
         service: usize,
@@ -382,7 +381,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// How many positive answers are enough; `None` within if that depends on the state.
+    /// The quorum size; `Some(None)` if it depends on the state.
     fn enough(
         &mut self,
         enough: &Quorum,
@@ -420,7 +419,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// What the answer amounts to, and the types of its values.
+    /// The reply mode and result types.
     fn answer(
         &mut self,
         prepared: &Prepared,
@@ -442,7 +441,7 @@ impl Lower<'_, '_> {
             return self.gathered(prepared, gather, values, &name);
         }
         let Some(values) = values else {
-            // Nothing is known yet of what it answers.
+            // The reply type is not inferred yet.
             return Some((ReplyMode::YesNo, vec![None; targets]));
         };
         if !prepared.one_server() {
@@ -461,7 +460,7 @@ impl Lower<'_, '_> {
                 return Some((ReplyMode::Value, vec![Some(Type::Copy(data))]));
             }
         }
-        // An operation that answers with a snapshot because another caller keeps it says yes to this one.
+        // A snapshot added to the reply for another caller is a plain yes for this one.
         let said = &self.env.services[service].operations[prepared.operation];
         let values = if said.kept { Vec::new() } else { values };
         if targets > 1 && targets != values.len() {
@@ -562,7 +561,7 @@ impl Lower<'_, '_> {
         })
     }
 
-    /// A call whose answer goes to targets. Gives what says whether it was positive.
+    /// Lowers a call with assignment targets. Returns the success condition.
     pub(super) fn call_into(
         &mut self,
         targets: &[SpannedExpr],
@@ -575,7 +574,7 @@ impl Lower<'_, '_> {
         for one in found.iter().flatten() {
             self.takes_answer(&one.variable);
             if found.len() > 1 {
-                // Several values are taken together, whether all are looked at or not.
+                // All values must be assigned, so unused ones are not reported.
                 self.reads(one);
             }
         }
@@ -691,7 +690,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// `send`: a call that waits for nothing.
     pub(super) fn send(&mut self, call: &ast::Call, span: &Span) {
         if let Context::Act(_) = self.context {
             self.report
@@ -723,7 +721,7 @@ impl Lower<'_, '_> {
     }
 }
 
-/// Whether a call was answered positively, by what its answer put into its first place.
+/// The success condition, in terms of the first result.
 fn positive(place: &Place, yes_no: bool) -> Expr {
     let value = Expr::Load(place.clone());
     if yes_no {

@@ -1,7 +1,7 @@
-//! Which clocks can differ from true time, and how: from what the page says and what code depends on.
+//! Resolves `[clock]` tables, keeping only the deviations that the program can observe.
 //!
-//! A clock on which nothing depends is none: where it stands makes no difference. Rates matter where
-//! something runs on a clock (a timer, a lease, a wait); how far it is off only where code reads it (`now`).
+//! A rate matters only for clocks that drive a timer, lease or wait; an offset only for clocks read
+//! by `now`.
 
 use super::diagnostics::Report;
 use super::number::number_of;
@@ -13,7 +13,7 @@ use crate::program::{
     Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Type, Variable,
 };
 
-/// How much longer than its text says a timer can run, because its clock is set back.
+/// The most that backward jumps can prolong a timer.
 pub(super) fn set_back(page: &ModelDecl) -> Ticks {
     let jumps = page.adversary.clocks.iter();
     let jumps = jumps.filter_map(|clock| clock.jump.as_ref());
@@ -21,7 +21,7 @@ pub(super) fn set_back(page: &ModelDecl) -> Ticks {
     back.max().unwrap_or(0)
 }
 
-/// How far two readings of the same moment can be apart.
+/// The maximum skew between simultaneous readings.
 pub(super) fn spread(page: &ModelDecl) -> Ticks {
     let far = |clock: &ClockDecl| {
         let offset = match clock.offset.as_ref().map(|(offset, _)| offset) {
@@ -42,19 +42,17 @@ pub(super) fn spread(page: &ModelDecl) -> Ticks {
     far.saturating_mul(2)
 }
 
-/// Somebody who has a clock, and what depends on it.
 struct Owner {
     of: ClockOwner,
     name: String,
-    /// By which names a table can mean it, the nearest first.
+    /// The table names that apply to it, most specific first.
     names: Vec<String>,
-    /// Whether something runs on it.
+    /// Whether it drives a timer, lease or wait.
     runs: bool,
     /// Whether code reads it.
     reads: bool,
 }
 
-/// The clocks of a program.
 pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -> Clocks {
     report.source = None;
     let pages = &page.adversary.clocks;
@@ -69,7 +67,7 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
         Some((Offset::Apart(ticks), _)) => i16::try_from(*ticks).ok(),
         _ => None,
     });
-    // The most that two clocks may be apart, if all that are read say so.
+    // The maximum skew, if all clocks that are read have relative offsets.
     let widest = apart.collect::<Option<Vec<i16>>>();
     let widest = widest.and_then(|all| all.into_iter().max());
     clocks.relative = widest.is_some();
@@ -130,7 +128,7 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
     clocks
 }
 
-/// What the nearest table that says anything of it says.
+/// The value from the most specific table that sets it.
 fn narrowest<'p, T>(
     pages: &'p [ClockDecl],
     owner: &Owner,
@@ -147,7 +145,6 @@ fn narrowest<'p, T>(
     owner.names.iter().find_map(named).or_else(of_all)
 }
 
-/// How far a clock is off, if it is.
 fn offset_of<'p>(pages: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u32)> {
     let offset = narrowest(pages, owner, |page| page.offset.as_ref());
     offset.filter(|(offset, _)| *offset != Offset::Apart(0) && *offset != Offset::OneOf(vec![0]))
@@ -182,7 +179,6 @@ fn jumps_without_end(report: &mut Report, place: u32) {
         .help("write a number, such as `times = 1`");
 }
 
-/// Everybody who has a clock.
 fn owners(program: &Program) -> Vec<Owner> {
     let mut owners = Vec::new();
     for (service, known) in (0u8..).zip(&program.services) {
@@ -287,7 +283,7 @@ fn code(program: &Program, code: CodeId) -> &Code {
     &program.codes[usize::from(code)]
 }
 
-/// Whether code promises a lock for a time: in a field that its servers share, or that each has.
+/// Whether the code grants an expiring lease in a shared, or else per-server, field.
 fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
     let mut lines = code(program, id).lines.iter();
     lines.any(|line| match line {
@@ -307,7 +303,7 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
             !is_short(least) || most.as_ref().is_some_and(|most| !is_short(most))
         }
         Instruction::Await { within, .. } => within.is_some(),
-        // Only for an answer that travels does anybody wait.
+        // A timeout matters only with a message delay.
         Instruction::Call(call) => {
             call.within.is_some() && program.network.delay(call.service).is_some()
         }
@@ -317,7 +313,6 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
     has_timers(&code.locals) || code.lines.iter().any(waits)
 }
 
-/// Whether code reads the clock of whoever executes it.
 fn reads_clock(program: &Program, id: CodeId) -> bool {
     let mut found = false;
     for line in &code(program, id).lines {
@@ -332,7 +327,6 @@ fn is_read(expr: &Expr) -> bool {
     found
 }
 
-/// Tables have to mean somebody who has a clock.
 pub(super) fn check_names(page: &ModelDecl, program: &Program, report: &mut Report) {
     let owners = owners(program);
     let mut names: Vec<&str> = Vec::new();

@@ -1,4 +1,4 @@
-//! Constant expressions: numbers, yes and no, words, parameters, and what can be computed of them.
+//! Evaluates constant expressions over literals and parameters.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,6 @@ use crate::declaration::{Constant, Parameter};
 use crate::document::wording::{did_you_mean, quoted};
 use crate::syntax_hints;
 
-/// Why something is not a constant.
 #[derive(Debug)]
 pub(super) struct NotConstant {
     span: Span,
@@ -25,7 +24,6 @@ impl NotConstant {
         }
     }
 
-    /// Reports it.
     pub(super) fn report(self, report: &mut Report) {
         let mistake = report.error(&self.span, self.title);
         if let Some(help) = self.help {
@@ -34,7 +32,7 @@ impl NotConstant {
     }
 }
 
-/// The parameters that a code text sees: its own before those of the file.
+/// The parameters in scope, innermost first.
 pub(super) type Parameters<'p> = Vec<&'p Parameter>;
 
 /// Finds a parameter, and notes that it is used.
@@ -51,7 +49,6 @@ pub(super) fn find<'p>(
     Some(found)
 }
 
-/// The value of a constant expression.
 pub(super) fn evaluate(
     expr: &SpannedExpr,
     parameters: &Parameters<'_>,
@@ -100,7 +97,7 @@ pub(super) fn evaluate(
     }
 }
 
-/// What a name was probably meant for that is no parameter.
+/// A hint for an unknown parameter.
 fn meant(name: &str, parameters: &Parameters<'_>) -> Option<String> {
     let names = || parameters.iter().map(|one| one.name.as_str());
     syntax_hints::minus(name, |part| names().any(|known| known == part))
@@ -108,7 +105,6 @@ fn meant(name: &str, parameters: &Parameters<'_>) -> Option<String> {
         .or_else(|| did_you_mean(name, names()))
 }
 
-/// A constant number.
 pub(super) fn number(
     expr: &SpannedExpr,
     parameters: &Parameters<'_>,

@@ -1,4 +1,4 @@
-//! Declarations: what there is, before any code is looked at.
+//! The declaration pass: builds the symbol table before any routine is lowered.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,13 +17,11 @@ use crate::document::wording::{listed, quoted};
 use crate::limits;
 use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Type};
 
-/// Words that no name can be.
 const RESERVED: [&str; 16] = [
     "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
     "client", "server", "id", "counter", "timer",
 ];
 
-/// Everything that the page and its code declare.
 pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
     let mut env = Env {
         page,
@@ -108,7 +106,6 @@ pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
     env
 }
 
-/// The parameters of the file, of library pieces and of copies.
 pub(super) fn all_parameters(page: &ModelDecl) -> impl Iterator<Item = &Parameter> {
     let copies = page.clients.iter().flat_map(|client| &client.copies);
     page.parameters
@@ -161,7 +158,7 @@ fn twice(name: &ast::Name, what: &str, report: &mut Report) {
     report.error(&name.span, title);
 }
 
-/// A name that is declared must not be a word of the language or the name of a parameter.
+/// Checks that a name is neither reserved nor a parameter.
 pub(super) fn free(name: &ast::Name, parameters: &[&Parameter], report: &mut Report) -> bool {
     if RESERVED.contains(&name.node.as_str()) {
         let title = format!("{} cannot be a name", quoted(&name.node));
@@ -288,7 +285,6 @@ fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Report) {
     report.error(&head(&item.span), format!("this {why}"));
 }
 
-/// The fields of a text's state blocks, and whether they are shared and survive a restart.
 fn state_fields(page: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
     let blocks = items(page, source)
         .iter()
@@ -419,7 +415,6 @@ fn names_of(
     names
 }
 
-/// The variables of a service.
 fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
     let page = env.page;
     let source = page.services[service].source;
@@ -498,7 +493,6 @@ fn unlike_others<'v>(
     }
 }
 
-/// A declared variable, with its type and its value at the beginning.
 fn variable(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -542,7 +536,7 @@ fn variable(
     })
 }
 
-/// A variable must not hide what else a name can mean in its text.
+/// Rejects a variable that shadows a service or procedure.
 fn unlike_names(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut Report) {
     let procedures = type_exprs::text(env, owner).map(|text| &text.procedures);
     let what = if env.services.iter().any(|service| service.name == name.node) {
@@ -565,7 +559,6 @@ fn words_of(ty: &ast::Spanned<ast::TypeExpr>) -> Option<Vec<String>> {
     }
 }
 
-/// Which lock guards which data.
 fn guards(env: &mut Env<'_>, report: &mut Report) {
     let page = env.page;
     for service in 0..env.services.len() {
@@ -641,7 +634,6 @@ fn guard(
     type_exprs::named_lock(env, Some(service), guarded_by, report)
 }
 
-/// The operations of a service and their arguments.
 fn operations(env: &mut Env<'_>, service: usize, report: &mut Report) {
     let page = env.page;
     let source = page.services[service].source;
@@ -678,7 +670,6 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Report) {
     }
 }
 
-/// The arguments of an operation or a procedure.
 pub(super) fn arguments(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -716,7 +707,7 @@ pub(super) fn arguments(
         if arguments.iter().any(|one| one.name == param.name.node) {
             twice(&param.name, "argument", report);
         }
-        // An argument whose type is wrong still has its place among the others.
+        // A placeholder type keeps the positions of later arguments.
         let ty = type_exprs::type_of(env, owner, &param.ty, &param.name.node, report)
             .unwrap_or(Type::YesNo);
         arguments.push(VariableEnv {

@@ -1,4 +1,4 @@
-//! The mistakes that are found.
+//! Collects, sorts and deduplicates the resolver's diagnostics.
 
 use std::collections::HashSet;
 
@@ -8,12 +8,11 @@ use crate::diagnostic::Diagnostic;
 use crate::document::wording::did_you_mean;
 use crate::limits::Limit;
 
-/// Gathers mistakes. While it is quiet, nothing is kept: types are still being worked out then.
 #[derive(Debug, Default)]
 pub(super) struct Report {
-    /// Whether nothing is kept.
+    /// Discards errors, while types are still being inferred.
     pub quiet: bool,
-    /// The code text that is being looked at.
+    /// The current source text.
     pub source: Option<u16>,
     found: Vec<LocatedDiagnostic>,
     /// The first exceeded limit, kept even while quiet. It stops the resolver and replaces all other
@@ -43,18 +42,16 @@ impl Report {
         self.exceeded.is_some()
     }
 
-    /// A mistake at this place of the code text.
     pub(super) fn error(&mut self, span: &Span, title: impl Into<String>) -> Mistake<'_> {
         let source = self.source;
         self.mistake(source, span.clone(), None, title.into())
     }
 
-    /// A mistake in the page, at the place that it knows by this key.
+    /// An error in the TOML, by location key.
     pub(super) fn in_page(&mut self, place: u32, title: impl Into<String>) -> Mistake<'_> {
         self.mistake(None, 0..0, Some(place), title.into())
     }
 
-    /// A mistake that has no place.
     pub(super) fn nowhere(&mut self, title: impl Into<String>) -> Mistake<'_> {
         self.mistake(None, 0..0, None, title.into())
     }
@@ -85,13 +82,11 @@ impl Report {
         }
     }
 
-    /// Whether nothing was found.
     pub(super) fn is_empty(&self) -> bool {
         self.found.is_empty() && self.exceeded.is_none()
     }
 
-    /// All that was found, in the order of the texts. Copies of a client share their text: what is wrong
-    /// in it is said once.
+    /// All errors in source order, deduplicated because copies of a client share their code.
     pub(super) fn into_found(mut self) -> Vec<LocatedDiagnostic> {
         if let Some(exceeded) = self.exceeded {
             return vec![exceeded];
@@ -107,7 +102,7 @@ impl Report {
     }
 }
 
-/// A mistake that is being described; it is kept when the description is over.
+/// Records the diagnostic when dropped.
 pub(super) struct Mistake<'r> {
     report: &'r mut Report,
     located: Option<LocatedDiagnostic>,
@@ -121,22 +116,19 @@ impl Mistake<'_> {
         self
     }
 
-    /// What to say beneath the underlined words.
     pub(super) fn label(self, label: impl Into<String>) -> Self {
         self.change(|located| located.diagnostic.label = label.into())
     }
 
-    /// A reason, or a list of what is allowed.
     pub(super) fn note(self, note: impl Into<String>) -> Self {
         self.change(|located| located.diagnostic.notes.push(note.into()))
     }
 
-    /// A way out.
     pub(super) fn help(self, help: impl Into<String>) -> Self {
         self.change(|located| located.diagnostic.help.push(help.into()))
     }
 
-    /// What was probably meant, if a candidate is near.
+    /// Adds a spelling suggestion, if one is close.
     pub(super) fn nearest<S: AsRef<str>>(
         self,
         word: &str,
@@ -148,7 +140,7 @@ impl Mistake<'_> {
         }
     }
 
-    /// Another place of the same text that takes part.
+    /// Adds a secondary span.
     pub(super) fn beside(self, span: &Span, label: impl Into<String>) -> Self {
         self.change(|located| located.beside = Some((span.clone(), label.into())))
     }

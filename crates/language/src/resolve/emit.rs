@@ -1,4 +1,4 @@
-//! Lines as they come, with marks for places that are not known yet; then in their final order.
+//! The instruction emitter: backpatches jump targets, threads jumps and removes unreachable code.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -7,17 +7,17 @@ use crate::ast::Span;
 use crate::limits;
 use crate::program::{Instruction, Pc};
 
-/// A place in code that lines can go to, known or not.
+/// A symbolic jump target.
 pub(super) type Mark = Pc;
 
-/// Lines that are being made. What they go to are marks.
+/// Until `finish`, jump operands are marks.
 #[derive(Debug, Default)]
 pub(super) struct Emit {
     lines: Vec<Emitted>,
     marks: Vec<Option<usize>>,
-    /// The label that lines stand under.
+    /// The current label.
     pub label: Option<Rc<str>>,
-    /// Whether there are more marks or lines than can be numbered.
+    /// Whether marks or instructions have exceeded their limit.
     pub too_long: bool,
 }
 
@@ -29,19 +29,16 @@ struct Emitted {
     bounded: bool,
 }
 
-/// Finished lines.
 #[derive(Debug, Default)]
 pub(super) struct Finished {
     pub lines: Vec<Instruction>,
     pub spans: Vec<Span>,
-    /// The label that each line stands under.
     pub labels: Vec<Option<Rc<str>>>,
-    /// Jumps back that are taken only so many times.
+    /// The back edges of bounded loops.
     pub bounded: BTreeSet<usize>,
 }
 
 impl Emit {
-    /// A place that is not known yet.
     pub(super) fn mark(&mut self) -> Mark {
         let Ok(mark) = Mark::try_from(self.marks.len()) else {
             self.too_long = true;
@@ -51,22 +48,19 @@ impl Emit {
         mark
     }
 
-    /// The marked place is here.
+    /// Binds a mark to the next instruction.
     pub(super) fn place(&mut self, mark: Mark) {
         self.marks[usize::from(mark)] = Some(self.lines.len());
     }
 
-    /// The marked place is the same as another.
     pub(super) fn place_at(&mut self, mark: Mark, other: Mark) {
         self.marks[usize::from(mark)] = self.marks[usize::from(other)];
     }
 
-    /// Adds a line.
     pub(super) fn line(&mut self, line: Instruction, span: &Span) {
         self.add(line, span, false);
     }
 
-    /// Adds a jump back that is taken only so many times.
     pub(super) fn bounded_jump(&mut self, mark: Mark, span: &Span) {
         self.add(Instruction::Jump(mark), span, true);
     }
@@ -84,8 +78,8 @@ impl Emit {
         });
     }
 
-    /// A thread that rests at a call waits for its answer, and one that rests at a notice for the end of its
-    /// time. One that begins with either has not asked yet, and so it rests before.
+    /// A thread suspended at a call or timed await has already started it. One that begins with
+    /// either therefore needs a yield point in front.
     pub(super) fn rest_before_asking(&mut self) {
         let Some(first) = self.lines.first() else {
             return;
@@ -109,16 +103,14 @@ impl Emit {
         self.marks.iter_mut().flatten().for_each(|at| *at += 1);
     }
 
-    /// How many lines there are.
     pub(super) fn len(&self) -> usize {
         self.lines.len()
     }
 
-    /// The lines in their final order: what nothing reaches is gone, jumps go where they end up.
     pub(super) fn finish(mut self, ending: Instruction) -> Finished {
         self.label = None;
         if self.too_long {
-            // That was reported; what there is would lead nowhere.
+            // Already reported. The truncated code has dangling jumps.
             return Finished {
                 lines: vec![ending],
                 spans: std::iter::once(0..0).collect(),
@@ -134,7 +126,7 @@ impl Emit {
         });
         let targets = self.resolved();
         let reached = self.reached(&targets);
-        // A jump to what follows anyway is left out.
+        // Drop jumps to the next instruction.
         let mut kept: Vec<usize> = Vec::new();
         let positions: Vec<usize> = (0..self.lines.len()).filter(|at| reached[*at]).collect();
         for (order, position) in positions.iter().enumerate() {
@@ -149,7 +141,7 @@ impl Emit {
         }
         let mut numbers = vec![0; self.lines.len() + 1];
         for position in (0..self.lines.len()).rev() {
-            // What was left out goes on with the next line that was not.
+            // A removed instruction maps to the next one kept.
             numbers[position] = match kept.binary_search(&position) {
                 Ok(number) => number,
                 Err(_) => numbers[position + 1],
@@ -174,7 +166,7 @@ impl Emit {
         finished
     }
 
-    /// Where each mark is; marks that were never placed belong to mistakes that were reported.
+    /// The position of each mark. Marks are unbound only after a reported error.
     fn resolved(&self) -> Vec<usize> {
         let last = self.lines.len() - 1;
         self.marks
@@ -199,24 +191,23 @@ impl Emit {
         reached
     }
 
-    /// The line that a jump ends up at, however many follow one another.
+    /// The final target of a chain of jumps.
     fn end_of_jumps(&self, from: usize, targets: &[usize]) -> usize {
         let mut at = from;
         for _ in 0..self.lines.len() {
             match self.lines[at].line {
-                // A jump that is counted stays, so that its loop is known to end.
+                // Keep bounded back edges, which show that their loop terminates.
                 Instruction::Jump(mark) if !self.lines[at].bounded => {
                     at = targets[usize::from(mark)];
                 }
                 _ => return at,
             }
         }
-        // A circle of jumps: the loop without a step is found by those who look for it.
+        // A cycle of jumps, reported later by `paths`.
         at
     }
 }
 
-/// Shows every place that a line can go to, apart from the next one.
 pub(super) fn each_target(line: &mut Instruction, mut visit: impl FnMut(&mut Pc)) {
     match line {
         Instruction::Jump(target) | Instruction::Branch(_, target) => visit(target),
@@ -225,7 +216,6 @@ pub(super) fn each_target(line: &mut Instruction, mut visit: impl FnMut(&mut Pc)
     }
 }
 
-/// Whether the next line can follow.
 pub(crate) fn goes_on(line: &Instruction) -> bool {
     !matches!(
         line,

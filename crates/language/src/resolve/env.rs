@@ -1,4 +1,4 @@
-//! What is declared, and what is known of its types so far.
+//! The resolver's symbol table and inferred types. Counter classes are tracked by union-find.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,6 @@ use crate::program::{
     ServiceId, Ticks, Type,
 };
 
-/// All that is declared in all texts.
 pub(super) struct Env<'p> {
     pub page: &'p ModelDecl,
     pub services: Vec<ServiceEnv<'p>>,
@@ -25,29 +24,28 @@ pub(super) struct Env<'p> {
     pub notices: Vec<NoticeEnv>,
     pub effects: Vec<String>,
     pub counters: Counters,
-    /// The types of locals, by the code that they are in and their names.
+    /// The types of locals, by routine and name.
     pub locals: BTreeMap<(usize, String), Type>,
-    /// Where each name that nobody declares is assigned first, and what it could have been meant for.
+    /// The first assignment of each implicit local.
     pub assigned: BTreeMap<Variable, Assigned>,
-    /// The variables that something reads.
     pub read: BTreeSet<Variable>,
-    /// The parameters that something uses, by their places.
+    /// The location keys of used parameters.
     pub used: BTreeSet<u32>,
-    /// Whether something has been learned since this was last set to `false`.
+    /// Whether this inference pass changed anything.
     pub changed: bool,
-    /// The types of records that stand where no type is expected.
+    /// The types of record literals without an expected type.
     pub records: BTreeMap<(String, String), Vec<(String, Type)>>,
     /// The types of the arguments of procedures: text, name, owner.
     pub procedure_params: BTreeMap<(u16, String, String), Vec<VariableEnv>>,
     /// The procedures that something uses: text, name.
     pub used_procedures: BTreeSet<(u16, String)>,
-    /// The tokens that are shown for each lock.
+    /// The token type of each lock.
     pub tokens: BTreeMap<LockId, Type>,
-    /// The local whose bounds were last found to be wider, and where.
+    /// The local whose range last widened, with its location.
     pub growing: Option<(String, Option<u16>, Span)>,
-    /// For each lock, how long its field is set for at most, and whether it is set without end.
+    /// Per lock: the longest lease, and whether any never expires.
     pub lengths: Vec<(Ticks, bool)>,
-    /// For each lock, how long it is promised for at most, and whether without end.
+    /// Likewise for the guaranteed length.
     pub promises: Vec<(Ticks, bool)>,
     /// The most ticks by which an instant is moved.
     pub shift: Ticks,
@@ -55,13 +53,11 @@ pub(super) struct Env<'p> {
     pub code_size: usize,
     /// The values of the variables declared so far, each counted once.
     pub state_size: usize,
-    /// What may crash and restart.
     pub crashes: Vec<CrashRule>,
-    /// How the network may part.
     pub partition: Option<PartitionRule>,
 }
 
-/// What a text declares for itself.
+/// The definitions local to one source text.
 pub(super) struct Text<'p> {
     pub source: u16,
     pub parameters: Parameters<'p>,
@@ -69,7 +65,6 @@ pub(super) struct Text<'p> {
     pub procedures: BTreeMap<&'p str, Procedure<'p>>,
 }
 
-/// Code that stands for its text.
 #[derive(Clone, Copy)]
 pub(super) struct Procedure<'p> {
     pub name: &'p ast::Name,
@@ -77,7 +72,6 @@ pub(super) struct Procedure<'p> {
     pub body: &'p ast::Block,
 }
 
-/// A service.
 pub(super) struct ServiceEnv<'p> {
     pub name: &'p str,
     pub servers: u8,
@@ -89,12 +83,11 @@ pub(super) struct ServiceEnv<'p> {
     pub operations: Vec<OperationEnv<'p>>,
 }
 
-/// An operation.
 pub(super) struct OperationEnv<'p> {
     pub name: &'p ast::Name,
     pub params: Vec<VariableEnv>,
     pub body: &'p ast::Block,
-    /// The types of the values of a positive answer; `None` while nothing is known.
+    /// The reply types; `None` until inferred.
     pub answers: Option<Vec<Type>>,
     /// The protected field that it reads, if it reads exactly one.
     pub reads: Option<crate::program::DataPlace>,
@@ -102,38 +95,32 @@ pub(super) struct OperationEnv<'p> {
     pub kept: bool,
 }
 
-/// A kind of client.
 pub(super) struct KindEnv<'p> {
     pub name: &'p str,
     pub text: Text<'p>,
     pub state: Vec<VariableEnv>,
     pub threads: Vec<ThreadEnv<'p>>,
-    /// The node with variables that its copies live on.
     pub node: Option<usize>,
     pub any_pace: bool,
 }
 
-/// A thread of a kind of client.
 pub(super) struct ThreadEnv<'p> {
     pub name: String,
     pub stopped: bool,
     pub body: &'p ast::Block,
 }
 
-/// A node.
 pub(super) struct NodeEnv {
     pub name: String,
     pub state: Vec<VariableEnv>,
 }
 
-/// A client.
 pub(super) struct ClientEnv {
     pub name: String,
     pub kind: usize,
     pub node: usize,
 }
 
-/// A variable that is declared.
 #[derive(Clone)]
 pub(super) struct VariableEnv {
     pub name: String,
@@ -145,20 +132,17 @@ pub(super) struct VariableEnv {
     pub index_words: Vec<String>,
 }
 
-/// A notice.
 pub(super) struct NoticeEnv {
     pub name: String,
     pub value: Option<Type>,
 }
 
-/// The shape of a protected field.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shape {
     pub count: u8,
     pub of_each_server: bool,
 }
 
-/// A variable, wherever it is declared.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Variable {
     State(usize, usize),
@@ -169,7 +153,6 @@ pub(super) enum Variable {
     Local(usize, String),
 }
 
-/// How many members a domain has.
 pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
     match domain {
         Domain::Client => env.clients.len(),
@@ -182,7 +165,6 @@ pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
     }
 }
 
-/// All variables that are declared, with the text in which they are.
 pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e VariableEnv)> {
     let mut all = Vec::new();
     for (position, service) in env.services.iter().enumerate() {
@@ -204,7 +186,7 @@ pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e Variable
     all
 }
 
-/// How many values a variable can begin with that can begin with any; `None` if they have no bounds.
+/// The number of values that `= any` ranges over; `None` if the type does not allow it.
 pub(super) fn beginnings(env: &Env<'_>, ty: &Type) -> Option<usize> {
     match ty {
         Type::YesNo => Some(2),
@@ -219,13 +201,12 @@ pub(super) fn beginnings(env: &Env<'_>, ty: &Type) -> Option<usize> {
 }
 
 impl Env<'_> {
-    /// Whether a machine for which this is so may begin anew.
     pub(super) fn can_restart(&self, is_it: impl Fn(&Machine) -> bool) -> bool {
         let rules = self.crashes.iter().filter(|rule| rule.count != Some(0));
         rules.flat_map(|rule| &rule.of).any(is_it)
     }
 
-    /// Whether a server of this service may be down for a while, or seem to be as most others do not reach it.
+    /// Whether a server can be down, or partitioned from the majority.
     pub(super) fn can_seem_down(&self, service: usize) -> bool {
         let is_it = |machine: &Machine| matches!(machine, Machine::Server(of, _) if usize::from(*of) == service);
         let partition = self.partition.iter().filter(|rule| rule.count != Some(0));
@@ -237,13 +218,11 @@ impl Env<'_> {
         rules.any(|rule| rule.stays_down && rule.count != Some(0) && rule.of.iter().any(is_it))
     }
 
-    /// The number of a service.
     pub(super) fn service(&self, name: &str) -> Option<ServiceId> {
         let position = self.services.iter().position(|one| one.name == name)?;
         ServiceId::try_from(position).ok()
     }
 
-    /// The lock of a field, with its number of indices.
     pub(super) fn lock(&self, service: usize, field: &str) -> Option<LockId> {
         self.fields(service)
             .find(|variable| variable.name == field)
@@ -253,13 +232,11 @@ impl Env<'_> {
             })
     }
 
-    /// The variables of a service, shared or not.
     pub(super) fn fields(&self, service: usize) -> impl Iterator<Item = &VariableEnv> {
         let service = &self.services[service];
         service.state.iter().chain(&service.shared)
     }
 
-    /// What is known of the type of a variable.
     pub(super) fn type_of(&self, variable: &Variable) -> Option<&Type> {
         match variable {
             Variable::State(service, index) => Some(&self.services[*service].state[*index].ty),
@@ -273,7 +250,6 @@ impl Env<'_> {
         }
     }
 
-    /// The words that a variable is indexed by.
     pub(super) fn index_words(&self, variable: &Variable) -> &[String] {
         match variable {
             Variable::State(service, index) => &self.services[*service].state[*index].index_words,
@@ -284,7 +260,7 @@ impl Env<'_> {
         }
     }
 
-    /// Learns that values of this type come to a part of a variable: `path` leads there by types.
+    /// Widens the type at `path` within a variable to accept `source`.
     pub(super) fn learn(&mut self, variable: &Variable, path: &[Part], source: &Type) {
         let declared = !matches!(variable, Variable::Local(..));
         let Some(old) = self.type_of(variable).cloned() else {
@@ -322,7 +298,6 @@ impl Env<'_> {
         }
     }
 
-    /// Changes every type that is known.
     pub(super) fn for_each_type(&mut self, mut change: impl FnMut(&mut Type)) {
         for service in &mut self.services {
             let variables = service.state.iter_mut().chain(&mut service.shared);
@@ -356,9 +331,7 @@ impl Env<'_> {
 /// A step from a type to a part of it.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Part {
-    /// The member of a table, a queue or a set.
     Member,
-    /// A field of a record.
     Field(usize),
 }
 
@@ -375,7 +348,7 @@ fn part_of<'t>(ty: &'t mut Type, path: &[Part]) -> Option<&'t mut Type> {
     }
 }
 
-/// The type at the bottom of tables.
+/// The element type of nested tables.
 pub(super) fn innermost(ty: &Type) -> &Type {
     match ty {
         Type::Table(_, member) => innermost(member),
@@ -392,18 +365,17 @@ pub(super) fn value_of(ty: &Type) -> Type {
     }
 }
 
-/// Which counters are compared with one another.
+/// Union-find over counters that are compared with or assigned to one another.
 #[derive(Debug, Default)]
 pub(super) struct Counters {
     parents: Vec<ClassId>,
     names: Vec<String>,
-    /// Whether there are more than can be told apart.
+    /// Whether the class ids have run out.
     pub too_many: bool,
     pub changed: bool,
 }
 
 impl Counters {
-    /// A counter of its own.
     pub(super) fn add(&mut self, name: impl Into<String>) -> ClassId {
         let Ok(class) = ClassId::try_from(self.parents.len()) else {
             self.too_many = true;
@@ -414,7 +386,6 @@ impl Counters {
         class
     }
 
-    /// The class that a counter belongs to.
     pub(super) fn find(&self, class: ClassId) -> ClassId {
         let mut class = class;
         while self.parents[usize::from(class)] != class {
@@ -423,7 +394,6 @@ impl Counters {
         class
     }
 
-    /// Two counters that are compared, or copied.
     pub(super) fn join(&mut self, one: ClassId, other: ClassId) {
         let (one, other) = (self.find(one), self.find(other));
         if one != other {
@@ -432,12 +402,11 @@ impl Counters {
         }
     }
 
-    /// All counters of values of two types are compared.
     pub(super) fn join_types(&mut self, one: &Type, other: &Type) {
         self.merged(one, other, true);
     }
 
-    /// Numbers the classes anew, without gaps, and gives the names of each one's members.
+    /// Renumbers the classes densely. Returns the mapping and each class's member names.
     pub(super) fn close(&mut self) -> (Vec<ClassId>, Vec<Vec<String>>) {
         let mut members: Vec<Vec<String>> = Vec::new();
         let mut numbers: BTreeMap<ClassId, ClassId> = BTreeMap::new();
@@ -454,12 +423,12 @@ impl Counters {
             }
             map.push(number);
         }
-        // From here on the numbers are final, and stand for themselves.
+        // Each class is now its own representative.
         self.parents = (0..=ClassId::MAX).take(members.len()).collect();
         (map, members)
     }
 
-    /// A type that takes values of another.
+    /// The join of two types. Declared ranges do not widen.
     pub(super) fn merged(&mut self, target: &Type, source: &Type, declared: bool) -> Type {
         match (target, source) {
             (
@@ -506,7 +475,6 @@ impl Counters {
     }
 }
 
-/// Changes every counter in a type.
 pub(super) fn for_each_class(ty: &mut Type, change: &mut impl FnMut(&mut ClassId)) {
     match ty {
         Type::Counter(class) => change(class),
@@ -520,13 +488,13 @@ pub(super) fn for_each_class(ty: &mut Type, change: &mut impl FnMut(&mut ClassId
     }
 }
 
-/// A name that nobody declares, where it is assigned for the first time.
+/// The first assignment of an implicit local.
 #[derive(Clone, Debug)]
 pub(super) struct Assigned {
     pub source: u16,
     pub span: Span,
-    /// Whether it takes the answer of a call, which can do without.
+    /// Whether it receives a reply, so that the assignment could be omitted.
     pub is_answer: bool,
-    /// The names that it could have been meant for.
+    /// Candidates for a spelling suggestion.
     pub others: Vec<String>,
 }

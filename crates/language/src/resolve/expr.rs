@@ -1,4 +1,4 @@
-//! Expressions: types are checked, constants folded, calls taken out.
+//! Type-checks and lowers expressions, folding constants and hoisting calls.
 
 use super::lower::{Bound, Context, Found, Lower, Meant, Typed, with_stack};
 use super::number::number_of;
@@ -10,7 +10,6 @@ use crate::document::wording::{listed, quoted};
 use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 
 impl Lower<'_, '_> {
-    /// An expression; `expected` is the type that is expected where it stands, if there is one.
     pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         self.env.code_size += 1;
         with_stack(|| self.expr_node(expr, expected))
@@ -66,7 +65,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A condition.
     pub(super) fn yes_no(&mut self, expr: &SpannedExpr) -> Typed {
         let typed = self.expr(expr, Some(&Type::YesNo));
         match &typed.ty {
@@ -93,13 +91,12 @@ impl Lower<'_, '_> {
         Typed::unknown()
     }
 
-    /// An expression of a certain type. `None` if a mistake was reported, or its type is not known.
+    /// Lowers an expression of a required type. `None` after an error, or if its type is unknown.
     pub(super) fn expected(&mut self, expr: &SpannedExpr, expected: &Type) -> Option<Typed> {
         let typed = self.expr(expr, Some(expected));
         self.check(expr, &typed, expected).then_some(typed)
     }
 
-    /// Whether an expression can stand where a value of this type is expected.
     pub(super) fn check(&mut self, expr: &SpannedExpr, typed: &Typed, expected: &Type) -> bool {
         match &typed.ty {
             Ty::Unknown => false,
@@ -147,7 +144,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A number.
     pub(super) fn number(&mut self, expr: &SpannedExpr) -> Option<(Expr, i32, i32)> {
         let typed = self.expr(expr, None);
         match typed.ty {
@@ -164,7 +160,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A number of ticks: not negative.
     pub(super) fn ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, u16)> {
         let (value, low, high) = self.number(expr)?;
         if high < 0 || (low < 0 && low == high) {
@@ -263,7 +258,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// `and`, `or`: the second is looked at only if the first does not decide.
+    /// Short-circuit `and` or `or`.
     fn both(&mut self, left: &SpannedExpr, right: &SpannedExpr, decided_by: bool) -> Typed {
         let one = self.yes_no(left);
         let decided = one.constant() == Some(decided_by);
@@ -290,7 +285,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Both sides of a comparison: a word of a choice is understood by the other side.
+    /// Lowers both operands; a bare choice word takes its type from the other one.
     fn sides(&mut self, left: &SpannedExpr, right: &SpannedExpr) -> (Typed, Typed) {
         if self.lacks_words(left) || self.lacks_words(right) {
             return (Typed::unknown(), Typed::unknown());
@@ -305,7 +300,7 @@ impl Lower<'_, '_> {
         (one, other)
     }
 
-    /// Whether it is a parameter whose words are a mistake of the page. Any word could be one of them.
+    /// Whether it is a choice parameter with an invalid word list, which suppresses further errors.
     fn lacks_words(&self, expr: &SpannedExpr) -> bool {
         let lacks =
             |one: &&Parameter| matches!(one.value, Constant::Word(_)) && one.one_of.is_none();
@@ -549,7 +544,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// `primary is up`: servers of one service know it of each other at once.
+    /// `primary is up`: servers of one service have perfect failure detection.
     fn is_up(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
         let Some(service) = self.context.service() else {
             self.report
@@ -584,14 +579,13 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The timer that an expression names.
     pub(super) fn timer(&mut self, of: &SpannedExpr) -> Option<Place> {
         let found = self.timer_to_set(of)?;
         self.reads(&found);
         Some(found.place)
     }
 
-    /// The timer that an expression names, where nobody looks at it.
+    /// Resolves a timer without marking it as read.
     pub(super) fn timer_to_set(&mut self, of: &SpannedExpr) -> Option<Found> {
         let found = self.place(of)?;
         match found.ty {
@@ -604,7 +598,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The queue or set that an expression names, the type of its members, and how many it holds.
+    /// Resolves a collection to its place, element type and capacity.
     pub(super) fn collection(&mut self, of: &SpannedExpr) -> Option<(Place, Type, u8)> {
         let found = self.place(of)?;
         self.reads(&found);
@@ -726,7 +720,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The condition of a choice, and the local that stands for each member in it.
+    /// The bound variable and filter of `first` or `any`.
     fn picked(&mut self, pick: &ast::Pick, member: &Type) -> Option<(u16, Box<Expr>)> {
         let condition = pick.condition.as_ref()?;
         let name = pick.binder.as_ref();
@@ -811,7 +805,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The type of a record that stands where no type is expected.
     fn record_type(
         &mut self,
         name: &ast::Name,
@@ -881,7 +874,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The place of a local.
     pub(super) fn local_place(&self, local: u16, ty: Type) -> Place {
         Place {
             base: Base::Local(local),
@@ -890,12 +882,10 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A server of a service that has only one.
     pub(super) fn only_server() -> Expr {
         Expr::Value(Literal::Server(ServerId::default()))
     }
 
-    /// How many members a domain has.
     pub(super) fn members(&self, domain: &Domain) -> usize {
         super::env::members(self.env, domain)
     }
@@ -912,7 +902,6 @@ fn spelled_word(word: StateWord) -> &'static str {
     }
 }
 
-/// The opposite.
 pub(super) fn negated(typed: Typed) -> Typed {
     if typed.ty == Ty::Unknown {
         return typed;

@@ -1,4 +1,4 @@
-//! In how many ways a model can begin: each variable that can begin with any value multiplies them.
+//! Limits the number of initial states that `= any` declarations produce.
 
 use super::diagnostics::Report;
 use super::env::{Env, VariableEnv, beginnings, declared, members};
@@ -6,10 +6,10 @@ use super::size::owners;
 use crate::document::wording::quoted;
 use crate::program::{Literal, Type};
 
-/// All are explored, so they have to be few.
+/// All initial states are explored.
 const MOST_WAYS: usize = 65_536;
 
-/// Reports the variable that makes them too many.
+/// Reports the variable that exceeds the limit.
 pub(super) fn too_many(env: &Env<'_>, report: &mut Report) {
     let mut ways = 1usize;
     for (source, variable, declared) in declared(env) {
@@ -35,7 +35,6 @@ fn too_many_with(declared: &VariableEnv, report: &mut Report) {
         .help("let fewer variables begin with any value, or give them fewer values");
 }
 
-/// In how many ways one variable can begin.
 fn ways_of(env: &Env<'_>, ty: &Type, initial: &Literal) -> usize {
     match (ty, initial) {
         (Type::Table(domain, of), Literal::Each(each)) => {

@@ -1,4 +1,4 @@
-//! One piece of code on its way from the tree to lines: what can be seen there, and what is known.
+//! The context for lowering one routine to instructions: scopes, locals, labels and name lookup.
 
 use std::collections::BTreeMap;
 
@@ -21,21 +21,19 @@ pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(512 << 10, 4 << 20, recurse)
 }
 
-/// What kind of code it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Context {
     /// An operation of a service.
     Operation(usize, usize),
-    /// An act or a fault of a service.
+    /// An internal action, fault or restart handler of a service.
     Act(usize),
     /// A thread of a kind of client.
     Thread(usize, usize),
-    /// What a kind of client does about a notice.
+    /// A notification or restart handler of a client kind.
     Handler(usize),
 }
 
 impl Context {
-    /// The service that it belongs to.
     pub(super) fn service(self) -> Option<usize> {
         match self {
             Context::Operation(service, _) | Context::Act(service) => Some(service),
@@ -43,7 +41,6 @@ impl Context {
         }
     }
 
-    /// The kind of client that it belongs to.
     pub(super) fn kind(self) -> Option<usize> {
         match self {
             Context::Thread(kind, _) | Context::Handler(kind) => Some(kind),
@@ -51,7 +48,6 @@ impl Context {
         }
     }
 
-    /// Whose code it is.
     pub(super) fn owner(self) -> Owner {
         match self {
             Context::Operation(service, _) | Context::Act(service) => Owner::Service(service),
@@ -60,14 +56,12 @@ impl Context {
     }
 }
 
-/// A loop that code is in.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Loop {
     pub end: Mark,
     pub next: Mark,
 }
 
-/// A local of the code.
 #[derive(Clone, Debug)]
 pub(super) struct Local {
     pub name: String,
@@ -75,14 +69,13 @@ pub(super) struct Local {
     pub variable: Option<Variable>,
 }
 
-/// Labels of one text; a procedure has its own each time it is used.
+/// A label scope. Each inlined procedure call has its own.
 #[derive(Debug, Default)]
 pub(super) struct Labels {
     pub outer: Option<usize>,
     pub known: BTreeMap<String, (Mark, Span)>,
 }
 
-/// A `go to`.
 #[derive(Debug)]
 pub(super) struct GoTo {
     pub name: ast::Name,
@@ -90,7 +83,6 @@ pub(super) struct GoTo {
     pub mark: Mark,
 }
 
-/// What a name stands for.
 pub(super) enum Meant<'p> {
     Variable(Base),
     Parameter(&'p Parameter),
@@ -98,36 +90,34 @@ pub(super) enum Meant<'p> {
     Constant(Literal, Type),
 }
 
-/// Code on its way to lines.
 pub(super) struct Lower<'a, 'p> {
     pub env: &'a mut Env<'p>,
     pub report: &'a mut Report,
     pub context: Context,
-    /// The number of the code, under which its locals are known.
+    /// The routine's index, which keys the types of its locals.
     pub code: usize,
     pub emit: Emit,
     pub locals: Vec<Local>,
     /// Names of binders and arguments, the innermost last.
     pub scope: Vec<(String, Bound)>,
-    /// Names that the code assigns and nobody declares.
+    /// Implicit locals.
     pub named: BTreeMap<String, u16>,
     pub loops: Vec<Loop>,
     pub labels: Vec<Labels>,
     pub label_scope: usize,
     pub gotos: Vec<GoTo>,
-    /// Whether nothing can come here, because of constants: nothing is learned then.
+    /// Whether constants make this code unreachable, which disables type inference.
     pub dead: bool,
-    /// Why no call can stand here, if none can.
+    /// The error to report if calls are forbidden here.
     pub no_calls: Option<&'static str>,
-    /// The procedures that the code stands in.
+    /// The stack of procedures being inlined.
     pub inside: Vec<String>,
-    /// In `to those where …`: the service, and the local that stands for each server.
+    /// In `to those where …`: the service and the local bound to each server.
     pub those: Option<(usize, u16)>,
-    /// What is assigned when a call that is repeated was positive at last.
+    /// Assignments deferred until a `retry` succeeds.
     pub moved: Vec<(Place, Expr)>,
-    /// Whether it has a `return`.
     pub returns: bool,
-    /// How often text stood for its lines once more.
+    /// The number of inlined calls and unrolled iterations.
     pub copies: usize,
     /// The number of enclosing blocks, including those of inlined procedures.
     pub depth: usize,
@@ -135,14 +125,12 @@ pub(super) struct Lower<'a, 'p> {
     pub label_count: usize,
 }
 
-/// What a name of a scope stands for.
 #[derive(Clone, Debug)]
 pub(super) enum Bound {
     Local(u16),
     Constant(Literal, Type),
 }
 
-/// A place that was looked up.
 pub(super) struct Found {
     pub place: Place,
     pub ty: Ty,
@@ -150,7 +138,6 @@ pub(super) struct Found {
     pub parts: Vec<Part>,
 }
 
-/// An expression with its type.
 #[derive(Clone, Debug)]
 pub(super) struct Typed {
     pub expr: Expr,
@@ -176,7 +163,6 @@ impl Typed {
         Typed::new(expr, Type::YesNo)
     }
 
-    /// Whether it is certainly so, or certainly not.
     pub(super) fn constant(&self) -> Option<bool> {
         match self.expr {
             Expr::Value(Literal::YesNo(value)) => Some(value),
@@ -219,7 +205,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         lower
     }
 
-    /// The text that the code stands in.
     pub(super) fn text(&self) -> &Text<'p> {
         match self.context.owner() {
             Owner::Service(service) => &self.env.services[service].text,
@@ -236,7 +221,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         number
     }
 
-    /// Makes a local that code does not name.
+    /// Creates a temporary.
     pub(super) fn hidden(&mut self, name: &str, ty: Option<Type>) -> u16 {
         self.local(name, ty, None)
     }
@@ -251,7 +236,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         number
     }
 
-    /// What a name stands for, if anything.
     pub(super) fn meaning(&mut self, name: &str) -> Option<Meant<'p>> {
         if let Some((_, bound)) = self.scope.iter().rev().find(|(known, _)| known == name) {
             return Some(match bound {
@@ -293,7 +277,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         }
     }
 
-    /// The local of a name that the code assigns and nobody declares.
+    /// Finds or creates an implicit local.
     pub(super) fn assigned(&mut self, name: &str) -> u16 {
         if let Some(local) = self.named.get(name) {
             return *local;
@@ -305,7 +289,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         number
     }
 
-    /// The variable behind a base, for what is learned of its type.
     pub(super) fn variable(&self, base: Base) -> Option<Variable> {
         let kind = self.context.kind();
         match base {
@@ -317,7 +300,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         }
     }
 
-    /// What is known of the type of a base.
     pub(super) fn type_of(&self, base: Base) -> Option<Type> {
         if let Base::Local(local) = base
             && self.locals[usize::from(local)].variable.is_none()
@@ -327,13 +309,13 @@ impl<'a, 'p> Lower<'a, 'p> {
         self.env.type_of(&self.variable(base)?).cloned()
     }
 
-    /// Values of this type come to a place.
+    /// Widens a place's type to accept `source`.
     pub(super) fn learn(&mut self, found: &Found, source: &Ty) {
         let Some(variable) = &found.variable else {
             return;
         };
         let known = self.env.type_of(variable).cloned();
-        // What is certainly not executed says nothing, but a name that it assigns is a name.
+        // Unreachable code still declares the locals it assigns, but does not widen types.
         if self.dead && known.is_some() {
             return;
         }
@@ -354,7 +336,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         }
     }
 
-    /// Counters in values of two types are compared.
+    /// Unifies the counter classes of two types.
     pub(super) fn compared(&mut self, one: &Type, other: &Type) {
         if !self.dead {
             self.env.counters.join_types(one, other);
@@ -362,7 +344,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         }
     }
 
-    /// A constant as a value.
     pub(super) fn parameter(&mut self, parameter: &Parameter, span: &Span) -> Typed {
         match (&parameter.value, &parameter.one_of) {
             (Constant::YesNo(value), _) => Typed::yes_no(Expr::Value(Literal::YesNo(*value))),
@@ -379,7 +360,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         }
     }
 
-    /// A number, if it is not too large.
     pub(super) fn constant_number(&mut self, value: i64, span: &Span) -> Typed {
         match i32::try_from(value) {
             Ok(value) if (-30_000..=30_000).contains(&value) => Typed::new(
@@ -395,7 +375,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         }
     }
 
-    /// The value of an expression that has to be constant.
     pub(super) fn constant(&mut self, expr: &SpannedExpr) -> Option<i32> {
         let owner = self.context.owner();
         if let ast::Expr::Name(name) = &expr.node
@@ -406,7 +385,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         type_exprs::constant_number(self.env, &owner, expr, self.report)
     }
 
-    /// Whether a name may be declared here.
     pub(super) fn may_declare(&mut self, name: &ast::Name) -> bool {
         let parameters = self.text().parameters.clone();
         if !free(name, &parameters, self.report) {
@@ -424,7 +402,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         !taken
     }
 
-    /// Names that can stand in an expression here.
     pub(super) fn visible(&self) -> Vec<String> {
         let mut names: Vec<String> = self.scope.iter().map(|(name, _)| name.clone()).collect();
         names.extend(self.named.keys().cloned());
@@ -456,7 +433,6 @@ impl<'a, 'p> Lower<'a, 'p> {
         names
     }
 
-    /// The finished lines, and the locals with their final types.
     pub(super) fn finish(
         mut self,
         ending: program::Instruction,

@@ -1,10 +1,9 @@
-//! From syntax trees to a [`Program`]: names, types and bounds are checked, parameters folded, control
-//! flow flattened to lines.
+//! The resolver: checks names, types and bounds, folds parameters and lowers syntax trees to a
+//! [`Program`].
 //!
-//! What is declared is known first (`declare`). What is not declared, such as the bounds of locals,
-//! the answers of operations, and which counters are compared with one another, is learned from the
-//! code: all of it is lowered again and again, quietly, until nothing new is learned; then once more, and
-//! what is wrong is said.
+//! Declarations are collected first. Ranges of locals, reply types and counter classes are then
+//! inferred by fixed-point iteration: all code is lowered with diagnostics suppressed until nothing
+//! changes. A final pass reports errors and produces the program.
 
 mod adversary;
 mod call;
@@ -41,20 +40,20 @@ use super::program::{ClassId, CounterClass, Lock, Program, Type};
 use diagnostics::Report;
 use env::Env;
 
-/// How often types are looked at before a number counts as growing for ever.
+/// The inference passes after which a growing range counts as unbounded.
 const ROUNDS: usize = 40;
 
-/// The highest number of a counter that is explored when numbers cannot be renamed to ranks.
+/// The highest counter value explored without rank normalisation.
 const COUNTER_BOUND: u16 = 15;
 
-/// The program that a page and its code describe.
+/// Resolves a model.
 ///
 /// # Errors
-/// All mistakes that do not follow from one another, in the order of the texts.
+/// All independent errors, in source order.
 pub fn resolve(page: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     let mut report = Report::default();
     let mut env = declare::declare(page, &mut report);
-    // Without sound declarations, code would be full of mistakes that are none.
+    // Invalid declarations would cause spurious errors in code.
     if too_many(&env, &mut report) || !report.is_empty() {
         return Err(report.into_found());
     }
@@ -69,7 +68,7 @@ pub fn resolve(page: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     clocks::check_names(page, &program, &mut report);
     program.adversary.clocks = clocks::clocks(page, &program, &mut report);
     if report.is_empty() {
-        // Where something else is wrong, that may be what uses it.
+        // Another error may hide a use.
         unused(&env, &mut report);
         unused::unread(&env, &mut report);
         initial_state::too_many(&env, &mut report);
@@ -122,7 +121,6 @@ fn too_many(env: &Env<'_>, report: &mut Report) -> bool {
     found
 }
 
-/// Learns what is not declared.
 fn learn(env: &mut Env<'_>, report: &mut Report) {
     report.quiet = true;
     for round in 0..=ROUNDS {
@@ -165,7 +163,6 @@ fn close(env: &mut Env<'_>) -> Vec<CounterClass> {
         .collect()
 }
 
-/// The locks, with how long they are promised at most.
 fn locks(env: &Env<'_>) -> Vec<Lock> {
     let mut locks = env.locks.clone();
     for service in 0..env.services.len() {
@@ -189,11 +186,11 @@ fn locks(env: &Env<'_>) -> Vec<Lock> {
     locks
 }
 
-/// Parameters and procedures that nothing uses are mistakes.
+/// Reports unused parameters and procedures.
 fn unused(env: &Env<'_>, report: &mut Report) {
     let is_used = |parameter: &Parameter| parameter.used || env.used.contains(&parameter.place);
     for parameter in declare::all_parameters(env.page) {
-        // Copies that are alike share their code: it uses the parameter of the first of them.
+        // Identical copies share code, which uses the first copy's parameter.
         let of_copies = env.page.clients.iter().find_map(|client| {
             let parameters = || client.copies.iter().flat_map(|copy| &copy.parameters);
             let is_own = parameters().any(|own| own.place == parameter.place);

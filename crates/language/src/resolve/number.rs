@@ -1,6 +1,6 @@
-//! Positions as the small numbers that a program uses.
+//! Narrows `usize` indexes to the id types of a program.
 
-/// A position as a small number. Positions that do not fit are refused elsewhere.
+/// Indexes that do not fit are rejected by the limit checks.
 pub(super) fn number_of<T: TryFrom<usize> + Default>(position: usize) -> T {
     T::try_from(position).unwrap_or_default()
 }

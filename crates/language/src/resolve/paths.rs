@@ -1,4 +1,4 @@
-//! What has to be so on every path: a loop has a step, and a step has one waiting call.
+//! Control-flow graph checks: every unbounded loop ends a step, and no step has two blocking calls.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,6 @@ use super::diagnostics::Report;
 use super::emit::{each_target, goes_on};
 use crate::program::{Code, Instruction, Pc, Service};
 
-/// The lines that can follow one.
 pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
     let mut line = lines[at].clone();
     let mut found = Vec::new();
@@ -31,7 +30,6 @@ fn ends_step(line: &Instruction) -> bool {
     )
 }
 
-/// Checks the paths of one code.
 pub(super) fn check(
     code: &Code,
     is_thread: bool,
@@ -46,7 +44,7 @@ pub(super) fn check(
     calls(code, services, report);
 }
 
-/// Looks for a circle of lines in which no step ends.
+/// Searches for a cycle within one step.
 fn has_endless_step(
     code: &Code,
     is_thread: bool,
@@ -66,7 +64,7 @@ fn has_endless_step(
         if seen[start] != Seen::Never {
             continue;
         }
-        // Depth first, with the lines on the way kept open.
+        // Depth-first search; instructions on the stack are `Open`.
         let mut way: Vec<(usize, Vec<usize>)> = vec![(start, within_step(code, bounded, start))];
         seen[start] = Seen::Open;
         while let Some((at, next)) = way.last_mut() {
@@ -103,7 +101,7 @@ fn has_endless_step(
     found
 }
 
-/// The lines that follow one in the same step, apart from jumps back that come to an end.
+/// The successors within the same step, excluding bounded back edges.
 fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> {
     let line = &code.lines[at];
     if ends_step(line) || matches!(line, Instruction::Await { .. }) || bounded.contains(&at) {
@@ -112,7 +110,7 @@ fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> 
     successors(&code.lines, at)
 }
 
-/// Looks for a waiting call behind another one in the same step.
+/// Reports a second blocking call in one step.
 fn calls(code: &Code, services: &[Service], report: &mut Report) {
     let mut reported: BTreeSet<usize> = BTreeSet::new();
     for (first, line) in code.lines.iter().enumerate() {
@@ -139,7 +137,7 @@ fn calls(code: &Code, services: &[Service], report: &mut Report) {
                 let mistake = report
                     .error(&code.spans[at], "two waiting calls in one step")
                     .label(format!("{two}, which may follow {one} in the same step"));
-                // A text that stands twice, in `repeat` or `for each`, is the same call again.
+                // Unrolled iterations share a span.
                 let mistake = if code.spans[at] == code.spans[first] {
                     mistake
                 } else {

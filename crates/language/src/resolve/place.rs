@@ -1,4 +1,4 @@
-//! Places: variables, and parts of them.
+//! Resolves places (lvalues): variables, table entries and record fields.
 
 use super::env::Part;
 use super::lower::{Found, Lower, Meant, Typed};
@@ -9,7 +9,7 @@ use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Ty
 use crate::syntax_hints;
 
 impl Lower<'_, '_> {
-    /// The place that an expression names. `None` if a mistake was reported.
+    /// `None` after a reported error.
     pub(super) fn place(&mut self, expr: &SpannedExpr) -> Option<Found> {
         match &expr.node {
             Expr::Name(name) => self.named_place(name, expr),
@@ -23,7 +23,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A place to which something is assigned: a name that nobody declares becomes a local.
+    /// Resolves an assignment target. An undeclared name becomes a local.
     pub(super) fn target(&mut self, expr: &SpannedExpr) -> Option<Found> {
         let Expr::Name(name) = &expr.node else {
             return self.place(expr);
@@ -56,14 +56,13 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Notes that something reads a variable.
+    /// Marks a variable as read.
     pub(super) fn reads(&mut self, found: &Found) {
         if let Some(variable) = &found.variable {
             self.env.read.insert(variable.clone());
         }
     }
 
-    /// Whether a name that is assigned can be that of a new local.
     fn may_be_local(&mut self, name: &ast::Name) -> bool {
         let what = if self.env.service(&name.node).is_some() {
             "a service"
@@ -81,7 +80,6 @@ impl Lower<'_, '_> {
         false
     }
 
-    /// The number of a thread of the own client.
     pub(super) fn thread(&self, name: &str) -> Option<usize> {
         let kind = self.context.kind()?;
         let threads = &self.env.kinds[kind].threads;
@@ -118,8 +116,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// In `to those where …`, a table with a value for each server stands for that of the server that is
-    /// looked at.
+    /// In `to those where …`, per-server tables are implicitly indexed by the candidate server.
     fn of_each(&self, mut found: Found) -> Found {
         if let Some((service, local)) = self.those
             && let Type::Table(Domain::Server(of), member) = found.place.ty.clone()
@@ -139,7 +136,6 @@ impl Lower<'_, '_> {
         found
     }
 
-    /// Reports a name that stands for nothing.
     pub(super) fn unknown_name(&mut self, name: &str, expr: &SpannedExpr, expected: Option<&Type>) {
         let mut names = self.visible();
         let words = match expected {
@@ -198,7 +194,7 @@ impl Lower<'_, '_> {
             Domain::Number(low, high) => number(*low, *high),
             Domain::YesNo => Type::YesNo,
             Domain::Choice(count) => {
-                // The words stand in the declaration, and indices are compared with them.
+                // The domain only has a count; the words come from the declaration.
                 let words = found
                     .variable
                     .as_ref()
@@ -249,7 +245,7 @@ impl Lower<'_, '_> {
         Some(found)
     }
 
-    /// Nobody reads variables of a service but through calls.
+    /// Reports direct access to a service's variable.
     fn remote(&mut self, base: &SpannedExpr, field: &ast::Name, service: usize) {
         let operations: Vec<&str> = self.env.services[service]
             .operations
@@ -283,7 +279,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The protected value that an expression names.
     pub(super) fn data_place(&mut self, expr: &SpannedExpr) -> Option<DataPlace> {
         let found = self.place(expr)?;
         let Type::Data(first) = found.place.ty else {
@@ -314,7 +309,6 @@ impl Lower<'_, '_> {
         })
     }
 
-    /// Reads a place.
     pub(super) fn load(&mut self, expr: &SpannedExpr, found: Found) -> Typed {
         self.reads(&found);
         if let Type::Data(first) = found.place.ty {

@@ -1,4 +1,5 @@
-//! All code of a page, lowered once.
+//! One lowering pass over all routines of a model, which assembles the program and its yield
+//! points.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,6 @@ use crate::program::{
     Service, Thread, ThreadKind, Type, Variable, YieldPoint,
 };
 
-/// Code that was made, and what is checked when all is known.
 struct Made<'e, 'p, 'r> {
     env: &'e mut Env<'p>,
     report: &'r mut Report,
@@ -28,7 +28,6 @@ struct Made<'e, 'p, 'r> {
     bounded: Vec<BTreeSet<usize>>,
 }
 
-/// Lowers all code. Mistakes are reported unless the report is quiet.
 pub(super) fn program(env: &mut Env<'_>, report: &mut Report) -> Program {
     let page = env.page;
     env.code_size = 0;
@@ -114,7 +113,7 @@ fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (Vec<Client>, Vec<Thread>) {
     (clients, threads)
 }
 
-/// The head of an act, as it was written.
+/// A source range with normalised whitespace.
 fn words(env: &Env<'_>, source: u16, from: usize, to: usize) -> String {
     let text = env
         .page
@@ -126,7 +125,6 @@ fn words(env: &Env<'_>, source: u16, from: usize, to: usize) -> String {
 }
 
 impl Made<'_, '_, '_> {
-    /// Makes one code: `make` lowers it.
     fn code(
         &mut self,
         context: Context,
@@ -252,7 +250,7 @@ impl Made<'_, '_, '_> {
         }
     }
 
-    /// An operation that answers with values does so on every path.
+    /// Checks that every positive reply returns values.
     fn all_answer(&mut self, code: CodeId, name: &ast::Name) {
         let code = &self.codes[usize::from(code)];
         self.report.source = Some(code.source);
@@ -377,7 +375,7 @@ impl Made<'_, '_, '_> {
         });
     }
 
-    /// What a restart does. Where nothing restarts it is read and checked, and not kept.
+    /// If nothing can restart, the handler is checked and discarded.
     fn on_restart(&mut self, context: Context, of: &str, body: &ast::Block) -> Option<CodeId> {
         let is_it = |env: &Env<'_>, machine: &Machine| match (context.owner(), machine) {
             (Owner::Service(service), Machine::Server(of, _)) => usize::from(*of) == service,
@@ -399,7 +397,7 @@ impl Made<'_, '_, '_> {
         None
     }
 
-    /// There is one `on restart` in a text.
+    /// Rejects a second `on restart`.
     fn one_restart(&mut self, items: &[Spanned<Item>], source: u16) {
         let mut all = items
             .iter()
@@ -497,7 +495,7 @@ impl Made<'_, '_, '_> {
         });
     }
 
-    /// What can be said only when all code is there.
+    /// Checks that need all routines.
     fn check(&mut self, services: &[Service], begins_anew: &BTreeSet<CodeId>) {
         if self.report.quiet {
             return;
@@ -513,7 +511,7 @@ impl Made<'_, '_, '_> {
                 sends_at_restart(code, services, &delays, self.report);
             }
         }
-        // Only for an operation that takes its time does a thread rest at a call.
+        // A call is a yield point only if its operation can take time.
         for code in &mut self.codes {
             let first = code.rests_first();
             let lines = &code.lines;
@@ -542,7 +540,7 @@ fn empty_service(servers: u8) -> Service {
     }
 }
 
-/// What needs messages is said to need them, and what cannot be done with them yet.
+/// Rejects calls and notifications that the service's delay setting cannot support.
 fn messages(
     code: &Code,
     context: Context,
@@ -603,7 +601,7 @@ fn messages(
     }
 }
 
-/// Who begins anew again and again within a tick would send any number of messages.
+/// Repeated restarts within a tick could send unboundedly many messages.
 fn sends_at_restart(
     code: &Code,
     services: &[Service],
@@ -628,7 +626,6 @@ fn sends_at_restart(
     }
 }
 
-/// Where a thread, or an operation that waits, comes to rest.
 fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> Vec<YieldPoint> {
     let mut rests: Vec<YieldPoint> = Vec::new();
     let first = if is_thread {
@@ -659,8 +656,7 @@ fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> V
     rests
 }
 
-/// The label of the step that is next: the one that follows at once, or the one that the line stands
-/// under.
+/// The next step's label: the one immediately following, or else the enclosing one.
 fn label(code: &Code, labels: &[Option<std::rc::Rc<str>>], position: usize) -> Option<String> {
     let own = || labels[position].as_deref().map(str::to_string);
     match &code.lines[position] {
@@ -683,8 +679,7 @@ fn label(code: &Code, labels: &[Option<std::rc::Rc<str>>], position: usize) -> O
 }
 
 impl Code {
-    /// How many ticks a thread with this code waits where it begins: there it is not waiting yet, so
-    /// the whole wait is ahead.
+    /// The duration of the wait at a thread's entry point, or 0. That wait has not started yet.
     #[must_use]
     pub fn waits_first(&self) -> u16 {
         match self.lines.get(usize::from(self.rests_first())) {
@@ -696,7 +691,7 @@ impl Code {
         }
     }
 
-    /// The line at which a thread that executes the code rests at the beginning.
+    /// A thread's initial yield point.
     #[must_use]
     pub fn rests_first(&self) -> Pc {
         let mut at = 0;
@@ -711,7 +706,7 @@ impl Code {
 }
 
 impl Lower<'_, '_> {
-    /// A condition that is looked at again and again. So it cannot make a choice, or an id.
+    /// Lowers a guard. It is re-evaluated continually, so it cannot choose or create ids.
     pub(super) fn looked_at(&mut self, condition: &ast::SpannedExpr) -> Expr {
         let typed = self.yes_no(condition);
         let mut chooses = false;
@@ -727,7 +722,7 @@ impl Lower<'_, '_> {
         typed.expr
     }
 
-    /// The head of an act: what its binders go over, its condition, how late it may be.
+    /// Lowers an action's header to its domains, guard and maximum delay.
     fn act_head(
         &mut self,
         binders: &[ast::Binder],
@@ -786,7 +781,6 @@ impl Lower<'_, '_> {
         (domains, condition, within)
     }
 
-    /// The domain of all values of a type, where it is finite.
     fn domain_of(&mut self, ty: &Type, of: &ast::SpannedExpr) -> Option<Domain> {
         match ty {
             Type::Client => Some(Domain::Client),
@@ -808,7 +802,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The local that takes the value of a notice.
     fn notice_value(&mut self, name: &ast::Name, notice: Option<u8>) {
         if !self.may_declare(name) {
             return;

@@ -1,4 +1,5 @@
-//! Statements become lines.
+//! Type-checks and lowers statements. Assignments, timers, threads and collections are handled
+//! here, the rest in submodules.
 
 mod control_flow;
 mod grants;
@@ -18,7 +19,6 @@ use crate::limits;
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 
 impl Lower<'_, '_> {
-    /// Statements, one after another.
     pub(super) fn block(&mut self, block: &Block) {
         self.depth += 1;
         for statement in block {
@@ -118,7 +118,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Says that a statement belongs elsewhere, if it does.
+    /// Reports a statement that is not allowed in this context.
     fn only_in(&mut self, is_here: bool, what: &str, belongs: &str, span: &Span) -> bool {
         if !is_here {
             let title = match what {
@@ -229,7 +229,7 @@ impl Lower<'_, '_> {
         if let Ty::Is(known) = &found.ty {
             let is_local =
                 matches!(found.variable, Some(Variable::Local(..))) && found.parts.is_empty();
-            // A local takes what it is given; its bounds follow.
+            // A local's range widens to fit the value.
             let fine = match (&typed.ty, is_local) {
                 (Ty::Is(ty), true) if fits(known, ty) => true,
                 (Ty::None, true) => {

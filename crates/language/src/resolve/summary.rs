@@ -1,4 +1,5 @@
-//! What code does, found from its lines.
+//! Flow-insensitive effect summaries: what a routine may read, write or release, and whether it
+//! waits.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +9,7 @@ use crate::program::{
     Type,
 };
 
-/// The protected values that a place can mean.
+/// The protected values that a place may refer to.
 pub(crate) fn values_of(place: &DataPlace, data: &[DataField]) -> Vec<DataId> {
     let service = data
         .get(usize::from(place.first))
@@ -30,7 +31,6 @@ pub(crate) fn values_of(place: &DataPlace, data: &[DataField]) -> Vec<DataId> {
         .collect()
 }
 
-/// What an operation does on some path.
 #[derive(Debug, Default)]
 pub(super) struct Summary {
     pub can_write: Vec<DataId>,
@@ -41,7 +41,6 @@ pub(super) struct Summary {
     pub reads: Option<DataPlace>,
 }
 
-/// What an operation's lines do.
 pub(super) fn summary(lines: &[Instruction], env: &Env<'_>) -> Summary {
     let mut writes = BTreeSet::new();
     let mut reads = BTreeSet::new();
@@ -75,7 +74,6 @@ pub(super) fn summary(lines: &[Instruction], env: &Env<'_>) -> Summary {
     }
 }
 
-/// The locks that a place can mean.
 fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
     let Type::Grant(first) = place.ty else {
         return Vec::new();
@@ -93,7 +91,7 @@ fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
         .collect()
 }
 
-/// Whether an act looks at or changes something of one server.
+/// Whether an action accesses per-server state.
 pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: &Service) -> bool {
     if service.servers == 1 && service.state.is_empty() {
         return false;
@@ -115,7 +113,7 @@ pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: 
 }
 
 impl Program {
-    /// Whether a service makes ids by itself, in an act or a fault.
+    /// Whether an internal action or fault creates ids.
     #[must_use]
     pub fn services_make_ids(&self) -> bool {
         let acts = self.services.iter().flat_map(|service| {

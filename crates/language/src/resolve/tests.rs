@@ -1,4 +1,4 @@
-//! Whole pages, resolved.
+//! Resolver tests: lowered programs, snapshots of diagnostics, and mutation fuzzing.
 
 use super::resolve;
 use crate::declaration::*;
@@ -27,7 +27,7 @@ fn word(name: &str, value: &str, one_of: &[&str]) -> Parameter {
 }
 
 fn parameter(name: &str, value: Constant, one_of: Option<Vec<String>>) -> Parameter {
-    // The place is only a key: the length of the name tells parameters of a test apart.
+    // Any distinct key will do, so hash the name.
     let place = name.bytes().fold(7_u32, |key, byte| {
         key.wrapping_mul(31).wrapping_add(byte.into())
     });
@@ -40,7 +40,7 @@ fn parameter(name: &str, value: Constant, one_of: Option<Vec<String>>) -> Parame
     }
 }
 
-/// A page of services (name, servers, code) and kinds of clients (name, copies, code).
+/// A model of services (name, servers, code) and client kinds (name, copies, code).
 fn page(
     parameters: Vec<Parameter>,
     services: &[(&str, u8, &str)],
@@ -82,7 +82,6 @@ fn page(
     page
 }
 
-/// The program of a page without mistakes.
 fn program(page: &ModelDecl) -> Program {
     match resolve(page) {
         Ok(program) => program,
@@ -90,7 +89,6 @@ fn program(page: &ModelDecl) -> Program {
     }
 }
 
-/// The mistakes of a page, one after another, with the words that they underline.
 fn shown(page: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
     let mut text = String::new();
     for one in found {
@@ -118,7 +116,6 @@ fn shown(page: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
     text
 }
 
-/// The code of a model file's key, between its quotes.
 fn piece<'f>(file: &'f str, section: &str) -> &'f str {
     let start = file.find(section).map_or(0, |at| at + section.len());
     let code = file[start..]
@@ -134,7 +131,6 @@ const LATE_PAPER: &str = include_str!("tests/late-paper.toml");
 const TAXI_RANK: &str = include_str!("tests/taxi-rank.toml");
 const NIGHT_WATCH: &str = include_str!("tests/night-watch.toml");
 
-/// Five servers that count their grants, and a store that may look at the counts.
 fn reading_room(looks_at: &str) -> ModelDecl {
     page(
         vec![
@@ -153,7 +149,6 @@ fn reading_room(looks_at: &str) -> ModelDecl {
     )
 }
 
-/// The rest of the first client's thread at this label.
 fn rest<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint {
     let code = &program.codes[usize::from(program.threads[thread].code)];
     let found = code.rests.iter().find(|rest| {
@@ -219,7 +214,7 @@ fn a_lease_shorter_than_the_work_resolves() {
     let program = program(&page);
     let sign = rest(&program, 0, "sign");
     assert!(sign.forget.reads.is_empty());
-    // A read that nothing refuses replaces the last one, asked or not.
+    // A read that cannot fail kills the previous one, even if its reply is ignored.
     assert_eq!(rest(&program, 0, "inspect").forget.reads, [0]);
     assert_eq!(rest(&program, 0, "leave").forget.reads, [0]);
 }
@@ -244,7 +239,7 @@ fn a_write_under_way_resolves() {
             code.lines[usize::from(waiting.pc)],
             Instruction::Wait { most: None, .. }
         ));
-        // The serial is looked at once more only where the effect is checked.
+        // The serial is read again only with `recheck`.
         assert_eq!(waiting.forget.locals.is_empty(), checked);
         let thread = &program.codes[usize::from(program.threads[0].code)];
         let pending = thread
@@ -303,18 +298,17 @@ fn threads_that_renew_and_work_resolve() {
         "copied from another timer"
     );
     assert!(kind.threads[1].stopped);
-    // The first thread believes by this timer, and so it is never forgotten where it may hold.
+    // The first thread's belief depends on this timer, so it stays live.
     let read = rest(&program, 0, "read");
     assert!(!read.forget.state.contains(&3));
     assert_eq!(read.forget.state, [4], "an attempt is measured anew");
-    // The second can be started again by the first, and looks at the same timer.
+    // The second thread can be restarted, and reads the same timer.
     assert!(!rest(&program, 1, "open").forget.state.contains(&3));
     let locals = &program.codes[usize::from(program.threads[0].code)].locals;
     let locals: Vec<&str> = locals.iter().map(|one| one.name.as_str()).collect();
     assert_eq!(locals, ["new", "who"]);
 }
 
-/// The lines of the first client's first thread.
 fn lines(client: &str) -> Vec<Instruction> {
     let code = unindented(client);
     let page = page(
@@ -401,7 +395,7 @@ fn a_call_in_a_condition_is_made_before_it() {
                    wait 1
         ",
     );
-    // It is asked for only if what stands before it does not decide.
+    // The call is short-circuited.
     assert!(
         matches!(lines[1], Instruction::Branch(Expr::Is(..), 0)),
         "{lines:?}"
@@ -571,7 +565,6 @@ operation write
   write value
 ";
 
-/// The mistakes of a page with a lock, a store, and a client of this code.
 fn client_mistakes(code: &str) -> String {
     let code = unindented(code);
     let page = page(
@@ -582,7 +575,6 @@ fn client_mistakes(code: &str) -> String {
     mistakes(&page)
 }
 
-/// The mistakes of a page with a service of this code.
 fn service_mistakes(code: &str) -> String {
     let code = unindented(code);
     let page = page(
@@ -593,7 +585,6 @@ fn service_mistakes(code: &str) -> String {
     mistakes(&page)
 }
 
-/// Instants that are long ago are alike: an order among them would change with time.
 #[test]
 fn instants_are_compared_with_the_clock_and_with_each_other() {
     let with = |condition: &str| {
@@ -614,7 +605,6 @@ fn instants_are_compared_with_the_clock_and_with_each_other() {
     }
 }
 
-/// `any` is a value of types whose values can be gone through (docs/language.md, "Any beginning").
 #[test]
 fn only_what_is_bounded_begins_with_any_value() {
     let with = |declared: &str| {
@@ -652,7 +642,6 @@ fn mistakes(page: &ModelDecl) -> String {
     }
 }
 
-/// The text without the indentation of its first line.
 fn unindented(code: &str) -> String {
     let code = code.trim_start_matches('\n');
     let indent = code.len() - code.trim_start().len();
@@ -660,7 +649,6 @@ fn unindented(code: &str) -> String {
     lines.map(|line| format!("{line}\n")).collect()
 }
 
-/// Bad code of clients, and what is wrong with it.
 const CLIENTS: &[(&str, &str)] = &[
     (
         "unknown name",
@@ -994,7 +982,6 @@ const CLIENTS: &[(&str, &str)] = &[
     ),
 ];
 
-/// Bad code of services, and what is wrong with it.
 const SERVICES: &[(&str, &str)] = &[
     (
         "missing bounds",
@@ -1257,7 +1244,6 @@ fn what_is_wrong_with_services_is_said_where_it_is() {
     insta::assert_snapshot!(said.collect::<String>());
 }
 
-/// What is started can be stopped, one of a table as well.
 #[test]
 fn a_timer_of_a_table_is_stopped() {
     let code = "state\n  quiet: timer per client\n\noperation ping\n  start quiet[caller] for 3\n\n\
@@ -1327,7 +1313,7 @@ fn what_is_wrong_around_code_is_said_where_it_is() {
     insta::assert_snapshot!(text);
 }
 
-/// A number that only looks random.
+/// An xorshift generator.
 fn next(seed: &mut u64) -> usize {
     *seed ^= *seed << 13;
     *seed ^= *seed >> 7;
@@ -1335,7 +1321,6 @@ fn next(seed: &mut u64) -> usize {
     usize::try_from(*seed >> 33).unwrap_or(0)
 }
 
-/// A text in which some words were left out, doubled, or put in place of others.
 fn mutated(text: &str, seed: &mut u64) -> String {
     let mut lines: Vec<Vec<&str>> = text.lines().map(|line| line.split(' ').collect()).collect();
     let words: Vec<&str> = text.split_whitespace().collect();
@@ -1365,7 +1350,6 @@ fn mutated(text: &str, seed: &mut u64) -> String {
     lines.join("\n")
 }
 
-/// A page of the mutated code of a file.
 fn mutated_page(file: &str, seed: &mut u64) -> ModelDecl {
     let mut made = ModelDecl {
         parameters: vec![

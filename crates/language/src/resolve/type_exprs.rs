@@ -1,4 +1,4 @@
-//! Types, domains and values at the beginning, as they are spelled in declarations.
+//! Resolves type expressions, domains, initial values, and references to locks and data.
 
 use super::constant::{self, Parameters};
 use super::diagnostics::Report;
@@ -12,18 +12,13 @@ use crate::document::wording::{listed, quoted};
 use crate::program::{DataId, Domain, Literal, LockId, Type};
 use crate::{limits, syntax_hints};
 
-/// Whose declaration it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Owner {
-    /// A service's.
     Service(usize),
-    /// A kind of client's.
     Kind(usize),
-    /// A node's.
     Node(usize),
 }
 
-/// The text that declares it; nodes have none of their own.
 pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e Text<'p>> {
     match owner {
         Owner::Service(service) => Some(&env.services[*service].text),
@@ -39,7 +34,6 @@ fn parameters<'p>(env: &Env<'p>, owner: &Owner) -> Parameters<'p> {
     }
 }
 
-/// A constant number within the numbers that programs have.
 pub(super) fn constant_number(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -64,7 +58,6 @@ pub(super) fn constant_number(
     }
 }
 
-/// The type that is spelled so.
 pub(super) fn type_of(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -148,7 +141,6 @@ fn server(
     }
 }
 
-/// The service of this name.
 pub(super) fn known_service(env: &Env<'_>, name: &ast::Name, report: &mut Report) -> Option<u8> {
     let found = env.service(&name.node);
     if found.is_none() {
@@ -228,7 +220,7 @@ fn record(
             report.error(&per.span, "a field of a record has one value");
         }
         let nested = format!("{name}.{}", field.name.node);
-        // A record that contains itself would have no end.
+        // Rejects recursive records.
         if let TypeExpr::Named(inner) = &field.ty.node
             && depth > 4
         {
@@ -251,10 +243,8 @@ fn record(
     Some(Type::Record(resolved))
 }
 
-/// The types of which all values can be gone through.
 const BOUNDED: &str = "allowed are `client`, `server`, numbers as `0..3`, choices and `yes/no`";
 
-/// The domain that is spelled so.
 pub(super) fn domain(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -279,7 +269,6 @@ pub(super) fn domain(
     }
 }
 
-/// The type of the members of a domain.
 pub(super) fn member_type(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -289,7 +278,6 @@ pub(super) fn member_type(
     type_of(env, owner, ty, "", report)
 }
 
-/// The value at the beginning that is spelled so.
 pub(super) fn initial_value(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -352,7 +340,7 @@ pub(super) fn initial_value(
     }
 }
 
-/// A free choice among as many values, at most.
+/// The widest nondeterministic choice.
 const MOST_VALUES: usize = 255;
 
 fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Report) -> Option<Literal> {
@@ -373,7 +361,7 @@ fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Report) -> Optio
     None
 }
 
-/// The protected field that is named `store.value`, or `value` in its own service: its first value.
+/// Resolves `store.value`, or `value` within its service, to the field's first id.
 pub(super) fn named_data(
     env: &Env<'_>,
     owner: &Owner,
@@ -387,7 +375,7 @@ pub(super) fn named_data(
     let (service, field) = named_field(env, own, expr, report)?;
     let source = env.page.services[service].source;
     let items = env.page.sources.get(usize::from(source))?;
-    // Types may be spelled before the variables of other services are known.
+    // The variables of other services may not be declared yet.
     let mut position = env
         .data
         .iter()
@@ -475,7 +463,7 @@ fn named_field<'e>(
     }
 }
 
-/// The lock that is named so: its first, and how many there are.
+/// Resolves a lock field to its first id and number of entries.
 pub(super) fn named_lock(
     env: &Env<'_>,
     own: Option<usize>,

@@ -1,21 +1,18 @@
-//! What types have to do with one another.
+//! Type compatibility, optional types, default values and type names for messages.
 
 use crate::document::wording::listed;
 use crate::program::{Literal, Type};
 
-/// The type of an expression, as far as it is known.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Ty {
-    /// Not known: not yet, or because of a mistake that was reported.
+    /// Not inferred yet, or the result of a reported error.
     Unknown,
     /// The word `none` or `nobody`, which belongs to many types.
     None,
-    /// This one.
     Is(Type),
 }
 
 impl Ty {
-    /// The type, if it is known.
     pub(super) fn known(&self) -> Option<&Type> {
         match self {
             Ty::Is(ty) => Some(ty),
@@ -24,7 +21,6 @@ impl Ty {
     }
 }
 
-/// A number within bounds that is never absent.
 pub(super) fn number(low: i32, high: i32) -> Type {
     Type::Number {
         low,
@@ -33,7 +29,7 @@ pub(super) fn number(low: i32, high: i32) -> Type {
     }
 }
 
-/// Whether a value of one type can stand where another is expected, bounds apart.
+/// Whether `source` is assignable to `target`, ignoring ranges.
 pub(super) fn fits(target: &Type, source: &Type) -> bool {
     match (target, source) {
         (Type::Number { .. }, Type::Number { .. })
@@ -65,7 +61,6 @@ pub(super) fn fits(target: &Type, source: &Type) -> bool {
     }
 }
 
-/// Whether `none` is a value of the type.
 pub(super) fn can_be_none(ty: &Type) -> bool {
     match ty {
         Type::Number { optional, .. } | Type::Choice { optional, .. } => *optional,
@@ -87,7 +82,6 @@ pub(super) fn can_be_none(ty: &Type) -> bool {
     }
 }
 
-/// The same type, with `none` as a value if it can have that.
 pub(super) fn optional(ty: &Type) -> Type {
     match ty {
         Type::Number { low, high, .. } => Type::Number {
@@ -103,7 +97,6 @@ pub(super) fn optional(ty: &Type) -> Type {
     }
 }
 
-/// What a variable of the type holds before anything is assigned to it.
 pub(super) fn initial(ty: &Type) -> Literal {
     match ty {
         Type::Number { low, optional, .. } => match optional {

@@ -1,7 +1,7 @@
-//! Variables that nothing reads: most often a slip of the pen in the name of another.
+//! Reports variables that are never read, which are usually typos.
 //!
-//! An undeclared name that is assigned is a local. So `onwer = nobody` would be a model of its own, without a
-//! release.
+//! Assigning an undeclared name creates a local, so `onwer = nobody` would otherwise silently skip
+//! a release.
 
 use super::diagnostics::Report;
 use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
@@ -11,7 +11,7 @@ use crate::document::wording::quoted;
 use crate::program::Type;
 
 impl Lower<'_, '_> {
-    /// Notes that a name is assigned, if nobody declares it.
+    /// Records the first assignment of an implicit local.
     pub(super) fn assigns(&mut self, name: &str, found: &Found, span: &Span) {
         let Some(variable @ Variable::Local(..)) = &found.variable else {
             return;
@@ -30,7 +30,6 @@ impl Lower<'_, '_> {
         self.env.assigned.insert(variable.clone(), assigned);
     }
 
-    /// Notes that a variable takes the answer of a call, or a notice.
     pub(super) fn takes_answer(&mut self, variable: &Option<Variable>) {
         let known = variable
             .as_ref()
@@ -41,7 +40,6 @@ impl Lower<'_, '_> {
     }
 }
 
-/// Reports what nothing reads.
 pub(super) fn unread(env: &Env<'_>, report: &mut Report) {
     for (variable, assigned) in &env.assigned {
         if !env.read.contains(variable) {
@@ -85,7 +83,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
     }
 }
 
-/// Whether an onlooker reads it.
+/// Whether property monitors read it.
 fn is_watched(variable: &VariableEnv) -> bool {
     matches!(innermost(&variable.ty), Type::Grant(_) | Type::Data(_))
 }

@@ -1,10 +1,10 @@
-//! Walks through lines and expressions.
+//! Read-only pre-order visitors over instructions and expressions.
 
 use crate::program::{
     Basis, Call, CallTarget, DataPlace, Expr, Instruction, PathStep, Place, Snapshot,
 };
 
-/// Shows an expression and every part of it, indices of places included.
+/// Visits an expression and all subexpressions, including indexes.
 pub fn each_part(expr: &Expr, visit: &mut dyn FnMut(&Expr)) {
     visit(expr);
     match expr {
@@ -56,7 +56,6 @@ pub fn each_part(expr: &Expr, visit: &mut dyn FnMut(&Expr)) {
     }
 }
 
-/// Shows the expressions in the indices of a place, with their parts.
 pub(crate) fn in_place(place: &Place, visit: &mut dyn FnMut(&Expr)) {
     for step in &place.path {
         if let PathStep::Index(index, _) = step {
@@ -84,7 +83,7 @@ fn in_call(call: &Call, visit: &mut dyn FnMut(&Expr)) {
     call.into.iter().for_each(|place| in_place(place, visit));
 }
 
-/// Shows every expression of a line, with all parts: indices of the places that it sets, too.
+/// Visits all expressions of an instruction, including the indexes of its targets.
 pub fn each_expr(line: &Instruction, visit: &mut dyn FnMut(&Expr)) {
     let maybe = |expr: &Option<Expr>, visit: &mut dyn FnMut(&Expr)| {
         if let Some(expr) = expr {
@@ -163,7 +162,7 @@ pub fn each_expr(line: &Instruction, visit: &mut dyn FnMut(&Expr)) {
     }
 }
 
-/// Shows every place that a line itself sets, or names outside an expression.
+/// Visits the places that an instruction uses outside expressions.
 pub(crate) fn each_place(line: &Instruction, visit: &mut dyn FnMut(&Place)) {
     match line {
         Instruction::Set(place, _)

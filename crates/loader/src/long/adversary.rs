@@ -1,10 +1,7 @@
-//! `[adversary]`: the faults there may be.
+//! Reads `[adversary]`: budgets for pauses, crashes, restarts and declared faults.
 //!
-//! `pauses` is `"any"`, `"none"`, or `{ count = 1, length = 14, of = ["A"] }`, or a list of such tables.
-//! `NAME.pauses` says the same of one kind of client, one client, one node or one thread
-//! (`worker.heart.pauses`); what is said of all no longer concerns it then. `SERVICE.FAULT = 1` allows a
-//! fault that the service's code declares. `crash = 1` and `restart = 1` are of any server and any client;
-//! `NAME.crash` and `NAME.restart` of a service, a kind of client, a client or a node.
+//! A rule for a name (`worker.pauses`, `lock.crash`) replaces the global rule for that target.
+//! `SERVICE.FAULT = 1` enables a fault declared in the service's code.
 
 use fencepost_language::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 use fencepost_language::document::SpecError;
@@ -17,7 +14,7 @@ use super::program_text;
 use super::reader::Reader;
 use crate::keys;
 
-/// Faults that every system knows, and that no code declares; and whether what crashes stays down.
+/// The built-in faults, and whether the machine stays down.
 const CRASHES: [(&str, bool); 2] = [("crash", true), ("restart", false)];
 
 fn stays_down(key: &str) -> Option<bool> {
@@ -25,15 +22,13 @@ fn stays_down(key: &str) -> Option<bool> {
     known.next().map(|(_, stays_down)| *stays_down)
 }
 
-/// Of whom something is said by name, so that what is said of all does not concern them.
+/// Targets with their own rule, which global rules exclude.
 #[derive(Default)]
 struct Narrowed {
     pauses: Vec<String>,
-    /// Crashes, and restarts.
     crashes: Vec<(bool, String)>,
 }
 
-/// Reads what the adversary may do.
 pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("adversary") else {
         return;
@@ -78,7 +73,6 @@ fn push(reader: &mut Reader<'_>, rule: PauseDecl, allowed: Allowed) {
     }
 }
 
-/// What is allowed of one name: pauses of a client, faults of a service, crashes of both.
 fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, narrowed: &mut Narrowed) {
     let service = reader
         .page
@@ -130,7 +124,7 @@ fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Ent
     }
 }
 
-/// The services and clients of whom nothing is said by name.
+/// The services and clients without their own rule.
 fn machines_but(reader: &Reader<'_>, stays_down: bool, narrowed: &[(bool, String)]) -> Vec<String> {
     let narrowed = narrowed.iter().filter(|(of, _)| *of == stays_down);
     let narrowed: Vec<String> = narrowed.map(|(_, name)| name.clone()).collect();
@@ -211,7 +205,6 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     }
 }
 
-/// The rules of a `pauses`, and whether each allows anything.
 fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Allowed)> {
     match &field.node.value {
         Value::Text(word) if word == "any" => vec![(free(reader, field.node), true)],
@@ -306,7 +299,6 @@ fn whole(reader: &Reader<'_>, word: &str) -> Vec<String> {
         .collect()
 }
 
-/// The names of the threads of a kind of client or of one client.
 fn threads_of(reader: &Reader<'_>, client: &str) -> Vec<String> {
     let is_it = |page: &&fencepost_language::declaration::ClientDecl| {
         page.name == client || page.copies.iter().any(|copy| copy.name == client)
@@ -325,7 +317,6 @@ fn is_pausable(reader: &Reader<'_>, name: &str) -> bool {
     pausable(reader).contains(&name)
 }
 
-/// The kinds of clients, clients and nodes.
 pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
     let page = &reader.page;
     let kinds = page.clients.iter().map(|client| client.name.as_str());
@@ -339,7 +330,7 @@ pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
     kinds.chain(copies).chain(nodes).chain(named).collect()
 }
 
-/// The clients of whom nothing is said by name.
+/// The clients without their own rule.
 fn all_but(reader: &Reader<'_>, narrowed: &[String]) -> Vec<String> {
     let is_named = |name: &str| narrowed.iter().any(|known| known == name);
     let clients = reader.page.clients.iter();

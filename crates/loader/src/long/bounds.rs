@@ -1,4 +1,4 @@
-//! What the adversary's budgets limit, one phrase each.
+//! Describes fault budgets and message limits as the bounds listed with a verdict.
 
 use fencepost_language::clocks::Rate;
 use fencepost_language::declaration::{
@@ -8,7 +8,6 @@ use fencepost_language::declaration::{
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::LossKind;
 
-/// The bounds that a complete search of this model proves its claims within.
 pub(super) fn of(adversary: &AdversaryDecl) -> Vec<String> {
     let counts = adversary.pauses.iter().filter_map(count);
     let lengths = adversary.pauses.iter().filter_map(length);
@@ -21,7 +20,6 @@ pub(super) fn of(adversary: &AdversaryDecl) -> Vec<String> {
     all.chain(crashes).chain(partitions).chain(clocks).collect()
 }
 
-/// How many messages can be under way, where the model says so.
 pub(super) fn under_way(service: &ServiceDecl) -> Option<String> {
     let most = service.delay?.under_way?;
     let messages = counted(most, "message");
@@ -41,7 +39,6 @@ pub(super) fn crash(rule: &CrashDecl) -> Option<String> {
     Some(format!("at most {what} of {}", rule.of.join(", ")))
 }
 
-/// How often the network may part, and for how long.
 pub(super) fn partition(rule: &PartitionDecl) -> Vec<String> {
     let between = match &rule.between[..] {
         [] => String::new(),
@@ -57,7 +54,6 @@ pub(super) fn partition(rule: &PartitionDecl) -> Vec<String> {
     count.into_iter().chain(length).collect()
 }
 
-/// How far clocks differ from one another and from true time.
 pub(super) fn clocks(page: &ClockDecl) -> Vec<String> {
     let of = page.of.as_ref().map(|of| format!(" of {of}"));
     let of = of.unwrap_or_default();
@@ -120,7 +116,7 @@ fn whose(rule: &PauseDecl) -> String {
     }
 }
 
-/// A fault that may not happen at all is no bound: the model is without it.
+/// A budget of zero is not a bound: the fault is not part of the model.
 fn fault(rule: &FaultDecl) -> Option<String> {
     let budget = rule.budget.filter(|budget| *budget > 0)?;
     let name = format!("{}.{}", rule.service, rule.fault);
@@ -133,7 +129,6 @@ pub(super) fn loss(rule: &LossDecl) -> Option<String> {
     Some(format!("at most {} of {of}", counted(budget, what)))
 }
 
-/// What is lost, and of which calls.
 pub(super) fn lost(rule: &LossDecl) -> (&'static str, String) {
     let what = match rule.what {
         LossKind::Request => "lost request",

@@ -1,4 +1,4 @@
-//! `[client.NAME]`: a kind of client, and its copies.
+//! Reads `[client.NAME]`: a client kind and its uniquely named copies.
 
 use fencepost_language::declaration::{ClientDecl, CopyDecl, Parameter};
 use fencepost_language::document::client::{MOST_CLIENTS, client_name};
@@ -11,7 +11,6 @@ use super::reader::Reader;
 use super::{parameter, program_text};
 use crate::keys;
 
-/// Reads the clients.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("client")) else {
         reader.broken.any = true;
@@ -75,15 +74,14 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
     }
 }
 
-/// The node of `on = "host-a"`.
 fn node_name(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<String> {
     let name = field.text();
     let name = name.and_then(|name| super::reader::name_at("a node", name, &field.node.place));
     reader.errors.take(name)
 }
 
-/// The copies of a client: so many, or these, or these with parameters of their own. Without `copies`
-/// there is one, with the name of its kind.
+/// Reads `copies`: a count, or a list of names or tables. The default is one copy named after its
+/// kind.
 fn copies(
     reader: &mut Reader<'_>,
     fields: &Fields<'_>,
@@ -172,9 +170,8 @@ fn copy(
     })
 }
 
-/// The names of clients: none is used twice.
 struct Names {
-    /// Names that the file gives; copies that are only counted get others.
+    /// Explicit names, which generated names must avoid.
     given: Vec<String>,
     used: Vec<String>,
 }
@@ -196,7 +193,7 @@ impl Names {
         }
     }
 
-    /// A name that the file gives; to give it twice is a mistake.
+    /// Registers an explicit name, reporting duplicates.
     fn own(&mut self, reader: &mut Reader<'_>, name: &str, place: &Location) -> String {
         if self.used.iter().any(|used| used == name) {
             let title = format!("two clients have the name {}", quoted(name));

@@ -1,10 +1,5 @@
-//! `[clock]`: clocks that differ from true time.
-//!
-//! `offset = 3` means that clocks are at most three ticks apart, in both directions; a list names what each
-//! may be ahead of true time, and `"any"` is however far, where nobody can notice. `rate = ["7/8", "1",
-//! "9/8"]` lists how fast each may run. `jump = { ahead = 3, back = 3, times = 1 }` lets clocks jump, each
-//! time as a fault. `[clock.cell]` says the same of the servers of one service, of one kind of client, of
-//! one client or of one node.
+//! Reads `[clock]` and `[clock.NAME]`: offsets, drift rates and jumps. Rates are reduced to lowest
+//! terms.
 
 use fencepost_language::clocks::Rate;
 use fencepost_language::declaration::{ClockDecl, JumpDecl, Offset};
@@ -17,7 +12,6 @@ use super::Reader;
 use super::adversary::pausable;
 use crate::keys;
 
-/// Reads how clocks differ.
 pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("clock") else {
         return;
@@ -56,7 +50,6 @@ fn unknown(entry: &Entry, names: &[&str]) -> SpecError {
     SpecError::at(&entry.key_place, title, label).help(did_you_mean(&entry.key, allowed))
 }
 
-/// What one table says.
 fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entries: &[&Entry]) {
     let mut page = ClockDecl {
         of,
@@ -115,7 +108,6 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
     }
 }
 
-/// One rate or a list of them.
 fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
     let nodes = match &field.node.value {
         Value::List(list) => list.as_slice(),
@@ -138,7 +130,7 @@ fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
     Some(rates)
 }
 
-/// A clock begins in any phase of any rate, which is one free choice among at most 255.
+/// The initial phase is one nondeterministic choice, which has at most 255 options.
 const MOST_PHASES: u16 = 255;
 
 /// `"9/8"`, `1`, `"speed/8"`: both sides may be parameters.

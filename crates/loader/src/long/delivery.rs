@@ -1,9 +1,8 @@
-//! How messages travel: `delay`, `under-way` and `reorder`, of the whole network or of one service.
+//! Reads the delivery keys of `[network]` and `[network.SERVICE]`: `delay`, `under-way` and
+//! `reorder`.
 //!
-//! `delay = [1, 2]` is how many ticks each request and each answer takes, at least and at most, and `delay = 2` is
-//! both; with `"any"` it is one, or however many. Without, or with `"none"`, a call and its answer happen inside the
-//! caller's step. `under-way = 2` is how many messages there can be at once from one thread to one server. With
-//! `reorder = true` requests of one thread to one server may overtake one another.
+//! Service settings override global ones. An unbounded delay needs `under-way`, the bound on
+//! messages in flight, to keep the state space finite.
 
 use std::ops::Range;
 
@@ -20,7 +19,6 @@ const DELAY: &str = keys::TRAVEL[0];
 const UNDER_WAY: &str = keys::TRAVEL[1];
 const REORDER: &str = keys::TRAVEL[2];
 
-/// Reads how messages travel. What is said of one service comes after what is said of all.
 pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
     let all = 0..reader.page.services.len();
     of_services(reader, entries, all, "network");
@@ -50,7 +48,7 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
     }
 }
 
-/// Where the delay of a service is said: at the service, or of all.
+/// The `delay` entry that applies to a service.
 fn said_of<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
     let delay = |entries: &'a [Entry]| entries.iter().find(|entry| entry.key == DELAY);
     let own = entries.iter().find(|entry| entry.key == service);
@@ -59,14 +57,13 @@ fn said_of<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
         .or(delay(entries))
 }
 
-/// What a table says of these services.
 fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, table: &str) {
     let named = |key: &str| entries.iter().find(|entry| entry.key == key);
     if let Some(entry) = named(DELAY)
         && let Some(delay) = delay(reader, entry, format!("{table}.{DELAY}"))
     {
         for service in &mut reader.page.services[of.clone()] {
-            // The rest may have been said of all.
+            // Keep the inherited settings.
             let before = service.delay;
             service.delay = delay.map(|delay| Delay {
                 reorders: before.is_some_and(|delay| delay.reorders),
@@ -79,7 +76,7 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
         let path = format!("{table}.{UNDER_WAY}");
         let node = &entry.node;
         let most = reader.number(&Field { path, node }, keys::UNDER_WAY, &mut Vec::new());
-        // A mistake here is no reason to ask for what is there.
+        // A placeholder avoids also reporting the invalid key as missing.
         let most = most.and_then(|most| u8::try_from(most).ok()).unwrap_or(1);
         let services = reader.page.services[of.clone()].iter_mut();
         let delays = services.filter_map(|service| service.delay.as_mut());
@@ -104,7 +101,6 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
     }
 }
 
-/// What is said here is about messages that travel, and there are none.
 pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
     let title = format!("{} is about messages that travel", quoted(&entry.key));
     let label = "here every call is answered at once";
@@ -112,7 +108,7 @@ pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
     SpecError::at(&entry.key_place, title, label).help([help])
 }
 
-/// `[1, "any"]`: there is no such thing as a shortest time without a longest one.
+/// The error for `[1, "any"]`.
 fn no_longest(most: &Node) -> SpecError {
     let title = "the longest time that a message takes is a number of ticks";
     SpecError::at(&most.place, title, "`any` is none").help([

@@ -1,8 +1,7 @@
-//! The long form: from the tree of a model file to what the resolver wants to know.
+//! Reads a long-form document into the resolver's input, with one submodule per table.
 //!
-//! Each table has a file: `parameter`, `service`, `client`, `adversary`, `network`, `clock`. A mistake in
-//! one key hides no other: whatever can be read is read, and a value that cannot be gets a stand-in, so
-//! that the code is looked at all the same.
+//! Invalid values are reported and replaced by placeholders, so that other keys and the code are
+//! still checked.
 
 mod adversary;
 mod bounds;
@@ -28,27 +27,23 @@ use super::keys;
 use crate::fencing::Fencing;
 use reader::{Broken, Reader};
 
-/// What a model file says, for the resolver, and what it does not need to know.
+/// The resolver's input, with locations and descriptions for reports.
 #[derive(Debug)]
 pub(super) struct Read {
     pub page: ModelDecl,
-    /// Where the code texts of the page stand, in their order.
     pub sources: Vec<Source>,
-    /// The places that the page refers to by number.
+    /// Indexed by location key.
     pub places: Vec<Location>,
-    /// What limits a claim about this model, one phrase each.
     pub bounds: Vec<String>,
-    /// Everything that changes verdicts and is no code, in one line.
+    /// A one-line summary of the settings that affect verdicts.
     pub line: String,
-    /// The rule by which the only protected value of the library refuses writes.
     pub fencing: Option<Fencing>,
-    /// What of the code could not be read.
     pub broken: Broken,
 }
 
 impl Read {
-    /// Whether what the resolver found is a mistake by itself, and does not follow from code that could not be
-    /// read. Services call nobody; clients call services.
+    /// Whether a resolver error is independent of code that failed to load. Client errors may
+    /// follow from broken services.
     pub(super) fn stands_alone(&self, found: &LocatedDiagnostic) -> bool {
         let Broken {
             any,
@@ -62,7 +57,6 @@ impl Read {
     }
 }
 
-/// Reads a whole model file in the long form, as it is written or with something set.
 pub(super) fn read(
     root: &Node,
     directory: Option<&Path>,

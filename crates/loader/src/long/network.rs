@@ -1,8 +1,5 @@
-//! `[network]`: what goes wrong with messages between clients and servers.
-//!
-//! A request does not arrive (`loss`), its answer is lost after it took effect (`lost-answers`), or a request
-//! that travels arrives twice (`duplicates`). Each is a budget, a number or `"any"`. They can be said of the
-//! whole network, of one service (`[network.lock]`) and of one operation (`[network.lock.acquire]`).
+//! Reads `[network]`: budgets for `loss`, `lost-answers` and `duplicates`, globally, per service or
+//! per operation.
 
 use fencepost_language::declaration::LossDecl;
 use fencepost_language::document::SpecError;
@@ -15,14 +12,12 @@ use super::reader::Reader;
 use super::{delivery, partition, program_text};
 use crate::keys;
 
-/// What can go wrong.
 const LOSSES: [(&str, LossKind); 3] = [
     ("loss", LossKind::Request),
     ("lost-answers", LossKind::Answer),
     ("duplicates", LossKind::Nothing),
 ];
 
-/// Reads how messages travel, and what the network may do to them.
 pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("network") else {
         return;
@@ -47,15 +42,13 @@ fn loss(key: &str) -> Option<LossKind> {
     known.map(|(_, what)| *what)
 }
 
-/// What can be said of the network and of a service, and these names.
 fn allowed<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let losses = LOSSES.iter().map(|(key, _)| *key);
     let keys = keys::TRAVEL.into_iter().chain(losses);
     keys.chain(names).collect()
 }
 
-/// `[network] loss = "any"`, of every service. One budget of several services would be a rule about all
-/// of them together.
+/// A global rule. Budgets are per service, so a finite one cannot span several.
 fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) {
     let concerned = reader.page.services.iter();
     let concerned =

@@ -1,4 +1,4 @@
-//! `[parameter]`: numbers, yes or no, and choices that code and other keys use.
+//! Reads `[parameter]`, and the parameters of client copies and library components.
 
 use fencepost_language::declaration::{Constant, Parameter};
 use fencepost_language::document::SpecError;
@@ -10,7 +10,6 @@ use fencepost_language::document::wording::{did_you_mean, listed};
 use super::reader::{Reader, name};
 use crate::keys;
 
-/// Reads the parameters of the file.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("parameter") else {
         return;
@@ -28,7 +27,7 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     }
 }
 
-/// One parameter; one that cannot be read is 1 until it can.
+/// An invalid parameter gets the placeholder 1.
 fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
     let place = reader.place(&field.node.place);
     let (value, one_of) = match &field.node.value {
@@ -40,7 +39,7 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
     let lacks_words = matches!((&value, &one_of), (Some(Constant::Word(_)), None));
     Parameter {
         name: field.path.clone(),
-        // Whether something uses a value that is none yet is another question.
+        // Do not also report an invalid parameter as unused.
         used: value.is_none() || lacks_words || !reader.as_written,
         value: value.unwrap_or(Constant::Number(1)),
         one_of,
@@ -48,7 +47,6 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
     }
 }
 
-/// A number, or yes or no.
 pub(super) fn constant(field: &Field<'_>) -> Result<Constant, SpecError> {
     match (field.node.whole(), &field.node.value) {
         (Some(number), _) if i32::try_from(number).is_ok() => Ok(Constant::Number(number)),
@@ -75,7 +73,7 @@ fn choice(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Constant, Optio
         return Some((value, None));
     };
     let Some(words) = reader.errors.take(words(&list)) else {
-        // What it can be is not known, and so nothing that is said of it is wrong.
+        // Without a valid word list, suppress errors about its uses.
         let word = value.node.text().unwrap_or_default();
         return Some((Constant::Word(word.to_string()), None));
     };
@@ -103,7 +101,6 @@ fn words(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
     Ok(words)
 }
 
-/// The word that was chosen from this list.
 pub(super) fn one_of(field: &Field<'_>, words: &[String]) -> Result<String, SpecError> {
     let chosen = field.node.text().unwrap_or_default();
     if words.iter().any(|word| word == chosen) {
@@ -113,7 +110,7 @@ pub(super) fn one_of(field: &Field<'_>, words: &[String]) -> Result<String, Spec
     Err(field.must_be(&listed(words, "or")).help(help))
 }
 
-/// The parameters that a client, a copy or a piece of the library is given as keys of its own.
+/// Reads a parameter of one client copy.
 pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Option<Parameter> {
     let place = reader.place(&field.node.place);
     let known = reader
@@ -141,7 +138,6 @@ pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Opt
     })
 }
 
-/// The parameters that a piece of the library wants to be told.
 pub(super) fn of_piece(
     reader: &mut Reader<'_>,
     fields: &Fields<'_>,
@@ -177,8 +173,7 @@ pub(super) fn of_piece(
         .collect()
 }
 
-/// What a piece is told: a number or an expression, or one of its words, or the parameter of the file
-/// that says one.
+/// A component argument: an expression, an allowed word, or the name of a choice parameter.
 fn told(reader: &mut Reader<'_>, field: &Field<'_>, words: &[&str]) -> Option<Constant> {
     if words.is_empty() {
         let number = reader.number(field, 0..=keys::LARGEST, &mut Vec::new())?;

@@ -1,8 +1,6 @@
-//! `[network] partition`: the network falls into two sides.
+//! Reads `[network] partition`: a budget, or a table of `between`, `times` and `length`.
 //!
-//! `partition = 1` says how often, a number or `"any"`. `partition = { between = ["worker", "redis"], times = 1,
-//! length = 5 }` says as well who can be on different sides, and for how many ticks at most: without, it is
-//! everybody, and for ever.
+//! By default any machines can be separated, for any length of time.
 
 use fencepost_language::declaration::PartitionDecl;
 use fencepost_language::document::SpecError;
@@ -15,10 +13,8 @@ use super::adversary::pausable;
 use super::reader::Reader;
 use crate::keys;
 
-/// The key, of the whole network.
 pub(super) const KEY: &str = "partition";
 
-/// Reads what may part.
 pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
     let (path, node) = (format!("network.{KEY}"), &entry.node);
     let field = Field { path, node };
@@ -37,7 +33,6 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
     }
 }
 
-/// It is said of the whole network, and names who is concerned.
 pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
     let title = format!("{} is said of the whole network", quoted(KEY));
     SpecError::at(&entry.key_place, title, "").help(Some(format!(

@@ -1,4 +1,4 @@
-//! Where the code of a service, a client or a node comes from: `code`, `file` or `use`.
+//! Loads and parses the code of a service, client or node from `code`, `file` or `use`.
 
 use std::path::Path;
 
@@ -13,7 +13,6 @@ use crate::code::Source;
 use crate::keys;
 use crate::library::{PIECES, Piece};
 
-/// Reads the nodes that share variables.
 pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("node") else {
         return;
@@ -32,7 +31,7 @@ pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     }
 }
 
-/// The library piece that the table names with `use`, before its keys are known.
+/// The component named by `use`, which determines the table's allowed keys.
 pub(super) fn piece(
     reader: &mut Reader<'_>,
     node: &fencepost_language::document::node::Node,
@@ -51,7 +50,7 @@ pub(super) fn piece(
     piece
 }
 
-/// The code of a table: the number of its text.
+/// Returns the source index.
 pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> {
     let given: Vec<Field<'_>> = ["code", "file", "use"]
         .into_iter()
@@ -77,7 +76,7 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
         Some("file") => beside(reader.directory.as_deref(), field),
         _ => match field.node.text().and_then(Piece::named) {
             Some(piece) => Ok(Source::whole(&piece.text())),
-            // That there is no such piece has been said.
+            // Already reported.
             None => {
                 reader.broken.any = true;
                 return None;
@@ -89,7 +88,7 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
     source.map(|source| number(reader, source))
 }
 
-/// The number of a code text; a text that was used before has its number already.
+/// Interns and parses a source.
 fn number(reader: &mut Reader<'_>, source: Source) -> u16 {
     if let Some(known) = reader.sources.iter().position(|known| *known == source) {
         return u16::try_from(known).unwrap_or(u16::MAX);
@@ -110,7 +109,7 @@ fn number(reader: &mut Reader<'_>, source: Source) -> u16 {
     number
 }
 
-/// A file beside the model.
+/// Reads a file relative to the model.
 fn beside(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecError> {
     let name = field.text()?;
     let Some(directory) = directory else {
@@ -129,8 +128,7 @@ fn beside(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecErr
     )))
 }
 
-/// Whether each server of a service with this code promises a lock by itself, so that it has to be said
-/// how many make a holder.
+/// Whether servers grant a lock independently, so that a quorum is required.
 pub(super) fn promises_by_server(code: &Code) -> bool {
     use fencepost_language::ast::StateKind::Shared;
     code.items.iter().any(|item| match &item.node {
@@ -141,7 +139,6 @@ pub(super) fn promises_by_server(code: &Code) -> bool {
     })
 }
 
-/// Whether the code declares this fault.
 pub(super) fn declared_faults(code: &Code) -> impl Iterator<Item = &str> {
     code.items.iter().filter_map(|item| match &item.node {
         Item::Fault { name, .. } => Some(name.node.as_str()),
@@ -149,7 +146,6 @@ pub(super) fn declared_faults(code: &Code) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The names of the threads that the code declares.
 pub(super) fn threads(code: &Code) -> impl Iterator<Item = &str> {
     code.items.iter().filter_map(|item| match &item.node {
         Item::Thread { name, .. } => name.as_ref().map(|name| name.node.as_str()),
@@ -157,7 +153,6 @@ pub(super) fn threads(code: &Code) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The names of the operations that the code declares.
 pub(super) fn operations(code: &Code) -> impl Iterator<Item = &str> {
     code.items.iter().filter_map(|item| match &item.node {
         Item::Operation { name, .. } => Some(name.node.as_str()),

@@ -1,4 +1,4 @@
-//! What the tables are read with: it keeps the page that comes of them, and every mistake.
+//! The shared state of the long-form table readers, with helpers for numbers, budgets and names.
 
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -15,25 +15,23 @@ use crate::code::{Parses, Source};
 use crate::fencing::Fencing;
 use crate::{evaluate, keys};
 
-/// What is being read.
 pub(super) struct Reader<'a> {
     pub(super) errors: &'a mut Errors,
     pub(super) parses: &'a Parses,
-    /// Where files beside the model are.
+    /// The base directory of included files.
     pub(super) directory: Option<PathBuf>,
     pub(super) page: ModelDecl,
     pub(super) sources: Vec<Source>,
     pub(super) places: Vec<Location>,
-    /// The fencing rules of the pieces of the library that protect a value.
+    /// The fencing rules of the library components in use.
     pub(super) rules: Vec<Fencing>,
     pub(super) broken: Broken,
-    /// Whether nothing has been set: then a parameter that nothing uses is a mistake. What is set can put
-    /// a number in the place of a parameter.
+    /// Whether there are no overrides. Only then are unused parameters errors, since an override
+    /// can replace a use.
     pub(super) as_written: bool,
 }
 
 impl Reader<'_> {
-    /// The fields of a table; every key that is not allowed is a mistake.
     pub(super) fn fields<'n>(
         &mut self,
         path: &str,
@@ -43,7 +41,6 @@ impl Reader<'_> {
         self.errors.fields(path, "the model file", node, allowed)
     }
 
-    /// The entries of a table, whatever their keys are.
     pub(super) fn entries<'n>(&mut self, field: &Field<'n>) -> &'n [Entry] {
         match field.node.table() {
             Some(table) => &table.entries,
@@ -55,7 +52,7 @@ impl Reader<'_> {
         }
     }
 
-    /// The name of the model, and the bounds that it declares.
+    /// Validates the metadata and returns the declared bounds.
     pub(super) fn front_matter(&mut self, fields: &Fields<'_>) -> Vec<String> {
         let name = fields.required("name");
         let name = name.and_then(|name| name.kebab_case().map(drop));
@@ -71,14 +68,12 @@ impl Reader<'_> {
             .unwrap_or_default()
     }
 
-    /// How often something may go wrong.
     #[allow(clippy::option_option, reason = "a bound that is none is no mistake")]
     pub(super) fn budget(&mut self, field: &Field<'_>) -> Option<Bound> {
         let budget = field.budget(keys::BUDGET);
         self.errors.take(budget)
     }
 
-    /// A number of this table, or the parameter or expression that stands for it.
     pub(super) fn number(
         &mut self,
         field: &Field<'_>,
@@ -98,7 +93,7 @@ impl Reader<'_> {
         number
     }
 
-    /// The value of a number or an expression; own parameters come before those of the file.
+    /// Evaluates a number or expression.
     pub(super) fn value(&mut self, field: &Field<'_>, own: &mut Vec<Parameter>) -> Option<i64> {
         match &field.node.value {
             Value::Whole(number) => Some(*number),
@@ -125,13 +120,13 @@ impl Reader<'_> {
         }
     }
 
-    /// Remembers a place, and gives the number by which the page refers to it.
+    /// Registers a location and returns its key.
     pub(super) fn place(&mut self, place: &Location) -> u32 {
         self.places.push(place.clone());
         u32::try_from(self.places.len() - 1).unwrap_or(u32::MAX)
     }
 
-    /// The rule of the parameter `fencing`, or that of the only piece of the library that has one.
+    /// The `fencing` parameter, or else the rule of the only component that has one.
     pub(super) fn fencing(&self) -> Option<Fencing> {
         let named = |parameter: &&Parameter| parameter.name == "fencing";
         match self.page.parameters.iter().find(named) {
@@ -144,7 +139,6 @@ impl Reader<'_> {
     }
 }
 
-/// The fencing rule that a parameter names.
 pub(super) fn rule(parameter: &Parameter) -> Option<Fencing> {
     match &parameter.value {
         fencepost_language::declaration::Constant::Word(word) => Fencing::named(word),
@@ -152,7 +146,6 @@ pub(super) fn rule(parameter: &Parameter) -> Option<Fencing> {
     }
 }
 
-/// A list of phrases.
 fn phrases(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
     let list = field.list("phrases such as `\"at most 2 rounds\"`")?;
     let phrase = |node: &Node| {
@@ -162,7 +155,6 @@ fn phrases(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
     list.iter().map(phrase).collect()
 }
 
-/// A name that code and messages can use.
 pub(super) fn name(what: &str, entry: &Entry) -> Result<String, SpecError> {
     name_at(what, &entry.key, &entry.key_place)
 }
@@ -189,13 +181,12 @@ pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String
     })
 }
 
-/// What of the code could not be read. Names that it declares are not known then.
+/// Code that failed to load, whose declarations are therefore unknown.
 #[derive(Debug, Default)]
 pub(crate) struct Broken {
-    /// Whether there is anything.
     pub any: bool,
-    /// Whether some of it is of a service, so that clients cannot be judged.
+    /// Whether a service is affected, so that clients cannot be checked.
     pub(super) services: bool,
-    /// The texts with mistakes of their own.
+    /// The sources with syntax errors.
     pub(super) sources: Vec<u16>,
 }

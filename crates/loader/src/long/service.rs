@@ -1,4 +1,4 @@
-//! `[service.NAME]`: servers with the same state and operations.
+//! Reads `[service.NAME]`: the number of servers, the quorum and the code.
 
 use fencepost_language::declaration::ServiceDecl;
 use fencepost_language::document::SpecError;
@@ -12,7 +12,6 @@ use super::{parameter, program_text};
 use crate::keys;
 use crate::library::Piece;
 
-/// Reads the services.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("service")) else {
         reader.broken.any = true;
@@ -74,7 +73,6 @@ fn rule(
     said.and_then(super::reader::rule).or(piece.fencing)
 }
 
-/// How many servers there are: one, if nothing is said.
 fn servers(reader: &mut Reader<'_>, fields: &Fields<'_>) -> u8 {
     let number = fields
         .optional("servers")
@@ -84,7 +82,7 @@ fn servers(reader: &mut Reader<'_>, fields: &Fields<'_>) -> u8 {
         .unwrap_or(1)
 }
 
-/// How many servers make a holder: `None` is the majority.
+/// `None` means a majority.
 fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8> {
     if field.node.text() == Some("majority") {
         return None;
@@ -99,7 +97,7 @@ fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8>
     Some(quorum)
 }
 
-/// With several servers that each promise the lock, how many make a holder changes every verdict.
+/// The quorum of independent servers affects every verdict, so it has no default.
 fn quorum_is_said(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, servers: u8) {
     let code = &reader.page.sources[usize::from(source)].code;
     let promises = program_text::promises_by_server(code);

@@ -1,4 +1,4 @@
-//! A long form in one line.
+//! The one-line summary of a long-form model's settings, shown in reports.
 
 use fencepost_language::declaration::{
     AdversaryDecl, ClientDecl, Constant, CrashDecl, FaultDecl, LossDecl, ModelDecl, PartitionDecl,
@@ -9,7 +9,6 @@ use fencepost_language::program::Delay;
 
 use super::bounds;
 
-/// Everything about a model that changes verdicts and that is no code, in one line.
 pub(super) fn line(page: &ModelDecl) -> String {
     let parameters: Vec<String> = page
         .parameters
@@ -34,7 +33,6 @@ pub(super) fn line(page: &ModelDecl) -> String {
     parts.join("; ")
 }
 
-/// How long messages travel: to which services, if not to all alike.
 fn network(services: &[ServiceDecl]) -> String {
     let first = services.first().and_then(|service| service.delay);
     if services.iter().all(|service| service.delay == first) {

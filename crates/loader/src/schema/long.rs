@@ -1,4 +1,4 @@
-//! The long form. What names stand for, and what is in code, is beyond a schema.
+//! The JSON Schema of the long form. It cannot check name references or code.
 
 use fencepost_language::document::client::MOST_CLIENTS;
 use fencepost_language::document::keys::{VARIANT, range};
@@ -11,7 +11,6 @@ use super::parts::{
 use crate::keys;
 use crate::library::{PIECES, Piece, Wanted};
 
-/// A whole file in the long form.
 pub(super) fn model() -> Value {
     table(&keys::model(), &["name", "service", "client"], of_model)
 }
@@ -54,7 +53,6 @@ fn of_model(key: &str) -> Value {
     }
 }
 
-/// A table whose keys are names.
 fn named(items: Value) -> Value {
     json!({ "type": "object", "additionalProperties": items })
 }
@@ -81,7 +79,7 @@ fn of_choice(key: &str) -> Value {
     }
 }
 
-/// A number, or the parameter or expression that stands for it.
+/// A number, or an expression in a string.
 fn worked_out(range: &std::ops::RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [number(range), words()] })
 }
@@ -162,7 +160,6 @@ fn of_code(key: &str) -> Value {
     }
 }
 
-/// What is said of everybody's clocks, and of those of one name.
 fn clock() -> Value {
     let own = table(keys::CLOCK, &[], of_clock);
     json!({
@@ -273,7 +270,6 @@ mod tests {
     use super::*;
     use fencepost_language::document::keys::{Key, names};
 
-    /// A key that the parser learns has to be described here too.
     #[test]
     fn every_key_is_described() {
         type Of = fn(&str) -> Value;

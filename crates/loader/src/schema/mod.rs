@@ -1,8 +1,7 @@
-//! The JSON Schema of model files, so that an editor can complete them and underline what is wrong.
+//! Generates the JSON Schema of model files, for completion and validation in editors.
 //!
-//! Keys, words and ranges are those that the parser uses. What takes more than one value to be wrong,
-//! such as a deadline under leases that never expire, and what is wrong in code, is beyond a schema; the
-//! parser says it.
+//! Keys, words and ranges come from the loader's own tables. Only the loader checks code and
+//! constraints between values.
 
 mod long;
 mod parts;
@@ -10,16 +9,15 @@ mod short;
 
 use serde_json::{Value, json};
 
-/// The schema, as JSON that ends with a line break.
+/// The schema as JSON, with a trailing newline.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If serialisation fails.
 pub fn text() -> Result<String, serde_json::Error> {
     serde_json::to_string_pretty(&schema()).map(|text| text + "\n")
 }
 
-/// Version 7 of the language, which the editors' TOML extensions know. Which form a file has is told by
-/// the same keys by which the parser tells.
+/// Uses draft 7, which editors' TOML extensions support. The form is detected as in the loader.
 fn schema() -> Value {
     json!({
         "$schema": "http://json-schema.org/draft-07/schema#",

@@ -1,4 +1,4 @@
-//! What both forms are described with.
+//! JSON Schema building blocks shared by both forms.
 
 use fencepost_language::document::client;
 use fencepost_language::document::keys::{Key, names};
@@ -21,7 +21,6 @@ pub(super) fn table(keys: &[Key], required: &[&str], of: impl Fn(&str) -> Value)
     })
 }
 
-/// The verdicts that can be expected of each property.
 pub(super) fn expectations() -> Value {
     let properties: Map<_, _> = Property::ALL
         .into_iter()
@@ -66,7 +65,6 @@ pub(super) fn bound(range: &std::ops::RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [{ "const": "any" }, number(range)] })
 }
 
-/// How often something may happen.
 pub(super) fn budget(range: &std::ops::RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [one_of(["any", "none"]), number(range)] })
 }

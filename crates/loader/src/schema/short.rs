@@ -1,4 +1,4 @@
-//! The short form.
+//! The JSON Schema of the short form.
 
 use fencepost_language::document::client::MOST_CLIENTS;
 use fencepost_language::document::keys::{self, Key, names, range};
@@ -12,7 +12,6 @@ use crate::fencing::Fencing;
 use crate::short::read::{lock, program};
 use crate::short::{SeededFault, Step};
 
-/// A whole file in the short form.
 pub(super) fn model() -> Value {
     let keys = [keys::FORMAT, keys::MODEL, keys::TABLES].concat();
     let required = ["name", "lock", "client", "resource", "adversary"];
@@ -179,7 +178,6 @@ fn of_variant(key: &str) -> Value {
     }
 }
 
-/// Every key that can be set, with what the key itself takes.
 fn settings() -> Value {
     let mut fixed: Map<_, _> = names(keys::MODEL)
         .map(|key| (key.to_string(), of_model(key)))
@@ -208,7 +206,6 @@ fn settings() -> Value {
 mod tests {
     use super::*;
 
-    /// A key that the parser learns has to be described here too.
     #[test]
     fn every_key_is_described() {
         type Of = fn(&str) -> Value;

@@ -1,11 +1,10 @@
-//! How often clients work and ask: what limits a claim about a short form, beside the adversary's budgets.
+//! Describes the round and attempt limits of a short form as the bounds listed with a verdict.
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::Bound;
 
 use super::shape::{ClientSetup, Short};
 
-/// These bounds, one phrase each.
 pub(super) fn of(short: &Short) -> Vec<String> {
     let rounds = per_client(short, "round", |client| client.rounds);
     let attempts = per_client(short, "attempt a round", |client| client.attempts);

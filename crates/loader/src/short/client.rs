@@ -1,10 +1,9 @@
-//! A client's list of steps as a program.
+//! Generates the code of a short-form client from its list of steps.
 
 use super::shape::{Arrival, ClientSetup, Short, Step};
 use super::steps;
 use crate::fencing::Fencing;
 
-/// The code of a client.
 pub(super) fn code(short: &Short, client: &ClientSetup) -> String {
     let mut code = Code {
         short,
@@ -24,7 +23,6 @@ pub(super) fn code(short: &Short, client: &ClientSetup) -> String {
     }
 }
 
-/// What has been written so far, and how far it is indented.
 struct Code<'a> {
     short: &'a Short,
     client: &'a ClientSetup,
@@ -123,7 +121,6 @@ impl Code<'_> {
         }
     }
 
-    /// One step after `acquire`.
     fn step(&self, place: usize) -> Vec<String> {
         let step = self.client.program[place];
         let label = self.label(place);
@@ -147,7 +144,7 @@ impl Code<'_> {
         lines
     }
 
-    /// The step as it stands, or without a look at an answer that changes nothing.
+    /// Omits the test of a step's reply when it cannot affect control flow.
     fn asked_or_not(&self, place: usize, lines: &[String]) -> Vec<String> {
         let goes_on_anyway = self.same_either_way(place) || !self.is_refused(place);
         let checked = steps::giving_up(lines, &self.way_out(place));
@@ -172,7 +169,7 @@ impl Code<'_> {
         }
     }
 
-    /// Under which heading the library has the step.
+    /// The step's section in `steps.lock`.
     fn heading(&self, place: usize) -> &'static str {
         let step = self.client.program[place];
         let writes_later = self.client.program[place..].contains(&Step::Write);
@@ -187,18 +184,18 @@ impl Code<'_> {
         }
     }
 
-    /// Whether there is an answer of no to this step.
+    /// Whether the step can be refused.
     fn is_refused(&self, place: usize) -> bool {
         match self.client.program[place] {
             Step::Read | Step::Seal => self.refusal_condition(place).is_some(),
-            // A store that asks has been asked a step before.
+            // With `ask`, the refusal comes in the preceding step.
             Step::Write => self.short.fencing != Fencing::Ask,
             Step::Check | Step::CheckDeadline => true,
             Step::Acquire | Step::Release => false,
         }
     }
 
-    /// Where a client goes on that learns in this step that it has lost the lock.
+    /// The statement executed when this step finds the lock lost.
     fn way_out(&self, place: usize) -> String {
         match self.next_release(place) {
             Some(release) => format!("go to {}", self.label(release)),
@@ -213,13 +210,12 @@ impl Code<'_> {
             .find(|later| self.client.program[*later] == Step::Release)
     }
 
-    /// Whether the same comes next, whatever the answer to this step is.
+    /// Whether success and failure continue at the same step.
     fn same_either_way(&self, place: usize) -> bool {
         let next = place + 1;
         next == self.client.program.len() || self.next_release(place) == Some(next)
     }
 
-    /// Whether a round can end before its last step.
     fn can_end_early(&self) -> bool {
         let steps = self.client.program.len();
         let gives_up = (1..steps).any(|place| self.breaks(place));
@@ -233,12 +229,11 @@ impl Code<'_> {
         must_ask && self.next_release(place).is_none()
     }
 
-    /// Whether a round ends with its last release and nowhere else.
     fn drops_in_release(&self) -> bool {
         self.client.program.last() == Some(&Step::Release) && !self.can_end_early()
     }
 
-    /// The longest label after that of `acquire`, which stands in a loop of its own.
+    /// The longest label, excluding `acquire`, which is in its own loop.
     fn width(&self) -> usize {
         let labels = (1..self.client.program.len()).map(|place| self.label(place).len());
         labels.max().unwrap_or(0)
@@ -255,7 +250,7 @@ impl Code<'_> {
     }
 }
 
-/// The release that ends a round: the client acts as holder no more.
+/// Inserts `drop` into the release that ends a round.
 fn dropping(lines: &[String], label: &str) -> Vec<String> {
     let begin = format!("{label}:");
     let mut dropping = Vec::new();

@@ -1,4 +1,4 @@
-//! The long form that a short one stands for, as the text of a whole model file.
+//! Expands a short form to the text of an equivalent long-form model file.
 
 use fencepost_language::document::node::{Node, Value};
 
@@ -7,14 +7,12 @@ use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
 use super::{bounds, client};
 use crate::library::Wanted;
 
-/// A kind of client of the long form.
 struct Kind<'a> {
     name: String,
     copies: Vec<&'a ClientSetup>,
     code: String,
 }
 
-/// The text of the long form; `root` is the tree of the short one.
 pub(crate) fn expanded(root: &Node, short: &Short) -> String {
     let kinds = kinds(short);
     let services = service::of(short);
@@ -38,8 +36,7 @@ pub(crate) fn expanded(root: &Node, short: &Short) -> String {
     file.0
 }
 
-/// The kinds of clients. Those that stand next to each other and are alike are copies of one kind, so
-/// that the order of the clients stays.
+/// Groups identical clients into kinds; only adjacent ones, to preserve their order.
 fn kinds(short: &Short) -> Vec<Kind<'_>> {
     let mut kinds: Vec<Kind<'_>> = Vec::new();
     for client in &short.clients {
@@ -66,7 +63,7 @@ fn are_alike(one: &ClientSetup, other: &ClientSetup) -> bool {
     }
 }
 
-/// A client that is alone in its kind gives it its name.
+/// A kind with one client takes that client's name.
 fn name_all(kinds: &mut [Kind<'_>], short: &Short) {
     let mut taken: Vec<String> = short
         .clients
@@ -86,7 +83,6 @@ fn name_all(kinds: &mut [Kind<'_>], short: &Short) {
     }
 }
 
-/// The file as far as it is written.
 struct File(String);
 
 impl File {
@@ -160,7 +156,7 @@ impl File {
         self.line("'''");
     }
 
-    /// Attempts that reach any of the servers: the requests to the others are lost.
+    /// Models `reach = "any"` as lost requests.
     fn network(&mut self, short: &Short, services: &[Service]) {
         let lock = services.iter().find(|service| service.servers > 1);
         if let (Reach::Any, Some(lock)) = (short.lock.reach, lock) {

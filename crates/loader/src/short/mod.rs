@@ -1,8 +1,7 @@
-//! The short form: a lock, a resource, and clients that are lists of steps.
+//! The short form: a lock, a resource, and clients given as lists of steps.
 //!
-//! It is a shorthand. [`expanded`] writes down the long form that it stands for, as a person would: the
-//! text is made of the pieces of `models/library/`, and it is what is checked. Nothing else is known
-//! here of what a lock or a fence does.
+//! It has no semantics of its own. [`expanded`] generates long-form text from the library
+//! components, and that text is what gets checked.
 
 mod bounds;
 mod client;
@@ -25,10 +24,9 @@ pub(super) use summary::line;
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::program::Bound;
 
-/// Keys of the long form. A file with one of them is no short one.
+/// Any of these keys identifies the long form.
 const OF_THE_LONG_FORM: [&str; 5] = ["parameter", "service", "node", "network", "clock"];
 
-/// Whether the file is in the long form: it has services, or clients by name.
 pub(super) fn is_long(root: &Node) -> bool {
     let names_clients = root
         .entry("client")
@@ -40,7 +38,6 @@ pub(super) fn is_long(root: &Node) -> bool {
     is_long || (names_clients && !is_short)
 }
 
-/// A rule about pauses, in words.
 pub(super) fn pauses(count: Bound, length: Bound) -> String {
     summary::pauses(shape::Pauses { count, length })
 }

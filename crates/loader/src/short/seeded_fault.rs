@@ -1,6 +1,5 @@
 //! `seeded-fault`: deliberate defects, each a patch to the library programs of the short form.
 
-/// A deliberate defect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SeededFault {
     pub name: &'static str,

@@ -1,17 +1,15 @@
-//! The services behind `[lock]` and `[resource]`: pieces of the library.
+//! Selects the library components that implement `[lock]` and `[resource]`.
 
 use super::shape::Short;
 use crate::fencing::Fencing;
 use crate::library::{ASKING_STORE, LOCK, LOCK_AND_STORE, Piece, STORE, VERSIONED_STORE};
 
-/// A service of the long form.
 pub(super) struct Service {
     pub name: &'static str,
     pub servers: u8,
     pub piece: &'static Piece,
 }
 
-/// The services of a short.
 pub(super) fn of(short: &Short) -> Vec<Service> {
     let store = |piece| Service {
         name: "store",
@@ -32,7 +30,7 @@ pub(super) fn of(short: &Short) -> Vec<Service> {
 }
 
 impl Service {
-    /// The code of its piece, without operations that nobody calls.
+    /// The component's code, without unused operations.
     pub(super) fn code(&self, clients: &[String]) -> String {
         let is_called = |operation: &str| {
             let call = format!("{}.{operation}", self.name);
@@ -47,7 +45,6 @@ impl Service {
     }
 }
 
-/// The operation that a block of code declares.
 fn operation(block: &str) -> Option<&str> {
     let rest = block.strip_prefix("operation ")?;
     rest.split(['(', ' ', '\n']).next()

@@ -1,38 +1,27 @@
-//! What a short form says, once it has been read.
+//! The data types of a validated short-form model.
 
 use fencepost_language::program::Bound;
 
 use super::seeded_fault::SeededFault;
 use crate::fencing::Fencing;
 
-/// A number of ticks.
 pub(crate) type Ticks = u16;
 
-/// A lock, clients, a resource, and what may go wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Short {
-    /// The lock service.
     pub lock: Lock,
-    /// The clients, at least one.
     pub clients: Vec<ClientSetup>,
-    /// The rule by which the resource accepts and refuses.
     pub fencing: Fencing,
-    /// What the adversary may do.
     pub pauses: Pauses,
-    /// A deliberate defect in one of the programs.
     pub seeded_fault: Option<SeededFault>,
 }
 
-/// The lock service: independent servers, a majority of which must agree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Lock {
-    /// How many servers there are, 1 to 64.
     pub servers: u8,
     /// The length of a lease. A lease granted at `t` covers the half-open interval `[t, t + ttl)`.
     pub ttl: Ticks,
-    /// How a lease ends when nobody releases it.
     pub expiry: Expiry,
-    /// Which servers a client reaches when it tries to acquire.
     pub reach: Reach,
 }
 
@@ -41,47 +30,39 @@ pub(crate) struct Lock {
 pub(crate) enum Expiry {
     /// The server's own clock ends it `ttl` ticks after the grant.
     Clock,
-    /// It does not: the lock is held until its holder releases it.
     Never,
 }
 
-/// Which servers a client reaches in one attempt to acquire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Reach {
-    /// All of them, always. The servers' counters then agree for ever.
     All,
     /// Any non-empty subset, chosen anew in each attempt. The counters drift apart (study guide,
     /// 5.2), tokens can no longer be renamed to their rank, and attempts have to be bounded.
     Any,
 }
 
-/// One client: a name and the program it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ClientSetup {
-    /// What people call it.
     pub name: String,
     /// One round of its work. It begins with [`Step::Acquire`], and only there.
     pub program: Vec<Step>,
-    /// When it begins to ask for the lock.
     pub arrives: Arrival,
-    /// How often it runs its program.
     pub rounds: Bound,
-    /// How often it asks in one round before it gives the round up.
+    /// The attempts per round.
     pub attempts: Bound,
-    /// Whether the adversary may pause it.
     pub pausable: bool,
 }
 
-/// When a client begins to ask for the lock.
+/// When a client first requests the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Arrival {
-    /// When it likes, in every round anew. Waiting before it asks is no fault.
+    /// At any time, in each round. The wait does not count as a fault.
     Any,
     /// At this tick, and in later rounds at once.
     At(Ticks),
 }
 
-/// One step of a client's program: a line of code that the adversary may pause before.
+/// A client step. A pause can occur before each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(crate) enum Step {
     /// Ask all reachable servers for the lease; one attempt a tick until a majority grants it.
@@ -110,7 +91,6 @@ pub(crate) struct Pauses {
 }
 
 impl Step {
-    /// Every step, in the order in which help texts list them.
     pub(crate) const ALL: [Step; 7] = [
         Step::Acquire,
         Step::Read,
@@ -121,7 +101,6 @@ impl Step {
         Step::Seal,
     ];
 
-    /// The word for it in a model file.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Step::Acquire => "acquire",

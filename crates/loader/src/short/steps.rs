@@ -1,11 +1,10 @@
-//! The steps of `models/library/steps.lock`, and what becomes of one in a client's program.
+//! Extracts step templates from `library/steps.lock` and adapts their labels and failure handling.
 
 use crate::library::STEPS;
 
-/// What a client does that learns that it has lost the lock.
+/// The placeholder for a client's reaction to losing the lock.
 const GIVE_UP: &str = "give-up";
 
-/// The lines that stand below a heading.
 pub(super) fn lines(heading: &str) -> Vec<String> {
     let is_heading = |line: &&str| line.strip_prefix("## ") == Some(heading);
     let lines = STEPS.lines().skip_while(|line| !is_heading(line)).skip(1);
@@ -17,8 +16,7 @@ pub(super) fn lines(heading: &str) -> Vec<String> {
     lines
 }
 
-/// The step under another label, a second `write` is `write-2`, with its code so far to the right that all
-/// labels of a client have room.
+/// Replaces the step's label and aligns its code to `width`.
 pub(super) fn relabelled(lines: &[String], label: &str, new: &str, width: usize) -> Vec<String> {
     let begin = format!("{label}: ");
     let under = " ".repeat(begin.len());
@@ -37,7 +35,6 @@ pub(super) fn relabelled(lines: &[String], label: &str, new: &str, width: usize)
         .collect()
 }
 
-/// The step with something else in the place of `give-up`.
 pub(super) fn giving_up(lines: &[String], instead: &str) -> Vec<String> {
     lines
         .iter()
@@ -45,8 +42,7 @@ pub(super) fn giving_up(lines: &[String], instead: &str) -> Vec<String> {
         .collect()
 }
 
-/// The step without a look at its answer: for a call that is not refused, or after which the same
-/// follows anyway. `None` if the step does more than call.
+/// The step without the test of its reply; `None` if it does more than call.
 pub(super) fn unasked(lines: &[String]) -> Option<Vec<String>> {
     let first = lines.first()?;
     if !lines.iter().any(|line| line.trim() == GIVE_UP) {
@@ -55,7 +51,7 @@ pub(super) fn unasked(lines: &[String]) -> Option<Vec<String>> {
     if let Some((label, call)) = first.split_once(" if not ") {
         return Some(vec![format!("{label} {call}")]);
     }
-    // `seen = store.write(seen)`: whoever looks at it next asks again.
+    // `seen = store.write(seen)`: the next use tests it again.
     let is_looked_at = lines
         .get(1)
         .is_some_and(|line| line.trim().ends_with("is none"));

@@ -1,4 +1,4 @@
-//! A short form in one line.
+//! The one-line summary of a short-form model's settings, shown in reports.
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::Bound;
@@ -7,7 +7,6 @@ use super::bounds::often;
 use super::shape::{Arrival, ClientSetup, Expiry, Pauses, Reach, Short};
 use crate::fencing::Fencing;
 
-/// Everything about a short form that changes verdicts, in one line.
 pub(crate) fn line(short: &Short) -> String {
     let mut parts = vec![
         servers(short),
@@ -41,7 +40,7 @@ fn servers(short: &Short) -> String {
     format!("{servers}{reach}; {lease}")
 }
 
-/// Clients that differ in nothing but their name are named together.
+/// Identical clients are listed together.
 fn clients(short: &Short) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for client in &short.clients {

@@ -1,4 +1,4 @@
-//! Branches, loops and choices.
+//! Lowers branches, loops and nondeterministic choice to jumps.
 
 use super::has_label;
 use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr};
@@ -10,7 +10,7 @@ use crate::resolve::number::number_of;
 use crate::resolve::type_exprs;
 
 impl Lower<'_, '_> {
-    /// Goes elsewhere if a condition is so, or is not so. Says whether that is known beforehand.
+    /// Jumps if the condition equals `value`. Returns the condition's value if it is constant.
     pub(in crate::resolve) fn jump_if(
         &mut self,
         condition: &SpannedExpr,
@@ -92,7 +92,7 @@ impl Lower<'_, '_> {
         self.emit.place(end);
     }
 
-    /// A block that may be dead. What has a label can be reached from elsewhere.
+    /// Lowers a possibly dead block. A label makes it reachable by `go to`.
     pub(super) fn part(&mut self, block: &Block, dead: bool) {
         let saved = std::mem::replace(&mut self.dead, dead && !has_label(block));
         self.block(block);
@@ -110,8 +110,7 @@ impl Lower<'_, '_> {
         self.emit.place(end);
     }
 
-    /// `repeat` stands for its text so many times: what counts the times would be a step of its own
-    /// before a label.
+    /// Unrolls `repeat`: updating a loop counter before a label would add a step.
     pub(super) fn repeat(
         &mut self,
         times: &SpannedExpr,
@@ -145,7 +144,7 @@ impl Lower<'_, '_> {
         self.emit.place(end);
     }
 
-    /// Makes lines whose labels are their own.
+    /// Runs `make` in a new label scope.
     pub(super) fn own_labels(&mut self, make: impl FnOnce(&mut Self)) {
         let outer = self.label_scope;
         self.labels.push(Labels {
@@ -180,7 +179,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Over all values of a type, the text stands once for each.
+    /// Unrolls a loop over all values of a type.
     pub(super) fn for_each_of(
         &mut self,
         name: &ast::Name,
@@ -230,7 +229,7 @@ impl Lower<'_, '_> {
         self.emit.place(end);
     }
 
-    /// Over a queue or set as it is at the beginning: a copy is emptied, one member after another.
+    /// Iterates over a collection by draining a copy of it.
     pub(super) fn for_each_member(
         &mut self,
         name: &ast::Name,

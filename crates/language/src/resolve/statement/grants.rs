@@ -1,4 +1,4 @@
-//! Lines about locks: who is promised what, and for how long.
+//! Lowers the statements that grant, release and revoke locks, recording lease lengths.
 
 use crate::ast::{Expr as Ast, Span, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal, LockId, Ticks, Type};
@@ -31,7 +31,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Notes how long a lock is promised for; `None` is without end.
+    /// Records a lease length; `None` never expires.
     pub(super) fn promised(
         &mut self,
         first: LockId,
@@ -102,7 +102,7 @@ impl Lower<'_, '_> {
         self.emit.line(line, span);
     }
 
-    /// The ticks of a promise. One for none at all would make every proof of it an empty one.
+    /// A lease length. Zero is rejected, because it would make proofs vacuous.
     pub(super) fn some_ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.ticks(expr)?;
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {

@@ -1,4 +1,4 @@
-//! What clients do with a lock, and show to the world.
+//! Lowers the statements that properties observe: `want`, `hold`, `drop`, `serve` and `effect`.
 
 use crate::ast::{self, Expr as Ast, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
@@ -9,7 +9,6 @@ use crate::resolve::type_exprs;
 use crate::resolve::types::{Ty, in_words};
 
 impl Lower<'_, '_> {
-    /// The lock that a client means.
     pub(super) fn own_lock(
         &mut self,
         named: Option<&SpannedExpr>,
@@ -108,7 +107,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Tokens that are shown for one lock are compared with one another.
+    /// Unifies the counter classes of all tokens of a lock.
     pub(super) fn shown(&mut self, lock: LockId, ty: &Type) {
         if self.dead {
             return;

@@ -1,4 +1,4 @@
-//! What services tell clients.
+//! Lowers `notify` and `await`, and infers the payload types of notifications.
 
 use crate::ast::{self, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
@@ -40,7 +40,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A notice that somebody is told of, and the type of the value that it brings.
     pub(super) fn told(&mut self, notice: &ast::Name, value: Option<Ty>, span: &Span) -> u8 {
         let known = self
             .env
@@ -81,7 +80,6 @@ impl Lower<'_, '_> {
         number_of(known)
     }
 
-    /// The number of a notice that is waited for.
     pub(in crate::resolve) fn heard(&mut self, notice: &ast::Name) -> Option<u8> {
         let names: Vec<String> = self
             .env

@@ -1,4 +1,4 @@
-//! Procedures: their lines stand where they are called.
+//! Inlines procedure calls. Recursion is an error.
 
 use crate::ast::{self, Span, SpannedExpr};
 use crate::document::wording::{counted, quoted};
@@ -9,7 +9,6 @@ use crate::resolve::lower::{Bound, Labels, Lower};
 use crate::resolve::types::Ty;
 
 impl Lower<'_, '_> {
-    /// A procedure stands for its text.
     pub(super) fn procedure(&mut self, name: &ast::Name, args: &[SpannedExpr], span: &Span) {
         let Some(procedure) = self.text().procedures.get(name.node.as_str()).copied() else {
             let mut known: Vec<String> = self
@@ -83,8 +82,7 @@ impl Lower<'_, '_> {
         self.scope.truncate(scope);
     }
 
-    /// Whether text can stand once more for its lines: repeated and used procedures could grow without
-    /// measure.
+    /// Counts one expansion against the limits; nested inlining can grow exponentially.
     pub(super) fn has_room(&mut self, span: &Span) -> bool {
         self.copies += 1;
         self.report.within(limits::EXPANSIONS, self.copies, span)
@@ -108,7 +106,7 @@ impl Lower<'_, '_> {
             procedure.name.node.clone(),
             format!("{owner:?}"),
         );
-        // Counters among arguments are the same ones each time the types are looked at.
+        // Cached so that counter arguments keep their classes across inference passes.
         let params = match self.env.procedure_params.get(&key) {
             Some(params) => params.clone(),
             None => {

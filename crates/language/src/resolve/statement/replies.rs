@@ -1,4 +1,4 @@
-//! How operations end, and what they answer.
+//! Lowers `return`, `refuse`, `no answer` and call statements, and infers reply types.
 
 use crate::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
 use crate::program::{Instruction, Type};
@@ -62,7 +62,7 @@ impl Lower<'_, '_> {
         self.emit.line(Instruction::Return(values), span);
     }
 
-    /// Learns what an operation answers with.
+    /// Merges these types into the operation's reply type.
     pub(super) fn answers(&mut self, types: Vec<Ty>, span: &Span) {
         let Context::Operation(service, operation) = self.context else {
             return;
@@ -116,7 +116,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// A call whose answer nobody looks at, or a procedure.
     pub(super) fn done(&mut self, expr: &SpannedExpr, span: &Span) {
         match &expr.node {
             Ast::Name(name) => {

@@ -1,4 +1,4 @@
-//! How long a thread rests.
+//! Lowers `wait`, `wait until` and `wait any`.
 
 use crate::ast::{MaxWait, Span, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal};

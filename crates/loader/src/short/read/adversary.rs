@@ -1,4 +1,4 @@
-//! `[adversary]`: the faults there may be.
+//! Reads the short form's `[adversary]`: the number and length of pauses.
 
 use fencepost_language::document::Errors;
 use fencepost_language::document::fields::Field;
@@ -7,7 +7,6 @@ use fencepost_language::document::node::{Node, Value};
 
 use crate::short::shape::Pauses;
 
-/// Reads what the adversary may do.
 pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Pauses> {
     let fields = errors.fields("adversary", "", node, keys::ADVERSARY)?;
     let field = errors.take(fields.required("pauses"))?;

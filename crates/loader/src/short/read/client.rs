@@ -1,4 +1,4 @@
-//! `[[client]]`: who wants the lock, and what it does with it.
+//! Reads the short form's `[[client]]` tables.
 
 use fencepost_language::document::client::{MOST_CLIENTS, client_name, tables};
 use fencepost_language::document::fields::{Field, Fields};
@@ -8,7 +8,6 @@ use fencepost_language::document::{Errors, SpecError};
 use super::program;
 use crate::short::shape::{Arrival, ClientSetup};
 
-/// Reads all clients.
 pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<ClientSetup>> {
     let nodes = errors.take(tables(field, "client"))?;
     if nodes.is_empty() {
@@ -40,7 +39,6 @@ pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Cli
     Some(clients)
 }
 
-/// Reads one client, whose name may be wrong.
 fn read(fields: Fields<'_>, name: Option<&str>, errors: &mut Errors) -> Option<ClientSetup> {
     let fields = match name {
         Some(name) => fields.renamed(format!("client.{name}")),

@@ -1,4 +1,4 @@
-//! Values that are allowed each by itself, and not together.
+//! Rejects short-form settings that are valid individually but conflict.
 
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::listed;
@@ -9,11 +9,8 @@ use crate::short::shape::{ClientSetup, Expiry, Reach, Short, Step};
 /// With more servers there are too many subsets to try each of them in every attempt.
 const MOST_SERVERS_FOR_SUBSETS: u8 = 6;
 
-/// Checks what no single value can be blamed for.
-///
-/// # Errors
-/// The first contradiction. It is shown where the latest of the values was given: an override is
-/// more likely to be wrong than the file that it changes.
+/// Reports the first conflict at the value set last: an override is more likely to be wrong than
+/// the file.
 pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
     if short.lock.reach == Reach::Any {
         few_servers(root, short)?;
@@ -29,10 +26,9 @@ pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// One side of a contradiction, and what to say beneath it.
+/// One side of a conflict, with its label.
 struct Side<'a>(&'a Location, &'a str);
 
-/// The contradiction, shown at the side that was given last.
 fn contradiction(title: &str, first: Side<'_>, second: Side<'_>) -> SpecError {
     let (spot, context) = if second.0.layer() > first.0.layer() {
         (second, first)
@@ -94,7 +90,6 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
         .help([format!("add for example {way_out}")]))
 }
 
-/// One bound for each key, in this form.
 fn bounds_as(form: &str, keys: &[&str], between: &str) -> String {
     let bounds: Vec<_> = keys.iter().map(|key| form.replace("KEY", key)).collect();
     bounds.join(between)
@@ -123,7 +118,7 @@ fn client_nodes(root: &Node) -> &[Node] {
     list.unwrap_or_default()
 }
 
-/// The place of a value, or, where it has its default, of its table.
+/// The location of a value, or of its table if it is defaulted.
 fn place<'a>(root: &'a Node, table: &str, key: &str) -> &'a Location {
     let Some(table) = root.entry(table) else {
         return &root.place;
@@ -132,7 +127,6 @@ fn place<'a>(root: &'a Node, table: &str, key: &str) -> &'a Location {
     entry.map_or(&table.node.place, |entry| &entry.node.place)
 }
 
-/// The place of the first such step in the program of a client.
 fn step_place(client: &Node, step: Step) -> &Location {
     let program = client.entry("program").map(|entry| &entry.node);
     let steps = program.and_then(Node::list).unwrap_or_default();

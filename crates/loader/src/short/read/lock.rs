@@ -1,4 +1,4 @@
-//! `[lock]`: the lock service.
+//! Reads the short form's `[lock]`: servers, lease length, expiry and reach.
 
 use fencepost_language::document::Errors;
 use fencepost_language::document::keys::{self, range};
@@ -6,18 +6,15 @@ use fencepost_language::document::node::Node;
 
 use crate::short::shape::{Expiry, Lock, Reach};
 
-/// How the token of a grant comes about: it is the highest count among the servers that granted. There
-/// is no other rule yet, but a file has to say it, so that it is never a silent default.
+/// The token is the highest counter among the granting servers. It is the only rule, but is
+/// required so that it is never a silent default.
 pub(crate) const TOKENS: [(&str, ()); 1] = [("counter", ())];
 
-/// How a lease ends when nobody releases it.
 pub(crate) const EXPIRIES: [(&str, Expiry); 2] =
     [("clock", Expiry::Clock), ("never", Expiry::Never)];
 
-/// Which servers an attempt reaches.
 pub(crate) const REACHES: [(&str, Reach); 2] = [("all", Reach::All), ("any", Reach::Any)];
 
-/// Reads the lock service.
 pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Lock> {
     let fields = errors.fields("lock", "", node, keys::LOCK)?;
     let mut whole = |key, range| {

@@ -1,5 +1,4 @@
-//! Reading the short form: one file a table, and `combinations` for what no single value can be blamed
-//! for.
+//! Reads and validates a short-form document, with one submodule per table.
 
 mod adversary;
 mod client;
@@ -15,10 +14,7 @@ use fencepost_language::document::{Errors, SpecError};
 use super::seeded_fault::SeededFault;
 use super::shape::Short;
 
-/// Reads what a model file in the short form says, and checks all of it.
-///
-/// # Errors
-/// All mistakes. What is wrong only together with something else shows when all is right by itself.
+/// Conflicts between values are checked only once each value is valid.
 pub(crate) fn read(root: &Node) -> Result<Short, Vec<SpecError>> {
     let mut errors = Errors::default();
     let short = file(root, &mut errors);

@@ -1,4 +1,4 @@
-//! `program`: the steps of one round of a client's work, and whether they make sense.
+//! Reads a short-form client's `program` and validates the order of its steps.
 
 use fencepost_language::document::fields::{Field, must_be};
 use fencepost_language::document::node::Node;
@@ -7,10 +7,8 @@ use fencepost_language::document::{Errors, SpecError};
 
 use crate::short::shape::Step;
 
-/// The most steps of a program.
 pub(crate) const LONGEST_PROGRAM: usize = 32;
 
-/// Reads a program.
 pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> {
     let nodes = errors.take(field.list("steps"))?;
     if let Some(node) = nodes.get(LONGEST_PROGRAM) {
@@ -22,7 +20,7 @@ pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> 
         .iter()
         .map(|node| errors.take(step(&field.path, node)))
         .collect();
-    // Whether steps make sense together shows only if each is one.
+    // Check the order only if all steps are valid.
     let steps: Vec<_> = steps.into_iter().collect::<Option<_>>()?;
     if steps.first() != Some(&Step::Acquire) {
         errors.push(first_is_no_acquire(nodes.first().unwrap_or(field.node)));
@@ -54,7 +52,6 @@ fn first_is_no_acquire(node: &Node) -> SpecError {
     .note("every other step is taken under a lease, and there is none before `acquire`")
 }
 
-/// Whether this step can follow those.
 fn makes_sense(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError> {
     match step {
         Step::Acquire => Err(SpecError::at(
