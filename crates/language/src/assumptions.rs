@@ -18,7 +18,7 @@ impl Program {
                 .iter()
                 .filter_map(|fault| fault.condition.as_ref());
             acts.chain(faults)
-                .for_each(|is_so| each_part(is_so, &mut look));
+                .for_each(|condition| each_part(condition, &mut look));
         }
         let words = "servers know at once which of them are up";
         sees_crashes

@@ -14,10 +14,10 @@ use super::program::{
 use super::resolve::paths::successors;
 
 /// The cap on any link's capacity.
-const MOST_LETTERS: u8 = 12;
+const MAX_IN_FLIGHT: u8 = 12;
 
 /// The estimated duration of a wait without a constant bound.
-const PATIENCE: Ticks = 2;
+const ESTIMATED_WAIT: Ticks = 2;
 
 /// Messages caused by one call of each operation; zero if absent.
 type Weights = BTreeMap<(ServiceId, u8), u8>;
@@ -28,14 +28,14 @@ pub(super) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
         return 0;
     };
     let (asked, more) = match from.server {
-        None => (one_each(program, service), 0),
+        None => (unit_weights(program, service), 0),
         // A server may forward a new message before an earlier one is delivered in the same tick.
-        Some((by, _)) => (asked_by(program, by, service), 1),
+        Some((by, _)) => (forwarded_operations(program, by, service), 1),
     };
     let sent_in = |ticks| match from.server {
         None => sent(program, from.thread, &asked, ticks),
         Some((by, _)) => {
-            let weights = sent_on(program, by, &asked);
+            let weights = forwarding_weights(program, by, &asked);
             executed(program, from.thread, by, &weights, ticks, 0)
         }
     };
@@ -49,14 +49,14 @@ pub(super) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
         Some(0) => 0,
         doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
     };
-    at_most(all + copies)
+    capped(all + copies)
 }
 
-fn at_most(letters: usize) -> u8 {
-    u8::try_from(letters).unwrap_or(u8::MAX).min(MOST_LETTERS)
+fn capped(messages: usize) -> u8 {
+    u8::try_from(messages).unwrap_or(u8::MAX).min(MAX_IN_FLIGHT)
 }
 
-fn one_each(program: &Program, service: ServiceId) -> Weights {
+fn unit_weights(program: &Program, service: ServiceId) -> Weights {
     let operations = &program.services[usize::from(service)].operations;
     let operations = (0..).zip(operations);
     operations
@@ -65,7 +65,7 @@ fn one_each(program: &Program, service: ServiceId) -> Weights {
 }
 
 /// The operations of `service` that service `by` sends to, each with weight 1.
-fn asked_by(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
+fn forwarded_operations(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
     let operations = &program.services[usize::from(by)].operations;
     let codes = operations
         .iter()
@@ -79,11 +79,11 @@ fn asked_by(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
 }
 
 /// Weights the operations of `by` by the messages they send.
-fn sent_on(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
+fn forwarding_weights(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
     let operations = (0..).zip(&program.services[usize::from(by)].operations);
     let sends = operations.map(|(number, operation)| {
         let sent = sent_by(program, operation.code, weights);
-        ((by, number), at_most(sent))
+        ((by, number), capped(sent))
     });
     sends.filter(|(_, sent)| *sent > 0).collect()
 }
@@ -103,7 +103,7 @@ fn executed(
     }
     let operations = program.services.iter().map(|it| it.operations.len());
     if depth > operations.sum() {
-        return MOST_LETTERS.into();
+        return MAX_IN_FLIGHT.into();
     }
     let sends = |line: &Instruction| matches!(line, Instruction::Send(_));
     let waits = longest_at_server(program, weights, sends);
@@ -116,13 +116,13 @@ fn executed(
     // Variable delay compresses a longer sending window into this one.
     let ticks = ticks + waits + spread;
     // With unbounded delay, all in-flight messages may arrive together.
-    let heaped = delay.filter(|delay| delay.endless);
-    let heaped = heaped.and_then(|delay| delay.under_way).unwrap_or(0);
-    let heaped = usize::from(heaped) * usize::from(weights.values().copied().max().unwrap_or(0));
-    let mut all = sent(program, thread, weights, ticks) + heaped;
+    let backlog = delay.filter(|delay| delay.endless);
+    let backlog = backlog.and_then(|delay| delay.under_way).unwrap_or(0);
+    let backlog = usize::from(backlog) * usize::from(weights.values().copied().max().unwrap_or(0));
+    let mut all = sent(program, thread, weights, ticks) + backlog;
     for (other, known) in (0..).zip(&program.services) {
-        if all < MOST_LETTERS.into() {
-            let weights = sent_on(program, other, weights);
+        if all < MAX_IN_FLIGHT.into() {
+            let weights = forwarding_weights(program, other, weights);
             let each = executed(program, thread, other, &weights, ticks, depth + 1);
             all += usize::from(known.servers) * each;
         }
@@ -131,7 +131,7 @@ fn executed(
         Some(0) => 1,
         _ => 2,
     };
-    (all * times).min(MOST_LETTERS.into())
+    (all * times).min(MAX_IN_FLIGHT.into())
 }
 
 /// The weight that a thread can send within `ticks`, at one step per tick.
@@ -145,9 +145,9 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
     let handlers = kind.handlers.iter();
     let handlers = handlers.filter(|_| client.threads.start == thread);
     let by_handlers: usize = handlers.map(|handler| sent_by(handler.code)).sum();
-    let begins_anew = program.is_started(kind, it.number)
+    let restarts = program.is_started(kind, it.number)
         || program.adversary.can_restart(Machine::Node(client.node));
-    let own = most_sent(program, thread, weights, ticks, begins_anew);
+    let own = max_sent(program, thread, weights, ticks, restarts);
     usize::from(own).max(at_least) + by_handlers * usize::from(ticks)
 }
 
@@ -175,8 +175,8 @@ fn longest_at_server(
         Instruction::Wait {
             most: Some(Expr::Value(Literal::Number(most))),
             ..
-        } => Ticks::try_from(*most).unwrap_or(PATIENCE),
-        Instruction::Wait { .. } | Instruction::WaitUntil(_) => PATIENCE,
+        } => Ticks::try_from(*most).unwrap_or(ESTIMATED_WAIT),
+        Instruction::Wait { .. } | Instruction::WaitUntil(_) => ESTIMATED_WAIT,
         _ => 0,
     };
     let clocks = &program.adversary.clocks;
@@ -196,7 +196,7 @@ fn longest_at_server(
 }
 
 /// The minimum number of ticks a thread stays at an instruction.
-fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Ticks {
+fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Ticks {
     let node = program.node_of(thread);
     let keeps_time = program
         .adversary
@@ -210,7 +210,9 @@ fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Tic
     let least = match line {
         Some(Instruction::Wait { least, .. }) => length(least),
         // A round trip, unless the quorum is unreachable from the start.
-        Some(Instruction::Call(call)) if (1..=asked(program, call)).contains(&call.enough) => {
+        Some(Instruction::Call(call))
+            if (1..=min_targets(program, call)).contains(&call.enough) =>
+        {
             let delay = program.network.delay(call.service);
             let travels = delay.map_or(1, |delay| 2 * delay.least);
             travels.min(call.within.as_ref().map_or(travels, length))
@@ -221,7 +223,7 @@ fn rests(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Tic
 }
 
 /// The minimum number of servers called.
-fn asked(program: &Program, call: &Call) -> u8 {
+fn min_targets(program: &Program, call: &Call) -> u8 {
     let servers = program.services[usize::from(call.service)].servers;
     match call.to {
         CallTarget::All => servers,
@@ -231,12 +233,12 @@ fn asked(program: &Program, call: &Call) -> u8 {
     }
 }
 
-fn most_sent(
+fn max_sent(
     program: &Program,
     thread: ThreadId,
     weights: &Weights,
     ticks: Ticks,
-    begins_anew: bool,
+    restarts: bool,
 ) -> u8 {
     let code = program.threads[usize::from(thread)].code;
     let code = &program.codes[usize::from(code)];
@@ -251,16 +253,16 @@ fn most_sent(
             let known = then.and_then(|left| sent[left].get(&pc));
             known.copied().unwrap_or(0)
         };
-        let anew = match begins_anew {
+        let after_restart = match restarts {
             true => later(code.rests_first(), 1),
             false => 0,
         };
         let now = steps.iter().map(|(pc, ends)| {
             let each = ends.iter().map(|(end, now)| {
                 let line = code.lines.get(usize::from(*end));
-                now + later(*end, rests(program, thread, line)).max(anew)
+                now + later(*end, min_stay(program, thread, line)).max(after_restart)
             });
-            (*pc, each.max().unwrap_or(0).min(MOST_LETTERS))
+            (*pc, each.max().unwrap_or(0).min(MAX_IN_FLIGHT))
         });
         let now = now.collect();
         sent.push(now);
@@ -289,7 +291,7 @@ fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, 
         let sent = most[&place];
         let pc = Pc::try_from(at).unwrap_or(Pc::MAX);
         let sends = if is_leaving { 0 } else { weight(line, weights) };
-        let sent = at_most(usize::from(sent) + sends);
+        let sent = capped(usize::from(sent) + sends);
         let rests_here = match line {
             Instruction::Step => is_busy,
             _ => rests.contains(&pc) && !is_leaving,

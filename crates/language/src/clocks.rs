@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn the_larger_offset_of_two_says_how_far_they_are_apart() {
+    fn the_larger_skew_bound_applies() {
         let clocks = apart(&[1, 3], false);
         assert!(clocks.go_together(&[-1, 2]));
         assert!(!clocks.go_together(&[-1, 3]));

@@ -1,8 +1,7 @@
-//! The language in which protocols are written: from the syntax tree of code to a program that is ready
-//! to be executed.
+//! The front end of the modelling language: parser, formatter, resolver and static analyses.
 //!
-//! [`ast`] is what the code says, [`declaration`] what the model file says around it; [`resolve()`] checks names,
-//! types and bounds and makes a [`program`] of both.
+//! [`parse()`] turns code into an [`ast`]. [`resolve()`] checks it against the [`declaration`]s of
+//! the model file and lowers it to a [`program`]. [`document`] reads TOML with source locations.
 
 mod assumptions;
 pub mod ast;

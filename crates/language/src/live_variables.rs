@@ -17,30 +17,33 @@ use std::collections::BTreeSet;
 use super::program::{
     Code, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program, ThreadId,
 };
-use dataflow::{Live, lives};
+use dataflow::{Live, live_sets};
 use operation::Effect;
 
 /// Fills in the dead variables of every yield point.
 pub(super) fn fill(program: &mut Program) {
     let effects = operation::effects(program);
-    let mut forgets: Vec<(usize, Vec<DeadVariables>)> = Vec::new();
+    let mut dead_sets: Vec<(usize, Vec<DeadVariables>)> = Vec::new();
     for kind in 0..program.kinds.len() {
-        forgets.extend(of_kind(program, kind, &effects));
+        dead_sets.extend(of_kind(program, kind, &effects));
     }
     for service in &program.services {
         for operation in &service.operations {
             let number = usize::from(operation.code);
             let code = &program.codes[number];
-            let lives = lives(code, program, &effects, None);
+            let live_sets = live_sets(code, program, &effects, None);
             let of_rest = |pc: Pc| DeadVariables {
-                locals: dead(code.locals.len(), &lives.at_rest(code, pc).locals),
+                locals: dead(
+                    code.locals.len(),
+                    &live_sets.at_yield_point(code, pc).locals,
+                ),
                 ..DeadVariables::default()
             };
             let of_code = code.rests.iter().map(|rest| of_rest(rest.pc)).collect();
-            forgets.push((number, of_code));
+            dead_sets.push((number, of_code));
         }
     }
-    for (code, of_code) in forgets {
+    for (code, of_code) in dead_sets {
         let rests = &mut program.codes[code].rests;
         for (rest, forget) in rests.iter_mut().zip(of_code) {
             rest.forget = forget;
@@ -62,8 +65,8 @@ fn of_kind(
     // Handlers can run at any time.
     let mut always = Live::default();
     for handler in &handlers {
-        let lives = lives(handler, program, effects, None);
-        always.add(&lives.at(0));
+        let live_sets = live_sets(handler, program, effects, None);
+        always.add(&live_sets.at(0));
         always.state.extend(belief_timers::timers_of(handler));
     }
     // Only durable state survives a restart, and any code may read it.
@@ -76,7 +79,7 @@ fn of_kind(
         .state
         .extend(variables.filter(|variable| program.outlasts_restarts(kind_number, *variable)));
     for (number, thread) in threads.iter().enumerate() {
-        let stopped = does(&all, |line| names(line, number, false));
+        let stopped = any_instruction(&all, |line| controls_thread(line, number, false));
         always
             .state
             .extend(belief_timers::outliving(thread, stopped));
@@ -86,27 +89,27 @@ fn of_kind(
         for code in &all {
             always
                 .grants
-                .extend(lives(code, program, effects, None).at(0).grants);
+                .extend(live_sets(code, program, effects, None).at(0).grants);
         }
     }
     always.locals.clear();
-    let mut forgets = Vec::new();
+    let mut dead_sets = Vec::new();
     for (number, thread) in threads.iter().enumerate() {
-        let started = does(&all, |line| names(line, number, true));
-        let stopped = does(&all, |line| names(line, number, false));
-        let lives = lives(thread, program, effects, started.then_some(0));
-        let held = belief_timers::held(thread);
+        let started = any_instruction(&all, |line| controls_thread(line, number, true));
+        let stopped = any_instruction(&all, |line| controls_thread(line, number, false));
+        let live_sets = live_sets(thread, program, effects, started.then_some(0));
+        let beliefs = belief_timers::analyse(thread);
         let of_thread = thread.rests.iter().map(|rest| {
-            let mut live = lives.at_rest(thread, rest.pc);
+            let mut live = live_sets.at_yield_point(thread, rest.pc);
             live.add(&always);
             if started && stopped {
                 // It can be stopped here, and started again at its beginning.
-                let beginning = lives.at(0);
+                let beginning = live_sets.at(0);
                 live.state.extend(beginning.state);
                 live.reads.extend(beginning.reads);
                 live.grants.extend(beginning.grants);
             }
-            held.add_to(rest.pc, &mut live);
+            beliefs.add_to(rest.pc, &mut live);
             DeadVariables {
                 locals: dead(thread.locals.len(), &live.locals),
                 state: dead(known.state.len(), &live.state),
@@ -121,9 +124,9 @@ fn of_kind(
             }
         });
         let code = usize::from(known.threads[number].code);
-        forgets.push((code, of_thread.collect()));
+        dead_sets.push((code, of_thread.collect()));
     }
-    forgets
+    dead_sets
 }
 
 fn can_restart(program: &Program, kind: u8) -> bool {
@@ -176,12 +179,12 @@ impl Program {
     }
 }
 
-fn does(codes: &[&Code], is: impl Fn(&Instruction) -> bool) -> bool {
+fn any_instruction(codes: &[&Code], is: impl Fn(&Instruction) -> bool) -> bool {
     codes.iter().any(|code| code.lines.iter().any(&is))
 }
 
 /// Whether a line starts, or stops, this thread of its client.
-fn names(line: &Instruction, thread: usize, starts: bool) -> bool {
+fn controls_thread(line: &Instruction, thread: usize, starts: bool) -> bool {
     match line {
         Instruction::StartThread(number) => starts && usize::from(*number) == thread,
         Instruction::StopThread(number) => !starts && usize::from(*number) == thread,

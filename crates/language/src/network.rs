@@ -54,10 +54,10 @@ impl Network {
 
     /// The index of a message's link; `None` for a real thread.
     #[must_use]
-    pub fn link_of(&self, letter: ThreadId) -> Option<usize> {
+    pub fn link_of(&self, message: ThreadId) -> Option<usize> {
         self.links
             .iter()
-            .position(|link| link.letters().contains(&letter))
+            .position(|link| link.letters().contains(&message))
     }
 
     /// The index of the link from a sender to a server.
@@ -107,7 +107,7 @@ impl Program {
     }
 
     /// Adds each service's message delay to its notifications.
-    pub(super) fn delay_notices(&mut self) {
+    pub(super) fn delay_notifications(&mut self) {
         for (service, known) in (0..).zip(&self.services) {
             let Some(delay) = self.network.delay(service) else {
                 continue;

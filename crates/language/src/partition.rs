@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_two_sides_the_smaller_one_is_said() {
+    fn splits_list_their_smaller_side() {
         let [a, b, lock] = [Machine::Node(0), Machine::Node(1), Machine::Server(0, 0)];
         let rule = |of: &[Machine]| PartitionRule {
             of: of.to_vec(),

@@ -52,16 +52,13 @@ pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<String> {
 mod tests {
     use crate::parse;
 
-    fn ways_out(line: &str) -> Vec<String> {
-        let (_, mistakes) = parse(&format!("operation x\n  {line}\n    return\n"));
-        mistakes
-            .into_iter()
-            .flat_map(|mistake| mistake.help)
-            .collect()
+    fn hints(line: &str) -> Vec<String> {
+        let (_, errors) = parse(&format!("operation x\n  {line}\n    return\n"));
+        errors.into_iter().flat_map(|error| error.help).collect()
     }
 
     #[test]
-    fn what_other_languages_say_gets_the_word_of_this_one() {
+    fn foreign_syntax_gets_a_hint() {
         let pairs = [
             ("if a && b", "write `and`"),
             ("if a || b", "write `or`"),
@@ -78,27 +75,27 @@ mod tests {
                 "`loop` goes on until `break`, and `wait until` waits",
             ),
         ];
-        for (line, way) in pairs {
+        for (line, hint) in pairs {
             assert_eq!(
-                ways_out(line).first().map(String::as_str),
-                Some(way),
+                hints(line).first().map(String::as_str),
+                Some(hint),
                 "{line}"
             );
         }
     }
 
     #[test]
-    fn a_minus_without_spaces_is_told_from_a_name() {
+    fn a_minus_without_spaces_gets_a_hint() {
         let known = |part: &str| ["ttl", "retry-period", "drift"].contains(&part);
-        let told = |name| super::minus(name, known);
+        let hint = |name| super::minus(name, known);
         assert_eq!(
-            told("ttl-1").as_deref(),
+            hint("ttl-1").as_deref(),
             Some("a minus has spaces around it: `ttl - 1`")
         );
         assert_eq!(
-            told("retry-period-drift").as_deref(),
+            hint("retry-period-drift").as_deref(),
             Some("a minus has spaces around it: `retry-period - drift`")
         );
-        assert_eq!(told("time-to-live"), None);
+        assert_eq!(hint("time-to-live"), None);
     }
 }

@@ -61,13 +61,13 @@ impl Source {
         Location::new(&self.text, shifted(span.start)..shifted(span.end))
     }
 
-    pub(super) fn mistake(&self, found: &Diagnostic) -> SpecError {
+    pub(super) fn to_spec_error(&self, found: &Diagnostic) -> SpecError {
         let error = SpecError::at(&self.place(&found.span), &*found.title, &*found.label);
-        told(error, found)
+        with_notes(error, found)
     }
 }
 
-pub(super) fn told(error: SpecError, found: &Diagnostic) -> SpecError {
+pub(super) fn with_notes(error: SpecError, found: &Diagnostic) -> SpecError {
     let error = found
         .notes
         .iter()
@@ -101,24 +101,21 @@ fn verbatim(string: &Location) -> Option<Range<usize>> {
 #[derive(Debug)]
 pub(super) struct Parsed {
     pub code: Code,
-    pub mistakes: Vec<Diagnostic>,
+    pub errors: Vec<Diagnostic>,
 }
 
 /// A sweep loads the same code for every cell.
 #[derive(Debug, Default)]
-pub(super) struct Parses(Mutex<HashMap<String, Arc<Parsed>>>);
+pub(super) struct ParseCache(Mutex<HashMap<String, Arc<Parsed>>>);
 
-impl Parses {
+impl ParseCache {
     pub(super) fn parse(&self, code: &str) -> Arc<Parsed> {
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(parsed) = known.get(code) {
             return Arc::clone(parsed);
         }
-        let (tree, mistakes) = fencepost_language::parse(code);
-        let parsed = Arc::new(Parsed {
-            code: tree,
-            mistakes,
-        });
+        let (tree, errors) = fencepost_language::parse(code);
+        let parsed = Arc::new(Parsed { code: tree, errors });
         known.insert(code.to_string(), Arc::clone(&parsed));
         parsed
     }

@@ -5,37 +5,37 @@ use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::syntax_hints::minus;
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct NoValue {
+pub(super) struct EvalError {
     pub what: String,
     pub help: Option<String>,
 }
 
-const DEEPEST: usize = 32;
+const MAX_DEPTH: usize = 32;
 
 /// Evaluates an expression and marks its parameters as used.
-pub(super) fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, NoValue> {
+pub(super) fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, EvalError> {
     let tokens = tokens(text)?;
-    let mut reader = Reader {
+    let mut evaluator = Evaluator {
         tokens: &tokens,
         parameters,
         depth: 0,
     };
-    let value = reader.sum()?;
-    match reader.tokens.first() {
+    let value = evaluator.sum()?;
+    match evaluator.tokens.first() {
         None => Ok(value),
-        Some(token) => Err(no(format!("{} is out of place", quoted(token)))),
+        Some(token) => Err(error(format!("{} is out of place", quoted(token)))),
     }
 }
 
-fn no(what: impl Into<String>) -> NoValue {
-    NoValue {
+fn error(what: impl Into<String>) -> EvalError {
+    EvalError {
         what: what.into(),
         help: None,
     }
 }
 
 /// Words, numbers and signs. A hyphen between letters belongs to a word.
-fn tokens(text: &str) -> Result<Vec<String>, NoValue> {
+fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
     let characters: Vec<char> = text.chars().collect();
     let mut tokens = Vec::new();
     let mut place = 0;
@@ -48,7 +48,7 @@ fn tokens(text: &str) -> Result<Vec<String>, NoValue> {
         } else if "+-*/()".contains(first) || first == ' ' {
             1
         } else {
-            return Err(no(format!(
+            return Err(error(format!(
                 "{} is out of place",
                 quoted(&first.to_string())
             )));
@@ -72,14 +72,14 @@ fn word(characters: &[char]) -> usize {
     (0..).take_while(|place| belongs(*place)).count()
 }
 
-struct Reader<'a> {
+struct Evaluator<'a> {
     tokens: &'a [String],
     parameters: &'a mut [Parameter],
     depth: usize,
 }
 
-impl Reader<'_> {
-    fn sum(&mut self) -> Result<i64, NoValue> {
+impl Evaluator<'_> {
+    fn sum(&mut self) -> Result<i64, EvalError> {
         let mut value = self.product()?;
         while let Some(sign) = self.next_of(&["+", "-"]) {
             let other = self.product()?;
@@ -93,7 +93,7 @@ impl Reader<'_> {
         Ok(value)
     }
 
-    fn product(&mut self) -> Result<i64, NoValue> {
+    fn product(&mut self) -> Result<i64, EvalError> {
         let mut value = self.atom()?;
         while let Some(sign) = self.next_of(&["*", "/"]) {
             let other = self.atom()?;
@@ -106,9 +106,9 @@ impl Reader<'_> {
         Ok(value)
     }
 
-    fn atom(&mut self) -> Result<i64, NoValue> {
+    fn atom(&mut self) -> Result<i64, EvalError> {
         let Some((token, rest)) = self.tokens.split_first() else {
-            return Err(no("something is missing at its end"));
+            return Err(error("something is missing at its end"));
         };
         self.tokens = rest;
         match token.as_str() {
@@ -117,44 +117,45 @@ impl Reader<'_> {
             number if number.starts_with(|c: char| c.is_ascii_digit()) => {
                 number.parse().map_err(|_| too_large())
             }
-            sign => Err(no(format!("{} is out of place", quoted(sign)))),
+            sign => Err(error(format!("{} is out of place", quoted(sign)))),
         }
     }
 
-    fn in_parentheses(&mut self) -> Result<i64, NoValue> {
+    fn in_parentheses(&mut self) -> Result<i64, EvalError> {
         self.depth += 1;
-        if self.depth > DEEPEST {
-            return Err(no("it has too many parentheses"));
+        if self.depth > MAX_DEPTH {
+            return Err(error("it has too many parentheses"));
         }
         let value = self.sum()?;
         self.depth -= 1;
         match self.next_of(&[")"]) {
             Some(_) => Ok(value),
-            None => Err(no("a `)` is missing")),
+            None => Err(error("a `)` is missing")),
         }
     }
 
-    fn parameter(&mut self, name: &str) -> Result<i64, NoValue> {
+    fn parameter(&mut self, name: &str) -> Result<i64, EvalError> {
         let Some(parameter) = self.parameters.iter_mut().find(|known| known.name == name) else {
             return Err(self.unknown(name));
         };
         parameter.used = true;
         match parameter.value {
             Constant::Number(number) => Ok(number),
-            Constant::YesNo(_) | Constant::Word(_) => {
-                Err(no(format!("the parameter {} is no number", quoted(name))))
-            }
+            Constant::YesNo(_) | Constant::Word(_) => Err(error(format!(
+                "the parameter {} is no number",
+                quoted(name)
+            ))),
         }
     }
 
-    fn unknown(&self, name: &str) -> NoValue {
+    fn unknown(&self, name: &str) -> EvalError {
         let names = || self.parameters.iter().map(|known| known.name.as_str());
         let known = if self.parameters.is_empty() {
             "the file has no `[parameter]`".to_string()
         } else {
             format!("the parameters are {}", listed(names(), "and"))
         };
-        NoValue {
+        EvalError {
             what: format!("there is no parameter {}: {known}", quoted(name)),
             help: minus(name, |part| names().any(|known| known == part))
                 .or_else(|| did_you_mean(name, names())),
@@ -171,16 +172,16 @@ impl Reader<'_> {
     }
 }
 
-fn too_large() -> NoValue {
-    no("a number in it is too large")
+fn too_large() -> EvalError {
+    error("a number in it is too large")
 }
 
 /// Division must be exact, so that there is no rounding rule to guess.
-fn quotient(value: i64, by: i64) -> Result<i64, NoValue> {
+fn quotient(value: i64, by: i64) -> Result<i64, EvalError> {
     match value.checked_rem(by) {
         Some(0) => Ok(value / by),
-        Some(_) => Err(no(format!("{value} / {by} does not come out even"))),
-        None => Err(no("it divides by 0")),
+        Some(_) => Err(error(format!("{value} / {by} does not come out even"))),
+        None => Err(error("it divides by 0")),
     }
 }
 
@@ -204,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn parameters_and_numbers_are_reckoned_with() {
+    fn evaluates_arithmetic() {
         let mut known = parameters();
         for (text, value) in [
             ("ttl", 9),
@@ -230,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_no_value_says_why() {
+    fn invalid_expressions_are_explained() {
         for (text, why) in [
             ("", "missing"),
             ("1 +", "missing"),

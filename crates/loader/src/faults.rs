@@ -18,7 +18,7 @@ pub(super) fn all(services: &[&str], clients: &[&str]) -> Vec<String> {
         of_table(
             "network",
             services,
-            &[&keys::TRAVEL[..], &losses[..]].concat(),
+            &[&keys::DELIVERY[..], &losses[..]].concat(),
         ),
         of_table("network", &[], &["partition"]),
         of_table("clock", &machines, &clocks),
@@ -43,7 +43,7 @@ pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
         ["adversary", .., "pauses", "length"] => Some(range::PAUSE_LENGTH),
         ["adversary", .., "pauses"] | ["adversary", .., "pauses", _] => None,
         ["network", .., "delay"] => Some(keys::DELAY),
-        ["network", .., "under-way"] => Some(keys::UNDER_WAY),
+        ["network", .., "under-way"] => Some(keys::IN_FLIGHT),
         ["network", .., "reorder"] | ["network", "partition", "between"] => None,
         ["network", "partition", "length"] => Some(keys::PARTITION_LENGTH),
         ["adversary" | "network", _, ..] => Some(keys::BUDGET),

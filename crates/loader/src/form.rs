@@ -1,14 +1,14 @@
 //! Dispatches an override to the short or the long form.
 
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{SpecError, overrides as short_setting};
+use fencepost_language::document::{SpecError, overrides as short_overrides};
 
-use super::{overrides as long_setting, short};
+use super::{overrides as long_overrides, short};
 
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     if short::is_long(root) {
-        long_setting::apply(root, entry, layer)
+        long_overrides::apply(root, entry, layer)
     } else {
-        short_setting::apply(root, entry, layer)
+        short_overrides::apply(root, entry, layer)
     }
 }

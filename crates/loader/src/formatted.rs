@@ -14,7 +14,7 @@ use super::code::Source;
 const WITH_CODE: [&str; 3] = ["service", "client", "node"];
 
 /// Top-level keywords that identify a code file.
-const OF_CODE: [&str; 12] = [
+const CODE_KEYWORDS: [&str; 12] = [
     "state",
     "volatile",
     "durable",
@@ -123,7 +123,7 @@ fn model(text: &Arc<SourceText>) -> Result<String, Vec<SpecError>> {
     for entry in codes(&document) {
         match change(text, entry) {
             Ok(change) => changes.extend(change),
-            Err(mistakes) => errors.extend(mistakes),
+            Err(failures) => errors.extend(failures),
         }
     }
     errors.unless(|| changed(&text.content, changes))
@@ -158,9 +158,9 @@ fn change(
 }
 
 fn formatted(source: &Source) -> Result<String, Vec<SpecError>> {
-    fencepost_language::format(source.code()).map_err(|mistakes| {
-        let mistakes = mistakes.iter().map(|found| source.mistake(found));
-        mistakes.collect()
+    fencepost_language::format(source.code()).map_err(|failures| {
+        let failures = failures.iter().map(|found| source.to_spec_error(found));
+        failures.collect()
     })
 }
 
@@ -246,7 +246,7 @@ fn begins_table_with_code(line: &str) -> bool {
 fn begins_code(line: &str) -> bool {
     let is_inner = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let word = line.split(|c| !is_inner(c)).next();
-    word.is_some_and(|word| OF_CODE.contains(&word))
+    word.is_some_and(|word| CODE_KEYWORDS.contains(&word))
 }
 
 fn has_extension(path: &Path, extension: &str) -> bool {
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn line_ends_stay_what_they_are() {
+    fn line_endings_are_preserved() {
         let text = "[service.a]\r\ncode = '''\r\nstate\r\n x:id\r\n\r\n'''\r\n";
         let expected = "[service.a]\r\ncode = '''\r\nstate\r\n  x: id\r\n'''\r\n";
         assert_eq!(model_text(text), Ok(expected.to_string()));
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn every_mistake_is_told_in_the_order_of_the_file() {
+    fn errors_are_in_source_order() {
         let text = "[client.a]\ncode='''\nloop\n'''\n[service.b]\ncode='''\nstate\n  x\n'''\n";
         let errors = Formatted::of("x.toml", text.to_string(), true).unwrap_err();
         let lines: Vec<_> = errors.iter().map(SpecError::line_and_column).collect();
@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_without_a_name_is_taken_for_what_it_looks_like() {
+    fn the_kind_of_unnamed_input_is_detected() {
         let after = |text: &str| Formatted::of_text("-", text.to_string()).unwrap().after;
         assert_eq!(after("loop\n   wait   any"), "loop\n  wait any\n");
         assert_eq!(after("name   = 'x'\n"), "name   = 'x'\n");
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn files_of_other_programs_are_told_from_ours() {
+    fn files_of_other_tools_are_skipped() {
         assert!(begins_table_with_code("[service.lock]"));
         assert!(begins_table_with_code("[[ client ]]"));
         assert!(!begins_table_with_code("[services]"));

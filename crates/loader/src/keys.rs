@@ -4,23 +4,23 @@ use std::ops::RangeInclusive;
 
 use fencepost_language::document::keys::{FORMAT, Key, key};
 
-use super::library::Piece;
+use super::library::Component;
 
-pub(super) const MOST_SERVICES: usize = 8;
+pub(super) const MAX_SERVICES: usize = 8;
 
-pub(super) const LONGEST_NAME: usize = 32;
+pub(super) const MAX_NAME_LEN: usize = 32;
 
 /// The largest number that a parameter of the library takes.
-pub(super) const LARGEST: u16 = 10_000;
+pub(super) const MAX_PARAMETER: u16 = 10_000;
 
 pub(super) const BUDGET: RangeInclusive<u16> = 0..=1000;
 
 pub(super) const DELAY: RangeInclusive<u16> = 1..=100;
 
-pub(super) const TRAVEL: [&str; 3] = ["delay", "under-way", "reorder"];
+pub(super) const DELIVERY: [&str; 3] = ["delay", "under-way", "reorder"];
 
 /// The range of the bound on in-flight messages per link.
-pub(super) const UNDER_WAY: RangeInclusive<u16> = 1..=12;
+pub(super) const IN_FLIGHT: RangeInclusive<u16> = 1..=12;
 
 pub(super) const RESERVED: [&str; 10] = [
     "any", "all", "none", "nobody", "majority", "me", "caller", "now", "yes", "no",
@@ -110,15 +110,17 @@ pub(super) fn model() -> Vec<Key> {
     [FORMAT, TOP, TABLES].concat()
 }
 
-pub(super) fn service(piece: Option<&Piece>) -> Vec<Key> {
-    [SERVICE, CODE, &of_piece(piece)].concat()
+pub(super) fn service(component: Option<&Component>) -> Vec<Key> {
+    [SERVICE, CODE, &of_component(component)].concat()
 }
 
-pub(super) fn client(piece: Option<&Piece>) -> Vec<Key> {
-    [CLIENT, CODE, &of_piece(piece)].concat()
+pub(super) fn client(component: Option<&Component>) -> Vec<Key> {
+    [CLIENT, CODE, &of_component(component)].concat()
 }
 
-pub(super) fn of_piece(piece: Option<&Piece>) -> Vec<Key> {
-    let wanted = piece.into_iter().flat_map(|piece| piece.parameters);
+pub(super) fn of_component(component: Option<&Component>) -> Vec<Key> {
+    let wanted = component
+        .into_iter()
+        .flat_map(|component| component.parameters);
     wanted.map(|wanted| wanted.key).collect()
 }

@@ -47,7 +47,7 @@ pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
 
 /// The first error, for callers that can report only one.
 #[must_use]
-pub fn first(mistakes: Vec<SpecError>) -> SpecError {
+pub fn first(errors: Vec<SpecError>) -> SpecError {
     let nothing = || SpecError::new("the model cannot be read");
-    mistakes.into_iter().next().unwrap_or_else(nothing)
+    errors.into_iter().next().unwrap_or_else(nothing)
 }

@@ -8,16 +8,16 @@ use fencepost_language::document::keys::{Key, key};
 use crate::fencing::Fencing;
 
 #[derive(Debug)]
-pub(super) struct Piece {
+pub(super) struct Component {
     pub name: &'static str,
     pub code: &'static str,
-    pub parameters: &'static [Wanted],
+    pub parameters: &'static [ComponentParameter],
     /// Its fencing rule, if fixed instead of set by a parameter.
     pub fencing: Option<Fencing>,
 }
 
 #[derive(Debug)]
-pub(super) struct Wanted {
+pub(super) struct ComponentParameter {
     pub key: Key,
     /// The allowed words; empty for a number.
     pub one_of: &'static [&'static str],
@@ -25,27 +25,27 @@ pub(super) struct Wanted {
     pub default: Option<&'static str>,
 }
 
-const TTL: Wanted = Wanted {
+const TTL: ComponentParameter = ComponentParameter {
     key: key("ttl", "10"),
     one_of: &[],
     default: None,
 };
 
-const EXPIRY: Wanted = Wanted {
+const EXPIRY: ComponentParameter = ComponentParameter {
     key: key("expiry", r#""clock""#),
     one_of: &["clock", "never"],
     default: Some("clock"),
 };
 
-const FENCING: Wanted = Wanted {
+const FENCING: ComponentParameter = ComponentParameter {
     key: key("fencing", r#""on""#),
     one_of: &["off", "on", "reads", "strict"],
     default: None,
 };
 
-macro_rules! piece {
+macro_rules! component {
     ($name:literal, $parameters:expr, $fencing:expr) => {
-        Piece {
+        Component {
             name: concat!("library/", $name),
             code: include_str!(concat!("../library/", $name, ".lock")),
             parameters: $parameters,
@@ -54,21 +54,25 @@ macro_rules! piece {
     };
 }
 
-pub(super) const LOCK: &Piece = &piece!("lock", &[TTL, EXPIRY], None);
-pub(super) const STORE: &Piece = &piece!("store", &[FENCING], None);
-pub(super) const VERSIONED_STORE: &Piece = &piece!("versioned-store", &[], Some(Fencing::Cas));
-pub(super) const LOCK_AND_STORE: &Piece =
-    &piece!("lock-and-store", &[TTL, EXPIRY], Some(Fencing::Owner));
-pub(super) const ASKING_STORE: &Piece = &piece!("asking-store", &[], Some(Fencing::Ask));
+pub(super) const LOCK: &Component = &component!("lock", &[TTL, EXPIRY], None);
+pub(super) const STORE: &Component = &component!("store", &[FENCING], None);
+pub(super) const VERSIONED_STORE: &Component =
+    &component!("versioned-store", &[], Some(Fencing::Cas));
+pub(super) const LOCK_AND_STORE: &Component =
+    &component!("lock-and-store", &[TTL, EXPIRY], Some(Fencing::Owner));
+pub(super) const ASKING_STORE: &Component = &component!("asking-store", &[], Some(Fencing::Ask));
 
-pub(super) const PIECES: [&Piece; 5] = [LOCK, STORE, VERSIONED_STORE, LOCK_AND_STORE, ASKING_STORE];
+pub(super) const COMPONENTS: [&Component; 5] =
+    [LOCK, STORE, VERSIONED_STORE, LOCK_AND_STORE, ASKING_STORE];
 
 /// Code templates for the steps of short-form clients.
 pub(super) const STEPS: &str = include_str!("../library/steps.lock");
 
-impl Piece {
-    pub(super) fn named(name: &str) -> Option<&'static Piece> {
-        PIECES.into_iter().find(|piece| piece.name == name)
+impl Component {
+    pub(super) fn named(name: &str) -> Option<&'static Component> {
+        COMPONENTS
+            .into_iter()
+            .find(|component| component.name == name)
     }
 
     pub(super) fn text(&self) -> Arc<SourceText> {
@@ -81,16 +85,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pieces_parse_and_say_what_their_parameters_mean() {
-        for piece in PIECES {
-            let (_, mistakes) = fencepost_language::parse(piece.code);
-            assert_eq!(mistakes, [], "{}", piece.name);
-            for wanted in piece.parameters {
+    fn components_parse_and_document_their_parameters() {
+        for component in COMPONENTS {
+            let (_, errors) = fencepost_language::parse(component.code);
+            assert_eq!(errors, [], "{}", component.name);
+            for wanted in component.parameters {
                 let name = wanted.key.name;
                 assert!(
-                    piece.code.contains(&format!("#     {name}")),
+                    component.code.contains(&format!("#     {name}")),
                     "{} says nothing about {name}",
-                    piece.name
+                    component.name
                 );
             }
         }

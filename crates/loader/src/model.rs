@@ -9,7 +9,7 @@ use fencepost_language::document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::program::{ClientId, PauseRule, PauseTarget, Program};
 use fencepost_semantics::property::{Property, PropertySet};
 
-use super::code::{Parses, Source, told};
+use super::code::{ParseCache, Source, with_notes};
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::short::{self, Arrival, Short};
@@ -106,24 +106,24 @@ impl Model {
 }
 
 #[derive(Debug)]
-pub(super) struct Maker {
+pub(super) struct ModelBuilder {
     pub origin: String,
     /// The base directory of included files; `None` if the model is not on disk.
     pub directory: Option<PathBuf>,
-    pub parses: Parses,
+    pub parse_cache: ParseCache,
     pub format: FileFormat,
 }
 
-impl Maker {
+impl ModelBuilder {
     pub(super) fn model(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        self.model_or_mistakes(root, false)
+        self.build(root, false)
     }
 
     pub(super) fn as_written(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        self.model_or_mistakes(root, true)
+        self.build(root, true)
     }
 
-    fn model_or_mistakes(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
+    fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
         if short::is_long(root) {
             return self.long(root, self.directory.as_deref(), as_written);
         }
@@ -156,10 +156,10 @@ impl Maker {
         as_written: bool,
     ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
-        let read = long::read(root, directory, &self.parses, as_written, &mut errors);
-        let program = fencepost_language::resolve(&read.page).map_err(|found| {
-            let found = found.iter().filter(|found| read.stands_alone(found));
-            errors.extend(found.map(|found| mistake(&read, root, found)));
+        let read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
+        let program = fencepost_language::resolve(&read.decl).map_err(|found| {
+            let found = found.iter().filter(|found| read.is_independent(found));
+            errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });
         match program {
             Ok(program) => errors.unless(|| Model {
@@ -180,7 +180,7 @@ impl Maker {
 }
 
 /// Maps a resolver diagnostic to its file location.
-fn mistake(read: &long::Read, root: &Node, found: &LocatedDiagnostic) -> SpecError {
+fn to_spec_error(read: &long::LongForm, root: &Node, found: &LocatedDiagnostic) -> SpecError {
     let source = found
         .source
         .and_then(|source| read.sources.get(usize::from(source)));
@@ -190,7 +190,7 @@ fn mistake(read: &long::Read, root: &Node, found: &LocatedDiagnostic) -> SpecErr
     let diagnostic = &found.diagnostic;
     match (source, place) {
         (Some(source), place) => {
-            let error = source.mistake(diagnostic);
+            let error = source.to_spec_error(diagnostic);
             match (&found.beside, place) {
                 (Some((span, label)), _) => error.beside(&source.place(span), &**label),
                 (None, Some(place)) => error.beside(place, ""),
@@ -199,11 +199,11 @@ fn mistake(read: &long::Read, root: &Node, found: &LocatedDiagnostic) -> SpecErr
         }
         (None, Some(place)) => {
             let error = SpecError::at(place, &*diagnostic.title, &*diagnostic.label);
-            told(error, diagnostic)
+            with_notes(error, diagnostic)
         }
         (None, None) => {
             let error = SpecError::new(&*diagnostic.title).in_file(&root.place.text().origin);
-            told(error, diagnostic)
+            with_notes(error, diagnostic)
         }
     }
 }

@@ -12,10 +12,10 @@ use fencepost_language::document::{
 };
 use fencepost_language::program::Program;
 
-use super::code::Parses;
+use super::code::ParseCache;
 use super::file_format::FileFormat;
 use super::formatted::Formatted;
-use super::model::{Maker, Model};
+use super::model::{Model, ModelBuilder};
 use super::origin::is_built_in;
 use super::settings::Settings;
 use super::variant::{self, Variant};
@@ -41,7 +41,7 @@ pub struct ModelFile {
     /// The variants, in the order of the file.
     pub variants: Vec<Variant>,
     document: Node,
-    maker: Arc<Maker>,
+    builder: Arc<ModelBuilder>,
 }
 
 impl ModelFile {
@@ -70,17 +70,17 @@ impl ModelFile {
     ) -> Result<ModelFile, Vec<SpecError>> {
         let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
         file_kind::no_schedule(&document).map_err(|error| vec![error])?;
-        let maker = Arc::new(Maker {
+        let builder = Arc::new(ModelBuilder {
             origin: origin.to_string(),
             directory: directory.map(Path::to_path_buf),
-            parses: Parses::default(),
+            parse_cache: ParseCache::default(),
             format: FileFormat::of(&document).map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
-        if let Err(mistakes) = maker.as_written(&document) {
-            errors.extend(mistakes);
+        if let Err(failures) = builder.as_written(&document) {
+            errors.extend(failures);
         }
-        let model = |root: &Node| maker.model(root);
+        let model = |root: &Node| builder.model(root);
         let variants = variant::read_all(&document, &model, &mut errors);
         let words = |key| {
             let words = document.entry(key).and_then(|entry| entry.node.text());
@@ -94,7 +94,7 @@ impl ModelFile {
             source,
             variants,
             document,
-            maker,
+            builder,
         })
     }
 
@@ -132,7 +132,7 @@ impl ModelFile {
         overrides: &[Override],
     ) -> Result<Model, Vec<SpecError>> {
         let document = self.changed(variant, overrides);
-        let model = self.maker.model(&document.map_err(|error| vec![error])?);
+        let model = self.builder.model(&document.map_err(|error| vec![error])?);
         let mut model = model.map_err(|errors| self.blamed(errors, variant, overrides))?;
         if let (Some(name), []) = (variant, overrides) {
             let variant = self.variant(name).map_err(|error| vec![error])?;
@@ -163,7 +163,7 @@ impl ModelFile {
     ) -> Vec<SpecError> {
         let is_wrong = |change: &usize| {
             let document = self.changed(variant, &overrides[..=*change]);
-            document.is_ok_and(|document| self.maker.model(&document).is_err())
+            document.is_ok_and(|document| self.builder.model(&document).is_err())
         };
         match (0..overrides.len()).find(is_wrong) {
             Some(change) => {
@@ -189,7 +189,7 @@ impl ModelFile {
         let mut entries = set.iter();
         let set = entries.try_for_each(|entry| form::apply(&mut document, entry, SCHEDULE));
         let changed = set.and_then(|()| overridden(document, overrides));
-        self.maker.model(&changed.map_err(|error| vec![error])?)
+        self.builder.model(&changed.map_err(|error| vec![error])?)
     }
 
     /// The formatted long-form text of a variant with overrides. A long-form file is returned
@@ -205,8 +205,8 @@ impl ModelFile {
         let document = self
             .changed(variant, overrides)
             .map_err(|error| vec![error])?;
-        self.maker.model(&document)?;
-        match Maker::expanded(&document)? {
+        self.builder.model(&document)?;
+        match ModelBuilder::expanded(&document)? {
             Some(text) => Ok(Formatted::of_text(&self.origin, text)?.after),
             None => Ok(self.document.place.text().content.clone()),
         }

@@ -12,7 +12,7 @@ use fencepost_language::document::keys::names;
 use fencepost_language::document::node::{Entry, Node, Table, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
-use super::library::Piece;
+use super::library::Component;
 use super::{faults, keys};
 
 /// What `--fencing` sets.
@@ -73,7 +73,7 @@ pub(super) fn settable(root: &Node) -> Vec<String> {
 /// The range of a numeric key. Fault keys need not be in the file.
 pub(super) fn range(root: &Node, key: &str) -> Option<RangeInclusive<u16>> {
     let is_number = || settable(root).iter().any(|known| known == key) && is_number(root, key);
-    faults::numbers(key).or_else(|| is_number().then_some(0..=keys::LARGEST))
+    faults::numbers(key).or_else(|| is_number().then_some(0..=keys::MAX_PARAMETER))
 }
 
 pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
@@ -104,7 +104,7 @@ fn is_number(root: &Node, key: &str) -> bool {
     match (parameter(root, key), service) {
         (Some(parameter), _) => has_number(&parameter.node),
         (None, Some(service)) => names(keys::SERVICE)
-            .chain(of_piece_with_numbers(&service.node))
+            .chain(numeric_component_keys(&service.node))
             .any(|key| key == last),
         (None, None) => {
             let path = key.split('.');
@@ -121,10 +121,10 @@ fn is_number(root: &Node, key: &str) -> bool {
     }
 }
 
-fn of_piece_with_numbers(node: &Node) -> impl Iterator<Item = &'static str> + use<> {
-    let piece = node.entry("use").and_then(|used| used.node.text());
-    let wanted = piece.and_then(Piece::named).into_iter();
-    let wanted = wanted.flat_map(|piece| piece.parameters);
+fn numeric_component_keys(node: &Node) -> impl Iterator<Item = &'static str> + use<> {
+    let component = node.entry("use").and_then(|used| used.node.text());
+    let wanted = component.and_then(Component::named).into_iter();
+    let wanted = wanted.flat_map(|component| component.parameters);
     wanted
         .filter(|wanted| wanted.one_of.is_empty())
         .map(|wanted| wanted.key.name)
@@ -174,13 +174,13 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
 
 fn keys_of_service(service: &Entry) -> Vec<&'static str> {
     names(keys::SERVICE)
-        .chain(of_piece(&service.node))
+        .chain(of_component(&service.node))
         .collect()
 }
 
-fn of_piece(node: &Node) -> impl Iterator<Item = &'static str> + use<> {
-    let piece = node.entry("use").and_then(|used| used.node.text());
-    let keys = keys::of_piece(piece.and_then(Piece::named));
+fn of_component(node: &Node) -> impl Iterator<Item = &'static str> + use<> {
+    let component = node.entry("use").and_then(|used| used.node.text());
+    let keys = keys::of_component(component.and_then(Component::named));
     keys.into_iter().map(|key| key.name)
 }
 
@@ -288,7 +288,7 @@ fn no_table(path: &[&str], key: &str, entry: &Entry) -> SpecError {
 fn client_names(root: &Node) -> Vec<(String, Vec<String>)> {
     let mut clients = Vec::new();
     for kind in entries(root, "client") {
-        let keys = names(keys::CLIENT).chain(of_piece(&kind.node));
+        let keys = names(keys::CLIENT).chain(of_component(&kind.node));
         let keys: Vec<String> = keys.map(ToString::to_string).collect();
         clients.push((kind.key.clone(), keys));
         for copy in copies(&kind.node) {

@@ -8,7 +8,7 @@ use fencepost_language::document::node::{Node, Value};
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 
 /// Table names omitted from keys: `--set fence=reads`, not `--set parameter.fence.value=reads`.
-const UNSAID: [&str; 2] = ["parameter", "service"];
+const IMPLICIT_TABLES: [&str; 2] = ["parameter", "service"];
 
 /// The values of a model by their keys, both as `--set` takes them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -56,7 +56,7 @@ impl Settings {
                 }
             }
             value => {
-                self.0.insert(said(&path), value.written());
+                self.0.insert(dotted_key(&path), value.written());
             }
         }
     }
@@ -101,9 +101,9 @@ fn name(node: &Node) -> Option<&str> {
 }
 
 /// The `--set` key for a document path.
-fn said(path: &[&str]) -> String {
+fn dotted_key(path: &[&str]) -> String {
     let path = match path {
-        [table, rest @ ..] if UNSAID.contains(table) => rest,
+        [table, rest @ ..] if IMPLICIT_TABLES.contains(table) => rest,
         path => path,
     };
     let path = match path {

@@ -7,9 +7,9 @@ use fencepost_test_support::catalogue;
 use super::formatted::Formatted;
 use super::*;
 
-fn long(page: &str) -> String {
+fn long(settings: &str) -> String {
     format!(
-        "name = \"a\"\n{page}\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\n{LOCK}'''\n\
+        "name = \"a\"\n{settings}\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\n{LOCK}'''\n\
          [client.worker]\ncopies = 2\ncode = '''\n{WORKER}'''\n"
     )
 }
@@ -33,25 +33,25 @@ const WORKER: &str = "thread work
     done: drop
 ";
 
-fn mistakes(text: &str) -> Vec<String> {
+fn errors(text: &str) -> Vec<String> {
     let found = ModelFile::parse("a.toml", text).map(drop).unwrap_err();
-    found.iter().map(told).collect()
+    found.iter().map(located_title).collect()
 }
 
-fn told(error: &fencepost_language::document::SpecError) -> String {
+fn located_title(error: &fencepost_language::document::SpecError) -> String {
     let place = error.line_and_column();
     let place = place.map_or("?".into(), |(line, column)| format!("{line}:{column}"));
     format!("{place} {}", error.title())
 }
 
 #[test]
-fn all_mistakes_of_a_page_are_told_in_their_order() {
+fn all_toml_errors_are_reported_in_order() {
     let text = long(
         "surmmary = \"b\"\n[parameter]\nttl = 1.5\nrule = { value = \"of\", one-of = [\"on\", \"off\"] }\n\
          none = 1\n[adversary]\npauses = { count = 1, length = 0 }\nlock.evict = -1\nlock.evidt = 1\n\
          worker.wrk.pauses = \"any\"\nwoker.pauses = \"any\"",
     );
-    let found = mistakes(&text);
+    let found = errors(&text);
     let found: Vec<&str> = found.iter().map(String::as_str).collect();
     assert_eq!(
         found,
@@ -71,8 +71,8 @@ fn all_mistakes_of_a_page_are_told_in_their_order() {
 }
 
 #[test]
-fn what_is_wrong_with_partitions_and_endless_delays_says_so() {
-    let found = |network: &str| mistakes(&long(network));
+fn invalid_partitions_and_delays_are_rejected() {
+    let found = |network: &str| errors(&long(network));
     for (network, expected) in [
         (
             "[network.lock]\npartition = 1",
@@ -104,23 +104,23 @@ fn what_is_wrong_with_partitions_and_endless_delays_says_so() {
 }
 
 #[test]
-fn what_can_only_happen_to_messages_that_travel_says_so() {
+fn duplication_and_reordering_require_a_delay() {
     for network in [
         "[network]\nduplicates = 1",
         "[network]\nreorder = true",
         "[network.lock]\nreorder = true",
         "[network.lock]\nduplicates = \"any\"",
     ] {
-        let found = mistakes(&long(network));
-        let is_told = |found: &String| found.contains("is about messages that travel");
-        assert!(found.len() == 1 && found.iter().all(is_told), "{found:?}");
+        let found = errors(&long(network));
+        let matches = |found: &String| found.contains("is about messages that travel");
+        assert!(found.len() == 1 && found.iter().all(matches), "{found:?}");
     }
 }
 
 #[test]
-fn clocks_that_make_no_sense_say_so() {
-    let found = |clock: &str| mistakes(&long(&format!("[clock]\n{clock}"))).join("\n");
-    for (clock, told) in [
+fn invalid_clocks_are_rejected() {
+    let found = |clock: &str| errors(&long(&format!("[clock]\n{clock}"))).join("\n");
+    for (clock, expected) in [
         (
             "offset = -1",
             "3:10 `clock.offset` must be a whole number from 0 to 100, not -1",
@@ -150,12 +150,12 @@ fn clocks_that_make_no_sense_say_so() {
             "3:1 how often can a clock jump?",
         ),
     ] {
-        assert!(found(clock).contains(told), "{clock}: {}", found(clock));
+        assert!(found(clock).contains(expected), "{clock}: {}", found(clock));
     }
 }
 
 #[test]
-fn numbers_may_be_worked_out_from_parameters() {
+fn numbers_can_be_expressions() {
     for (quorum, error) in [
         ("\"wait-for + 1\"", None),
         ("\"majority\"", None),
@@ -185,14 +185,14 @@ fn numbers_may_be_worked_out_from_parameters() {
         assert_eq!(found.as_deref(), error, "{quorum}");
     }
     let text = long("").replace("quorum = 2\n", "");
-    assert_eq!(mistakes(&text), ["3:1 `service.lock` has no `quorum`"]);
+    assert_eq!(errors(&text), ["3:1 `service.lock` has no `quorum`"]);
 }
 
 #[test]
-fn pieces_of_the_library_say_what_they_want() {
+fn code_sources_and_component_parameters_are_validated() {
     let found = |service: &str| {
         let text = long(&format!("[service.store]\n{service}"));
-        mistakes(&text).join("\n")
+        errors(&text).join("\n")
     };
     assert!(found("use = \"library/stroe\"").contains("3:7 the library has no `library/stroe`"));
     assert!(found("use = \"library/store\"").contains("`service.store` has no `fencing`"));
@@ -211,7 +211,7 @@ fn pieces_of_the_library_say_what_they_want() {
 
 #[test]
 fn copies_have_names() {
-    let found = |copies: &str| mistakes(&long("").replace("copies = 2", copies)).join("\n");
+    let found = |copies: &str| errors(&long("").replace("copies = 2", copies)).join("\n");
     assert!(found("copies = []").contains("must be a list of at least one client"));
     assert!(found("copies = 9").contains("must be a whole number from 1 to 8"));
     assert!(found("copies = [\"A\", \"A\"]").contains("two clients have the name `A`"));
@@ -220,21 +220,21 @@ fn copies_have_names() {
 }
 
 fn read(origin: &str, text: &str) -> ModelFile {
-    ModelFile::parse(origin, text).unwrap_or_else(|mistakes| {
-        let told: Vec<String> = mistakes.iter().map(ToString::to_string).collect();
-        panic!("{origin}\n{}\n{text}", told.join("\n"));
+    ModelFile::parse(origin, text).unwrap_or_else(|errors| {
+        let expected: Vec<String> = errors.iter().map(ToString::to_string).collect();
+        panic!("{origin}\n{}\n{text}", expected.join("\n"));
     })
 }
 
 #[test]
-fn the_catalogue_has_no_mistakes() {
+fn the_catalogue_loads() {
     for (name, text) in catalogue::entries() {
         read(name, text);
     }
 }
 
 #[test]
-fn a_new_model_has_no_mistakes() {
+fn the_template_loads() {
     read("new.toml", &template::text("new"));
 }
 
@@ -256,7 +256,7 @@ fn without_spans(program: &Program) -> Program {
 
 /// The output of `--expanded` is formatted and resolves to the checked program.
 #[test]
-fn the_text_in_full_is_the_same_model() {
+fn expansion_preserves_the_model() {
     for (name, text) in fencepost_test_support::effort::sample(catalogue::entries()) {
         let file = read(name, text);
         for variant in &file.variants {
@@ -277,7 +277,7 @@ fn the_text_in_full_is_the_same_model() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn every_short_form_can_be_written_in_full() {
+fn every_short_form_expands() {
     let steps = [
         "read",
         "write",
@@ -308,8 +308,8 @@ fn every_short_form_can_be_written_in_full() {
             ];
             let set = set.map(|set| Override::parse(&set).unwrap());
             let file = ModelFile::parse("study-guide", catalogue::text("study-guide")).unwrap();
-            if let Err(mistakes) = file.model(None, &set) {
-                let text = mistakes[0].to_string();
+            if let Err(errors) = file.model(None, &set) {
+                let text = errors[0].to_string();
                 panic!("{program:?} {rule:?} {seed}: {text}");
             }
         }
@@ -317,11 +317,11 @@ fn every_short_form_can_be_written_in_full() {
 }
 
 #[test]
-fn mistakes_in_code_are_shown_in_the_file_and_a_slip_in_the_page_hides_none() {
+fn toml_errors_do_not_mask_code_errors() {
     let text = long("[adversary]\npause = \"any\"")
         .replace("owner is nobody", "owner is nobdy")
         .replace("drop", "drpo");
-    let found = mistakes(&text);
+    let found = errors(&text);
     let place = |word: &str| {
         let at = text.find(word).unwrap();
         let line = text[..at].matches('\n').count() + 1;
@@ -378,10 +378,10 @@ fn everything_that_is_listed_can_be_set() {
 }
 
 #[test]
-fn a_key_that_cannot_be_set_says_what_can() {
+fn unknown_override_keys_get_suggestions() {
     let text = long(PARAMETERS).replace("for 5", "for ttl");
     let file = read("a.toml", &text);
-    for (key, told) in [
+    for (key, expected) in [
         ("tll=7", "did you mean `ttl`?"),
         (
             "servers=7",
@@ -404,7 +404,7 @@ fn a_key_that_cannot_be_set_says_what_can() {
         ("fencing=onn", "did you mean `on`?"),
     ] {
         let error = set(&file, key).unwrap_err();
-        assert!(error.contains(told), "{key}: {error}");
+        assert!(error.contains(expected), "{key}: {error}");
     }
 }
 
@@ -428,7 +428,7 @@ fn the_option_for_fencing_finds_the_rule() {
 }
 
 #[test]
-fn what_a_sweep_can_go_over() {
+fn only_numeric_keys_can_be_swept() {
     let file = read("a.toml", &long(PARAMETERS).replace("for 5", "for ttl"));
     let key = |word: &str| file.quantity(word).map(|quantity| quantity.key);
     assert_eq!(key("ttl").as_deref(), Some("ttl"));
@@ -488,27 +488,30 @@ fn code_can_lie_beside_the_model() {
 }
 
 #[test]
-fn a_choice_that_cannot_be_is_said_once() {
-    let of_page = |word: &str| {
+fn a_reserved_choice_word_is_reported_once() {
+    let in_toml = |word: &str| {
         let text = long(&format!(
             "[parameter]\nfence = {{ value = \"{word}\", one-of = [\"on\", \"{word}\"] }}"
         ));
         let asks = format!("owner is nobody\n  refuse if fence is {word} or fence is on\n");
-        mistakes(&text.replace("owner is nobody\n", &asks))
+        errors(&text.replace("owner is nobody\n", &asks))
     };
     let of_code = |word: &str| {
         let declared = format!("state\n  phase: open or {word}\n");
         let text = long("").replacen("state\n", &declared, 1);
         let asks = format!("owner is nobody\n  refuse if phase is {word}\n  phase = {word}\n");
-        mistakes(&text.replace("owner is nobody\n", &asks))
+        errors(&text.replace("owner is nobody\n", &asks))
     };
     for word in ["none", "nobody"] {
-        for (found, told) in [
-            (of_page(word), "cannot be the name of a choice"),
+        for (found, expected) in [
+            (in_toml(word), "cannot be the name of a choice"),
             (of_code(word), "is a word of the language and names nothing"),
         ] {
-            let told = format!("`{word}` {told}");
-            assert!(found.len() == 1 && found[0].ends_with(&told), "{found:?}");
+            let expected = format!("`{word}` {expected}");
+            assert!(
+                found.len() == 1 && found[0].ends_with(&expected),
+                "{found:?}"
+            );
         }
     }
 }
@@ -533,7 +536,7 @@ fn a_fault_that_never_happens_is_none() {
 /// Pausing the whole node would also stop the thread with its own rule, so the others are paused
 /// individually.
 #[test]
-fn a_thread_of_which_pauses_are_said_by_name_is_set_apart() {
+fn a_thread_pause_rule_overrides_its_node() {
     let pauses = |rules: &str| -> Vec<Vec<PauseTarget>> {
         let text = long(&format!("[adversary]\n{rules}"));
         let text = text.replace("thread work", "thread heart\n  wait any\n\nthread work");

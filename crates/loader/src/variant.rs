@@ -15,7 +15,7 @@ use super::{form, short};
 /// Variants override the model, and the command line overrides variants.
 const LAYER: usize = 1;
 
-const LONGEST_NAME: usize = 60;
+const MAX_NAME_LEN: usize = 60;
 
 /// A named variant of a model.
 #[derive(Clone, Debug)]
@@ -106,7 +106,7 @@ fn read<'a>(
     }
     let mut changed = root.clone();
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
-    let found = model(&changed).map_err(|mistakes| errors.extend(mistakes));
+    let found = model(&changed).map_err(|failures| errors.extend(failures));
     if let Some(expect) = fields.optional("expect") {
         // Expectations cannot be validated if the overrides failed to apply.
         let found = found.ok().filter(|_| is_applied);
@@ -127,11 +127,11 @@ fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {
     }
     let name = field.text()?;
     let fits = name.trim() == name
-        && name.chars().count() <= LONGEST_NAME
+        && name.chars().count() <= MAX_NAME_LEN
         && !name.contains(char::is_control);
     if fits {
         Ok(name.to_string())
     } else {
-        Err(field.must_be(&format!("one line of at most {LONGEST_NAME} characters")))
+        Err(field.must_be(&format!("one line of at most {MAX_NAME_LEN} characters")))
     }
 }

@@ -5,10 +5,10 @@ use super::fields::Field;
 use super::node::{Node, Value};
 
 /// The maximum number of clients, limited by the initials and lanes available in traces.
-pub const MOST_CLIENTS: usize = 8;
+pub const MAX_CLIENTS: usize = 8;
 
 /// The maximum length of a client name, which heads a narrow lane in diagrams.
-pub const LONGEST_NAME: usize = 12;
+pub const MAX_NAME_LEN: usize = 12;
 
 /// The tables of a list that is written as `[[name]]`.
 pub fn tables<'a>(field: &Field<'a>, name: &str) -> Result<&'a [Node], SpecError> {
@@ -24,16 +24,16 @@ pub fn tables<'a>(field: &Field<'a>, name: &str) -> Result<&'a [Node], SpecError
 /// The name of a client.
 pub fn client_name<'a>(field: &Field<'a>) -> Result<&'a str, SpecError> {
     let name = field.text()?;
-    let starts_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
-    let goes_on_well = name
+    let valid_start = name.starts_with(|c: char| c.is_ascii_alphabetic());
+    let valid_chars = name
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || c == '_' || c == '-');
-    if starts_well && goes_on_well && name.len() <= LONGEST_NAME {
+    if valid_start && valid_chars && name.len() <= MAX_NAME_LEN {
         Ok(name)
     } else {
         Err(field.must_be(&format!(
             "a letter and up to {} letters, digits, `_` or `-`",
-            LONGEST_NAME - 1
+            MAX_NAME_LEN - 1
         )))
     }
 }

@@ -16,15 +16,15 @@ use super::text::{Location, SourceText, harmless};
 ///
 /// [`fmt::Display`] renders a multi-line report without colour.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SpecError(Box<Mistake>);
+pub struct SpecError(Box<Details>);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Mistake {
+struct Details {
     title: String,
     /// The primary location and its label.
-    spot: Option<(Location, String)>,
+    primary: Option<(Location, String)>,
     /// A secondary location.
-    context: Option<(Location, String)>,
+    secondary: Option<(Location, String)>,
     /// The file, when there is no snippet to show.
     path: Option<String>,
     notes: Vec<String>,
@@ -34,10 +34,10 @@ struct Mistake {
 impl SpecError {
     /// An error without a location.
     pub fn new(title: impl Into<String>) -> SpecError {
-        SpecError(Box::new(Mistake {
+        SpecError(Box::new(Details {
             title: title.into(),
-            spot: None,
-            context: None,
+            primary: None,
+            secondary: None,
             path: None,
             notes: Vec::new(),
             help: Vec::new(),
@@ -47,27 +47,27 @@ impl SpecError {
     /// An error at this location. The label may be empty.
     pub fn at(place: &Location, title: impl Into<String>, label: impl Into<String>) -> SpecError {
         let mut error = SpecError::new(title);
-        error.0.spot = Some((place.clone(), label.into()));
+        error.0.primary = Some((place.clone(), label.into()));
         error
     }
 
     /// Adds a secondary location.
     pub fn beside(mut self, place: &Location, label: impl Into<String>) -> SpecError {
-        self.0.context = Some((place.clone(), label.into()));
+        self.0.secondary = Some((place.clone(), label.into()));
         self
     }
 
     /// Makes the override that caused the error its primary location.
     pub fn because_of(mut self, set: &Location) -> SpecError {
-        if let Some((place, label)) = &self.0.spot
+        if let Some((place, label)) = &self.0.primary
             && !place.is_argument()
         {
             let label = match label.as_str() {
                 "" => "this does not go with it",
                 label => label,
             };
-            self.0.context = Some((place.clone(), label.to_string()));
-            self.0.spot = Some((set.clone(), "since this was set".to_string()));
+            self.0.secondary = Some((place.clone(), label.to_string()));
+            self.0.primary = Some((set.clone(), "since this was set".to_string()));
         }
         self
     }
@@ -99,21 +99,21 @@ impl SpecError {
     /// The file path or command-line option containing the error, if it has a location.
     #[must_use]
     pub fn origin(&self) -> Option<&str> {
-        let (place, _) = self.0.spot.as_ref()?;
+        let (place, _) = self.0.primary.as_ref()?;
         Some(&place.text().origin)
     }
 
     /// The bytes of the text that are underlined; the range lies in the text and splits no character.
     #[must_use]
     pub fn span(&self) -> Option<Range<usize>> {
-        self.0.spot.as_ref().map(|(place, _)| place.span())
+        self.0.primary.as_ref().map(|(place, _)| place.span())
     }
 
     /// The 1-based line and column; columns count characters.
     #[must_use]
     pub fn line_and_column(&self) -> Option<(usize, usize)> {
         self.0
-            .spot
+            .primary
             .as_ref()
             .map(|(place, _)| place.line_and_column())
     }
@@ -126,46 +126,46 @@ impl SpecError {
         } else {
             Renderer::plain()
         };
-        arrows(&renderer.render(&[self.group()]))
+        replace_markers(&renderer.render(&[self.group()]))
     }
 
     fn group(&self) -> Group<'_> {
-        let mistake = &self.0;
-        let title = Level::ERROR.primary_title(shown(&mistake.title));
-        let messages = mistake
+        let details = &self.0;
+        let title = Level::ERROR.primary_title(harmless(&details.title));
+        let messages = details
             .notes
             .iter()
-            .map(|note| Level::NOTE.message(shown(note)))
+            .map(|note| Level::NOTE.message(harmless(note)))
             .chain(
-                mistake
+                details
                     .help
                     .iter()
-                    .map(|help| Level::HELP.message(shown(help))),
+                    .map(|help| Level::HELP.message(harmless(help))),
             );
         title
             .elements(self.snippets())
-            .elements(mistake.path.iter().map(|path| Origin::path(shown(path))))
+            .elements(details.path.iter().map(|path| Origin::path(harmless(path))))
             .elements(messages)
     }
 
     fn snippets(&self) -> Vec<Element<'_>> {
-        let spot = annotation(&self.0.spot, AnnotationKind::Primary);
-        let context = annotation(&self.0.context, AnnotationKind::Context);
-        match (spot, context) {
+        let primary = annotation(&self.0.primary, AnnotationKind::Primary);
+        let secondary = annotation(&self.0.secondary, AnnotationKind::Context);
+        match (primary, secondary) {
             (None, _) => Vec::new(),
-            (Some((text, spot)), None) => vec![snippet(text, [spot])],
-            (Some((text, spot)), Some((other, context))) if Arc::ptr_eq(text, other) => {
-                vec![snippet(text, [spot, context])]
+            (Some((text, primary)), None) => vec![snippet(text, [primary])],
+            (Some((text, primary)), Some((other, secondary))) if Arc::ptr_eq(text, other) => {
+                vec![snippet(text, [primary, secondary])]
             }
-            (Some((text, spot)), Some((other, context))) => {
-                vec![snippet(text, [spot]), snippet(other, [context])]
+            (Some((text, primary)), Some((other, secondary))) => {
+                vec![snippet(text, [primary]), snippet(other, [secondary])]
             }
         }
     }
 }
 
 /// Replaces the library's `:::` marker by `-->`, since CI runners would parse it as a command.
-fn arrows(rendered: &str) -> String {
+fn replace_markers(rendered: &str) -> String {
     let is_colour_or_gap = |c: char| c.is_ascii_digit() || "\u{1b}[;m ".contains(c);
     let lines = rendered
         .split('\n')
@@ -179,12 +179,12 @@ fn arrows(rendered: &str) -> String {
 }
 
 fn annotation(
-    spot: &Option<(Location, String)>,
+    primary: &Option<(Location, String)>,
     kind: AnnotationKind,
 ) -> Option<(&Arc<SourceText>, Annotation<'_>)> {
-    let (place, label) = spot.as_ref()?;
+    let (place, label) = primary.as_ref()?;
     let annotation = kind.span(place.span());
-    let label = Some(shown(label)).filter(|label| !label.is_empty());
+    let label = Some(harmless(label)).filter(|label| !label.is_empty());
     Some((place.text(), annotation.label(label)))
 }
 
@@ -193,13 +193,9 @@ fn snippet<'a>(
     annotations: impl IntoIterator<Item = Annotation<'a>>,
 ) -> Element<'a> {
     Snippet::source(harmless(&text.content))
-        .path(shown(&text.origin))
+        .path(harmless(&text.origin))
         .annotations(annotations)
         .into()
-}
-
-fn shown(words: &str) -> String {
-    harmless(words)
 }
 
 impl fmt::Display for SpecError {

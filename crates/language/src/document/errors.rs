@@ -25,8 +25,8 @@ impl Errors {
         node: &'a Node,
         allowed: &[Key],
     ) -> Option<Fields<'a>> {
-        let (fields, mistakes) = Fields::of_table(path, file, node, allowed);
-        self.extend(mistakes);
+        let (fields, errors) = Fields::of_table(path, file, node, allowed);
+        self.extend(errors);
         fields
     }
 

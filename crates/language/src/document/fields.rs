@@ -9,7 +9,7 @@ use super::text::Location;
 use super::wording::{did_you_mean, listed, nearest, quoted};
 
 /// Longer lists of allowed values go in the label instead of the title.
-const LONGEST_TITLE: usize = 64;
+const MAX_TITLE_LEN: usize = 64;
 
 /// The keys and values of one table of a model file.
 pub struct Fields<'a> {
@@ -62,9 +62,9 @@ impl<'a> Fields<'a> {
                 (meant, fields.unknown(entry))
             })
             .collect();
-        let mistakes = fields.misspelled.iter().map(|(_, error)| error.clone());
-        let mistakes = mistakes.collect();
-        (Some(fields), mistakes)
+        let errors = fields.misspelled.iter().map(|(_, error)| error.clone());
+        let errors = errors.collect();
+        (Some(fields), errors)
     }
 
     fn allows(&self, entry: &Entry) -> bool {
@@ -93,13 +93,13 @@ impl<'a> Fields<'a> {
 
     /// The value of a required key. If it is misspelt, only that is reported.
     pub fn required(&self, key: &str) -> Result<Field<'a>, SpecError> {
-        let slip = || {
-            let mut slips = self.misspelled.iter();
-            let slip = slips.find(|(meant, _)| *meant == Some(key))?;
-            Some(slip.1.clone())
+        let typo = || {
+            let mut typos = self.misspelled.iter();
+            let typo = typos.find(|(meant, _)| *meant == Some(key))?;
+            Some(typo.1.clone())
         };
         self.optional(key)
-            .ok_or_else(|| slip().unwrap_or_else(|| self.missing(key)))
+            .ok_or_else(|| typo().unwrap_or_else(|| self.missing(key)))
     }
 
     /// The entry of a key, if it is there.
@@ -244,7 +244,7 @@ impl<'a> Field<'a> {
 /// The error for a value that is not allowed.
 pub fn must_be(what: &str, allowed: &str, node: &Node) -> SpecError {
     let found = node.described();
-    if allowed.len() <= LONGEST_TITLE {
+    if allowed.len() <= MAX_TITLE_LEN {
         SpecError::at(
             &node.place,
             format!("{what} must be {allowed}, not {found}"),

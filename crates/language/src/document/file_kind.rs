@@ -5,18 +5,18 @@ use super::node::{Entry, Node};
 use super::wording::for_a_shell;
 
 /// The key that every schedule has and no model.
-const OF_SCHEDULES: &str = "model";
+const SCHEDULE_KEY: &str = "model";
 
 /// Tables that every model has and no schedule.
-const OF_MODELS: [&str; 4] = ["lock", "service", "resource", "adversary"];
+const MODEL_TABLES: [&str; 4] = ["lock", "service", "resource", "adversary"];
 
 /// Rejects a schedule file.
 ///
 /// # Errors
 /// If it is one, naming the right subcommand.
 pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
-    match (document.entry(OF_SCHEDULES), table_of_models(document)) {
-        (Some(entry), None) => Err(other(entry, ["schedule", "model"])
+    match (document.entry(SCHEDULE_KEY), model_table(document)) {
+        (Some(entry), None) => Err(wrong_kind(entry, ["schedule", "model"])
             .help([format!("execute it: fencepost run {}", file(entry))])),
         _ => Ok(()),
     }
@@ -27,8 +27,8 @@ pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
 /// # Errors
 /// If it is one, naming the right subcommand.
 pub fn no_model(document: &Node) -> Result<(), SpecError> {
-    match (document.entry(OF_SCHEDULES), table_of_models(document)) {
-        (None, Some(entry)) => Err(other(entry, ["model", "schedule"]).help([format!(
+    match (document.entry(SCHEDULE_KEY), model_table(document)) {
+        (None, Some(entry)) => Err(wrong_kind(entry, ["model", "schedule"]).help([format!(
             "explore every schedule of it: fencepost check {}",
             file(entry)
         )])),
@@ -36,11 +36,11 @@ pub fn no_model(document: &Node) -> Result<(), SpecError> {
     }
 }
 
-fn table_of_models(document: &Node) -> Option<&Entry> {
-    OF_MODELS.iter().find_map(|table| document.entry(table))
+fn model_table(document: &Node) -> Option<&Entry> {
+    MODEL_TABLES.iter().find_map(|table| document.entry(table))
 }
 
-fn other(entry: &Entry, [is, is_not]: [&str; 2]) -> SpecError {
+fn wrong_kind(entry: &Entry, [is, is_not]: [&str; 2]) -> SpecError {
     let title = format!("this is a {is}, not a {is_not}");
     SpecError::at(
         &entry.key_place,

@@ -8,7 +8,7 @@ use super::SpecError;
 use super::text::{Location, SourceText};
 
 /// Keeps a wrong path, such as a disk image, from exhausting memory.
-const LONGEST_FILE: u64 = 1 << 20;
+const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// The name of standard input in messages.
 pub const STANDARD_INPUT: &str = "standard input";
@@ -36,13 +36,13 @@ fn text_of(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Stri
 
 fn bytes(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Vec<u8>, SpecError> {
     let mut bytes = Vec::new();
-    from.and_then(|from| from.take(LONGEST_FILE + 1).read_to_end(&mut bytes))
+    from.and_then(|from| from.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
         .map_err(|error| {
             SpecError::new(format!("{what} cannot be read"))
                 .in_file(origin)
                 .note(error.to_string())
         })?;
-    if bytes.len() as u64 > LONGEST_FILE {
+    if bytes.len() as u64 > MAX_FILE_BYTES {
         let kind = what.strip_prefix("the ").unwrap_or(what);
         return Err(SpecError::new(format!("{what} is longer than 1 MiB"))
             .in_file(origin)
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_never_ends_is_refused_at_once() {
+    fn endless_input_is_rejected() {
         let refused =
             |from: Box<dyn Read>| text_of(Ok(from), "x", "the list of hosts").unwrap_err();
         let error = refused(Box::new(io::repeat(0)));
@@ -81,7 +81,7 @@ mod tests {
             error.to_string().contains("is it a list of hosts?"),
             "{error}"
         );
-        let most = io::repeat(b'a').take(LONGEST_FILE);
+        let most = io::repeat(b'a').take(MAX_FILE_BYTES);
         assert_eq!(text_of(Ok(most), "x", "the text").unwrap().len(), 1 << 20);
     }
 }

@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_beyond_all_bounds_keeps_its_digits() {
+    fn an_overflowing_number_keeps_its_digits() {
         let root = parsed("a = 99999999999999999999");
         assert_eq!(
             root.entry("a").unwrap().node.described(),

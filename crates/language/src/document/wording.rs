@@ -3,12 +3,12 @@
 
 use super::text::harmless;
 
-const LONGEST_QUOTE: usize = 40;
+const MAX_QUOTE_LEN: usize = 40;
 
 /// User text in backticks: single-line, sanitised and abbreviated.
 pub fn quoted(text: &str) -> String {
     let one_line = harmless(text).replace(['\n', '\r', '\t'], " ");
-    let mut shown: String = one_line.chars().take(LONGEST_QUOTE).collect();
+    let mut shown: String = one_line.chars().take(MAX_QUOTE_LEN).collect();
     if shown.len() < one_line.len() {
         shown.push('…');
     }
@@ -60,7 +60,7 @@ pub fn listed<S: AsRef<str>>(words: impl IntoIterator<Item = S>, conjunction: &s
 /// The candidate that was probably meant, if one is near enough.
 pub fn nearest<S: AsRef<str>>(word: &str, candidates: impl IntoIterator<Item = S>) -> Option<S> {
     let length = word.chars().count();
-    if length > LONGEST_QUOTE {
+    if length > MAX_QUOTE_LEN {
         return None;
     }
     let word = word.to_lowercase();
@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_is_no_plural_and_none_is() {
+    fn counts_are_pluralised() {
         let said = [0, 1, 2, 10_000].map(|number| counted(grouped(number), "state"));
         assert_eq!(said, ["0 states", "1 state", "2 states", "10,000 states"]);
         assert_eq!(counted(2, "process"), "2 processes");

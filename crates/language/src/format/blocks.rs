@@ -5,41 +5,41 @@ use std::collections::{HashMap, HashSet};
 use super::rows::{Comment, Row};
 use super::spacing::spaced;
 use crate::parse::block::label_body_indent;
-use crate::parse::token::{Line, Piece, Token};
+use crate::parse::token::{Lexeme, Line, Token};
 
 const INDENT: usize = 2;
 
 /// The kind of block that a line introduces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Opens {
+pub(super) enum BlockKind {
     /// Labels may align with those of the enclosing block.
     Block,
     /// Starts a new alignment group.
-    Apart,
+    NewGroup,
     Fields,
 }
 
-type Number = usize;
+type BlockId = usize;
 
 #[derive(Debug)]
 struct Block {
     /// The original indentation.
     written: usize,
-    below: Below,
+    below: Parent,
     /// Blocks in one group may align their labels.
-    neighbourhood: usize,
+    group: usize,
     /// The indentation relative to the group.
-    deep: usize,
+    relative_indent: usize,
     has_fields: bool,
     names: Names,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Below {
+enum Parent {
     Margin,
-    Line(Number),
+    Line(BlockId),
     /// The block starts on the line of a label in that block.
-    Label(Number),
+    Label(BlockId),
 }
 
 /// The names in front of the colons of a block: labels, or declared variables.
@@ -48,18 +48,20 @@ struct Names {
     /// The widest name, including its colon and a space.
     needed: usize,
     /// The original width, if it is the same for all names.
-    agreed: Option<usize>,
+    original_width: Option<usize>,
     /// Whether any name was followed by several spaces.
     has_gap: bool,
 }
 
 impl Names {
-    fn add(&mut self, pieces: &[Piece]) {
-        let (name, colon, rest) = (&pieces[0].span, &pieces[1].span, &pieces[2].span);
+    fn add(&mut self, lexemes: &[Lexeme]) {
+        let (name, colon, rest) = (&lexemes[0].span, &lexemes[1].span, &lexemes[2].span);
         let written = rest.start - name.start;
-        self.agreed = match self.needed {
+        self.original_width = match self.needed {
             0 => Some(written),
-            _ => self.agreed.filter(|agreed| *agreed == written),
+            _ => self
+                .original_width
+                .filter(|original_width| *original_width == written),
         };
         self.needed = self.needed.max(name.len() + ": ".len());
         self.has_gap |= rest.start - colon.end > 1;
@@ -69,16 +71,16 @@ impl Names {
 /// A label or a statement of a line, with its block.
 #[derive(Clone, Debug)]
 struct Part {
-    block: Number,
-    pieces: std::ops::Range<usize>,
+    block: BlockId,
+    lexemes: std::ops::Range<usize>,
 }
 
 #[derive(Debug)]
-struct Placed {
+struct LineLayout {
     parts: Vec<Part>,
     /// The enclosing blocks, outermost first.
-    within: Vec<Number>,
-    opens: Opens,
+    within: Vec<BlockId>,
+    opens: BlockKind,
 }
 
 #[derive(Debug)]
@@ -87,19 +89,23 @@ pub(super) struct Layout {
     indents: Vec<usize>,
     /// The width of each block's name column.
     widths: Vec<usize>,
-    placed: Vec<Placed>,
+    placed: Vec<LineLayout>,
 }
 
 impl Layout {
     /// `heads` maps the start offset of each declaration to its block kind.
-    pub(super) fn of(rows: &[Row<'_>], lines: &[Line], heads: &HashMap<usize, Opens>) -> Layout {
+    pub(super) fn of(
+        rows: &[Row<'_>],
+        lines: &[Line],
+        heads: &HashMap<usize, BlockKind>,
+    ) -> Layout {
         let margin = lines.first().map(|line| line.indent);
         let mut builder = Builder {
             heads,
             blocks: Vec::new(),
             within: Vec::new(),
-            opens: Opens::Block,
-            neighbourhoods: 0,
+            opens: BlockKind::Block,
+            groups: 0,
         };
         let mut placed = Vec::new();
         for row in rows {
@@ -130,17 +136,17 @@ impl Layout {
         let mut text = String::new();
         for part in &self.placed[number].parts {
             let indent = self.indents[part.block];
-            let pieces = &line.pieces[part.pieces.clone()];
-            text = format!("{text:indent$}{}", self.part(code, part.block, pieces));
+            let lexemes = &line.lexemes[part.lexemes.clone()];
+            text = format!("{text:indent$}{}", self.part(code, part.block, lexemes));
         }
         text
     }
 
-    fn part(&self, code: &str, block: Number, pieces: &[Piece]) -> String {
+    fn part(&self, code: &str, block: BlockId, lexemes: &[Lexeme]) -> String {
         if !self.blocks[block].has_fields {
-            return spaced(code, pieces);
+            return spaced(code, lexemes);
         }
-        let (name, ty) = pieces.split_at(pieces.len().min(2));
+        let (name, ty) = lexemes.split_at(lexemes.len().min(2));
         let width = self.widths[block];
         format!("{:width$} {}", spaced(code, name), spaced(code, ty))
     }
@@ -154,7 +160,7 @@ impl Layout {
             return indent;
         }
         let within = above.map_or(&[][..], |above| &above.within);
-        let is_in = |number: &&Number| {
+        let is_in = |number: &&BlockId| {
             let written = self.blocks[**number].written;
             ends_at <= written && written <= comment.column
         };
@@ -168,48 +174,48 @@ impl Layout {
     /// The indentation of a comment that is a declaration's only content.
     fn in_empty_block(
         &self,
-        above: &Placed,
+        above: &LineLayout,
         comment: &Comment<'_>,
         ends_at: usize,
     ) -> Option<usize> {
         let innermost = *above.within.last()?;
         let written = self.blocks[innermost].written;
-        let is_alone = above.opens != Opens::Block && ends_at <= written;
+        let is_alone = above.opens != BlockKind::Block && ends_at <= written;
         (is_alone && written < comment.column).then(|| self.indents[innermost] + INDENT)
     }
 }
 
 struct Builder<'a> {
-    heads: &'a HashMap<usize, Opens>,
+    heads: &'a HashMap<usize, BlockKind>,
     blocks: Vec<Block>,
     /// The enclosing blocks, outermost first.
-    within: Vec<Number>,
-    opens: Opens,
-    neighbourhoods: usize,
+    within: Vec<BlockId>,
+    opens: BlockKind,
+    groups: usize,
 }
 
 impl Builder<'_> {
-    fn line(&mut self, line: &Line, following: &[Line]) -> Placed {
+    fn line(&mut self, line: &Line, following: &[Line]) -> LineLayout {
         let mut parts = Vec::new();
         let mut from = 0;
         let mut depth = line.indent;
         let mut block = self.block_at(depth);
         loop {
-            let pieces = &line.pieces[from..];
-            self.opens = self.opens_of(pieces, block);
-            let has_name = begins_with_name(pieces) && pieces.len() > 2;
+            let lexemes = &line.lexemes[from..];
+            self.opens = self.opens_of(lexemes, block);
+            let has_name = begins_with_name(lexemes) && lexemes.len() > 2;
             let is_label = has_name && !self.blocks[block].has_fields;
             if has_name {
-                self.blocks[block].names.add(pieces);
+                self.blocks[block].names.add(lexemes);
             }
             let end = if is_label {
                 from + 2
             } else {
-                line.pieces.len()
+                line.lexemes.len()
             };
             parts.push(Part {
                 block,
-                pieces: from..end,
+                lexemes: from..end,
             });
             if !is_label {
                 break;
@@ -219,49 +225,49 @@ impl Builder<'_> {
                 .iter()
                 .take_while(|next| next.indent > depth)
                 .count();
-            depth = label_body_indent(depth, pieces, &following[..below]);
-            block = self.begin(depth, Below::Label(block), Opens::Apart);
+            depth = label_body_indent(depth, lexemes, &following[..below]);
+            block = self.begin(depth, Parent::Label(block), BlockKind::NewGroup);
         }
-        Placed {
+        LineLayout {
             parts,
             within: self.within.clone(),
             opens: self.opens,
         }
     }
 
-    fn block_at(&mut self, depth: usize) -> Number {
+    fn block_at(&mut self, depth: usize) -> BlockId {
         while let Some(&last) = self.within.last() {
             let written = self.blocks[last].written;
-            let ends_label = matches!(self.blocks[last].below, Below::Label(label) if depth <= self.blocks[label].written);
+            let ends_label = matches!(self.blocks[last].below, Parent::Label(label) if depth <= self.blocks[label].written);
             if written == depth && !ends_label {
                 return last;
             }
             if written < depth {
-                return self.begin(depth, Below::Line(last), self.opens);
+                return self.begin(depth, Parent::Line(last), self.opens);
             }
             self.within.pop();
-            self.opens = Opens::Block;
+            self.opens = BlockKind::Block;
         }
-        self.begin(depth, Below::Margin, Opens::Apart)
+        self.begin(depth, Parent::Margin, BlockKind::NewGroup)
     }
 
-    fn begin(&mut self, written: usize, below: Below, opens: Opens) -> Number {
-        let (neighbourhood, deep) = match below {
-            Below::Line(above) if opens == Opens::Block => {
+    fn begin(&mut self, written: usize, below: Parent, opens: BlockKind) -> BlockId {
+        let (group, relative_indent) = match below {
+            Parent::Line(above) if opens == BlockKind::Block => {
                 let above = &self.blocks[above];
-                (above.neighbourhood, above.deep + INDENT)
+                (above.group, above.relative_indent + INDENT)
             }
             _ => {
-                self.neighbourhoods += 1;
-                (self.neighbourhoods, 0)
+                self.groups += 1;
+                (self.groups, 0)
             }
         };
         self.blocks.push(Block {
             written,
             below,
-            neighbourhood,
-            deep,
-            has_fields: opens == Opens::Fields,
+            group,
+            relative_indent,
+            has_fields: opens == BlockKind::Fields,
             names: Names::default(),
         });
         let number = self.blocks.len() - 1;
@@ -269,21 +275,21 @@ impl Builder<'_> {
         number
     }
 
-    fn opens_of(&self, pieces: &[Piece], block: Number) -> Opens {
-        let is_label = begins_with_name(pieces) && !self.blocks[block].has_fields;
+    fn opens_of(&self, lexemes: &[Lexeme], block: BlockId) -> BlockKind {
+        let is_label = begins_with_name(lexemes) && !self.blocks[block].has_fields;
         if is_label {
-            return Opens::Apart;
+            return BlockKind::NewGroup;
         }
-        let head = self.heads.get(&pieces[0].span.start);
-        head.copied().unwrap_or(Opens::Block)
+        let head = self.heads.get(&lexemes[0].span.start);
+        head.copied().unwrap_or(BlockKind::Block)
     }
 }
 
-fn begins_with_name(pieces: &[Piece]) -> bool {
-    let mut tokens = pieces.iter().map(|piece| &piece.token);
+fn begins_with_name(lexemes: &[Lexeme]) -> bool {
+    let mut tokens = lexemes.iter().map(|lexeme| &lexeme.token);
     matches!(
         (tokens.next(), tokens.next()),
-        (Some(Token::Word(_)), Some(Token::Sign(":")))
+        (Some(Token::Word(_)), Some(Token::Symbol(":")))
     )
 }
 
@@ -294,10 +300,10 @@ fn widths(blocks: &[Block]) -> Vec<usize> {
         blocks.filter(|block| !block.has_fields && block.names.needed > 0)
     };
     let in_width: HashSet<_> = with_labels()
-        .map(|block| (block.neighbourhood, block.names.needed))
+        .map(|block| (block.group, block.names.needed))
         .collect();
     let in_column: HashSet<_> = with_labels()
-        .map(|block| (block.neighbourhood, block.deep + block.names.needed))
+        .map(|block| (block.group, block.relative_indent + block.names.needed))
         .collect();
     let width = |block: &Block| {
         let needed = block.names.needed;
@@ -305,12 +311,12 @@ fn widths(blocks: &[Block]) -> Vec<usize> {
             return if block.names.has_gap { needed - 1 } else { 0 };
         }
         let in_line = |width: &usize| {
-            let neighbourhood = block.neighbourhood;
+            let group = block.group;
             *width > needed
-                && (in_width.contains(&(neighbourhood, *width))
-                    || in_column.contains(&(neighbourhood, block.deep + width)))
+                && (in_width.contains(&(group, *width))
+                    || in_column.contains(&(group, block.relative_indent + width)))
         };
-        block.names.agreed.filter(in_line).unwrap_or(needed)
+        block.names.original_width.filter(in_line).unwrap_or(needed)
     };
     blocks.iter().map(width).collect()
 }
@@ -320,9 +326,9 @@ fn indents(blocks: &[Block], widths: &[usize]) -> Vec<usize> {
     let mut indents: Vec<usize> = Vec::new();
     for block in blocks {
         indents.push(match block.below {
-            Below::Margin => 0,
-            Below::Line(above) => indents[above] + INDENT,
-            Below::Label(above) => indents[above] + widths[above],
+            Parent::Margin => 0,
+            Parent::Line(above) => indents[above] + INDENT,
+            Parent::Label(above) => indents[above] + widths[above],
         });
     }
     indents

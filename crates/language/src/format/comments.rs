@@ -8,7 +8,7 @@ const STEP: usize = 8;
 
 /// An output line before comment alignment.
 #[derive(Debug)]
-pub(super) enum Draft<'a> {
+pub(super) enum OutputLine<'a> {
     Blank,
     Comment(String),
     /// The continuation of the comment at the end of the line above.
@@ -19,48 +19,48 @@ pub(super) enum Draft<'a> {
     },
 }
 
-impl<'a> Draft<'a> {
+impl<'a> OutputLine<'a> {
     fn with_comment(&self) -> Option<(&str, &'a str)> {
         match self {
-            Draft::Code {
+            OutputLine::Code {
                 text,
                 comment: Some(comment),
             } => Some((text, comment)),
-            Draft::Continued(comment) => Some(("", comment)),
+            OutputLine::Continued(comment) => Some(("", comment)),
             _ => None,
         }
     }
 }
 
-pub(super) fn put_behind(drafts: &[Draft<'_>]) -> Vec<String> {
-    let together = |one: &Draft<'_>, next: &Draft<'_>| {
+pub(super) fn align(drafts: &[OutputLine<'_>]) -> Vec<String> {
+    let together = |one: &OutputLine<'_>, next: &OutputLine<'_>| {
         one.with_comment().is_some() == next.with_comment().is_some()
     };
     drafts.chunk_by(together).flat_map(in_one_column).collect()
 }
 
 /// Either all of these lines have a trailing comment, or none does.
-fn in_one_column(drafts: &[Draft<'_>]) -> Vec<String> {
-    let codes = drafts.iter().filter_map(Draft::with_comment);
+fn in_one_column(drafts: &[OutputLine<'_>]) -> Vec<String> {
+    let codes = drafts.iter().filter_map(OutputLine::with_comment);
     let longest = codes.map(|(code, _)| code.len()).max().unwrap_or(0);
-    let column = column_behind(longest);
-    let line = |draft: &Draft<'_>| match draft {
-        Draft::Blank => String::new(),
-        Draft::Comment(text)
-        | Draft::Code {
+    let column = column_after(longest);
+    let line = |draft: &OutputLine<'_>| match draft {
+        OutputLine::Blank => String::new(),
+        OutputLine::Comment(text)
+        | OutputLine::Code {
             text,
             comment: None,
         } => text.clone(),
-        Draft::Code {
+        OutputLine::Code {
             text,
             comment: Some(comment),
         } => format!("{text:column$}{comment}"),
-        Draft::Continued(comment) => format!("{:column$}{comment}", ""),
+        OutputLine::Continued(comment) => format!("{:column$}{comment}", ""),
     };
     drafts.iter().map(line).collect()
 }
 
-fn column_behind(length: usize) -> usize {
+fn column_after(length: usize) -> usize {
     let beyond = (length + 1).saturating_sub(FIRST);
     FIRST + beyond.div_ceil(STEP) * STEP
 }

@@ -21,8 +21,8 @@ mod tests;
 
 use std::collections::HashMap;
 
-use self::blocks::{Layout, Opens};
-use self::comments::Draft;
+use self::blocks::{BlockKind, Layout};
+use self::comments::OutputLine;
 use self::rows::Row;
 use super::ast::{Code, Item};
 use super::diagnostic::Diagnostic;
@@ -33,51 +33,51 @@ use super::parse::{parse, token};
 /// # Errors
 /// All syntax errors, in source order.
 pub fn format(code: &str) -> Result<String, Vec<Diagnostic>> {
-    let (tree, mistakes) = parse(code);
-    if !mistakes.is_empty() {
-        return Err(mistakes);
+    let (tree, errors) = parse(code);
+    if !errors.is_empty() {
+        return Err(errors);
     }
     let (lines, _) = token::lines(code);
     let rows = rows::rows(code, &lines);
     let layout = Layout::of(&rows, &lines, &heads(&tree));
     let drafts = drafts(code, &rows, &layout);
     let line_end = if code.contains("\r\n") { "\r\n" } else { "\n" };
-    let lines = comments::put_behind(&drafts).into_iter();
+    let lines = comments::align(&drafts).into_iter();
     Ok(lines.map(|line| line + line_end).collect())
 }
 
 /// The block kind of each declaration, by start offset.
-fn heads(tree: &Code) -> HashMap<usize, Opens> {
+fn heads(tree: &Code) -> HashMap<usize, BlockKind> {
     let items = tree.items.iter();
     let opening = items.filter_map(|item| match &item.node {
         Item::Thread { name: None, .. } => None,
-        Item::State { .. } | Item::Record { .. } => Some((item.span.start, Opens::Fields)),
-        _ => Some((item.span.start, Opens::Apart)),
+        Item::State { .. } | Item::Record { .. } => Some((item.span.start, BlockKind::Fields)),
+        _ => Some((item.span.start, BlockKind::NewGroup)),
     });
     opening.collect()
 }
 
-fn drafts<'a>(code: &str, rows: &[Row<'a>], layout: &Layout) -> Vec<Draft<'a>> {
+fn drafts<'a>(code: &str, rows: &[Row<'a>], layout: &Layout) -> Vec<OutputLine<'a>> {
     let mut drafts = Vec::new();
     let mut lines = 0;
     for row in rows {
         drafts.push(match row {
-            Row::Blank if matches!(drafts.last(), None | Some(Draft::Blank)) => continue,
-            Row::Blank => Draft::Blank,
+            Row::Blank if matches!(drafts.last(), None | Some(OutputLine::Blank)) => continue,
+            Row::Blank => OutputLine::Blank,
             Row::Comment(comment) => {
-                Draft::Comment(indented(layout.of_comment(comment, lines), comment.text))
+                OutputLine::Comment(indented(layout.of_comment(comment, lines), comment.text))
             }
-            Row::Continued(comment) => Draft::Continued(comment.text),
+            Row::Continued(comment) => OutputLine::Continued(comment.text),
             Row::Code { line, comment } => {
                 lines += 1;
-                Draft::Code {
+                OutputLine::Code {
                     text: layout.written(code, line, lines - 1),
                     comment: comment.map(|comment| comment.text),
                 }
             }
         });
     }
-    if matches!(drafts.last(), Some(Draft::Blank)) {
+    if matches!(drafts.last(), Some(OutputLine::Blank)) {
         drafts.pop();
     }
     drafts

@@ -34,7 +34,7 @@ pub(super) fn rows<'a>(text: &'a str, lines: &'a [Line]) -> Vec<Row<'a>> {
     let mut start = 0;
     for written in text.split_inclusive('\n') {
         let end = start + written.len();
-        let line = lines.next_if(|line| line.pieces[0].span.start < end);
+        let line = lines.next_if(|line| line.lexemes[0].span.start < end);
         let row = row(written, line, rows.last());
         rows.push(row);
         start = end;

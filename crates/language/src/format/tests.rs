@@ -2,15 +2,15 @@
 
 use super::format;
 
-fn laid_out(text: &str) -> String {
-    let once = format(text).unwrap_or_else(|mistakes| panic!("{mistakes:?}\n{text}"));
+fn formatted(text: &str) -> String {
+    let once = format(text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"));
     assert_eq!(format(&once).as_deref(), Ok(&*once), "the second time");
     once
 }
 
 #[track_caller]
 fn becomes(text: &str, expected: &str) {
-    let after = laid_out(text);
+    let after = formatted(text);
     assert!(after == expected, "is\n{after}\nnot\n{expected}");
 }
 
@@ -100,7 +100,7 @@ operation f
 }
 
 #[test]
-fn statements_behind_labels_stand_in_one_column() {
+fn labelled_statements_are_aligned() {
     becomes(
         "
 loop
@@ -128,7 +128,7 @@ loop
 }
 
 #[test]
-fn labels_are_in_line_with_those_around_if_the_author_has_put_them_there() {
+fn existing_label_alignment_is_kept() {
     // In one column with `create`, and as wide as `acquire`.
     for text in [
         "loop\n  loop\n    create: want\n            stop\n  load:     store.read\n  save:     store.write\n",
@@ -174,7 +174,7 @@ fn blank_lines_are_single_and_between_others() {
 }
 
 #[test]
-fn comments_at_the_ends_of_lines_stand_in_columns() {
+fn trailing_comments_are_aligned() {
     for (length, column) in [(8, 33), (32, 33), (33, 41), (40, 41), (41, 49)] {
         let name = "x".repeat(length - "  : id".len());
         let line = format!("  {name}: id");
@@ -207,7 +207,7 @@ loop                             # a
 }
 
 #[test]
-fn comments_of_their_own_stand_in_their_block() {
+fn standalone_comments_follow_their_block() {
     becomes(
         "\
  # the text
@@ -273,15 +273,15 @@ fn sections_have_columns_of_their_own() {
 }
 
 #[test]
-fn line_ends_stay_what_they_are() {
+fn line_endings_are_preserved() {
     becomes("loop\r\n   wait any\r\n\r\n", "loop\r\n  wait any\r\n");
     becomes("loop\n  wait any", "loop\n  wait any\n");
 }
 
 #[test]
-fn what_cannot_be_parsed_is_told() {
-    let mistakes = format("loop\n  wait any any\nstate\n  x id\n").unwrap_err();
-    assert_eq!(mistakes.len(), 2, "{mistakes:?}");
+fn syntax_errors_are_reported() {
+    let errors = format("loop\n  wait any any\nstate\n  x id\n").unwrap_err();
+    assert_eq!(errors.len(), 2, "{errors:?}");
 }
 
 #[test]

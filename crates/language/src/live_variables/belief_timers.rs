@@ -10,9 +10,9 @@ use crate::resolve::paths::successors;
 type Timers = BTreeMap<LockId, Vec<Base>>;
 
 /// For each instruction, the timers that a belief may depend on.
-pub(super) struct Held(Vec<Timers>);
+pub(super) struct BeliefTimers(Vec<Timers>);
 
-impl Held {
+impl BeliefTimers {
     pub(super) fn add_to(&self, pc: Pc, live: &mut Live) {
         let timers = self
             .0
@@ -33,10 +33,10 @@ impl Held {
     }
 }
 
-pub(super) fn held(code: &Code) -> Held {
+pub(super) fn analyse(code: &Code) -> BeliefTimers {
     let mut known: Vec<Timers> = vec![Timers::new(); code.lines.len()];
-    let mut open: Vec<usize> = (0..code.lines.len()).rev().collect();
-    while let Some(at) = open.pop() {
+    let mut worklist: Vec<usize> = (0..code.lines.len()).rev().collect();
+    while let Some(at) = worklist.pop() {
         let mut here = known[at].clone();
         match &code.lines[at] {
             Instruction::Hold { lock, while_, .. } => {
@@ -60,11 +60,11 @@ pub(super) fn held(code: &Code) -> Held {
                 }
             }
             if changed {
-                open.push(next);
+                worklist.push(next);
             }
         }
     }
-    Held(known)
+    BeliefTimers(known)
 }
 
 /// The client's variables that end a belief somewhere in this code.
@@ -86,8 +86,8 @@ pub(super) fn timers_of(code: &Code) -> BTreeSet<u16> {
 
 /// The timers of beliefs that can outlive the thread because it stops or is stopped while holding.
 pub(super) fn outliving(code: &Code, stopped_by_others: bool) -> BTreeSet<u16> {
-    let held = held(code);
-    let stops = code.lines.iter().zip(&held.0).any(|(line, timers)| {
+    let beliefs = analyse(code);
+    let stops = code.lines.iter().zip(&beliefs.0).any(|(line, timers)| {
         matches!(line, Instruction::Stop) && timers.values().any(|timers| !timers.is_empty())
     });
     if stops || stopped_by_others {

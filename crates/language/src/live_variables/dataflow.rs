@@ -59,7 +59,7 @@ impl Live {
 }
 
 /// The live-in set of each instruction.
-pub(super) struct Lives<'c> {
+pub(super) struct LiveSets<'c> {
     lines: Vec<Live>,
     flow: Flow<'c>,
 }
@@ -69,20 +69,20 @@ struct Flow<'c> {
     program: &'c Program,
     effects: &'c [Vec<Effect>],
     /// The entry point, if the thread can be started again.
-    again: Option<usize>,
+    restart_entry: Option<usize>,
 }
 
-pub(super) fn lives<'c>(
+pub(super) fn live_sets<'c>(
     code: &'c Code,
     program: &'c Program,
     effects: &'c [Vec<Effect>],
-    again: Option<usize>,
-) -> Lives<'c> {
+    restart_entry: Option<usize>,
+) -> LiveSets<'c> {
     let flow = Flow {
         code,
         program,
         effects,
-        again,
+        restart_entry,
     };
     let mut lines = vec![Live::default(); code.lines.len()];
     let mut changed = true;
@@ -96,22 +96,22 @@ pub(super) fn lives<'c>(
             }
         }
     }
-    Lives { lines, flow }
+    LiveSets { lines, flow }
 }
 
-impl Lives<'_> {
+impl LiveSets<'_> {
     pub(super) fn at(&self, line: usize) -> Live {
         self.lines.get(line).cloned().unwrap_or_default()
     }
 
-    pub(super) fn at_rest(&self, code: &Code, pc: Pc) -> Live {
+    pub(super) fn at_yield_point(&self, code: &Code, pc: Pc) -> Live {
         let at = usize::from(pc);
         match &code.lines[at] {
             // The duration has already been evaluated.
             Instruction::Wait { .. } => self.flow.after(at, &self.lines),
             // The arguments are already sent. Reads and grants stay live until the reply.
             Instruction::Call(call) => {
-                let (positive, negative) = self.flow.ways_out(at, call, &self.lines);
+                let (positive, negative) = self.flow.outcomes(at, call, &self.lines);
                 let mut live = positive;
                 live.add(&negative);
                 call.into.iter().for_each(|place| live.set(place));
@@ -145,14 +145,14 @@ impl Flow<'_> {
             Instruction::Stop => self.beginning(lines),
             _ => self.after(at, lines),
         };
-        self.sets(line, &mut live);
-        self.needs(line, &mut live);
+        self.kill(line, &mut live);
+        self.add_uses(line, &mut live);
         live
     }
 
     /// The live set for a restarted thread, whose locals are reinitialised.
     fn beginning(&self, lines: &[Live]) -> Live {
-        match self.again {
+        match self.restart_entry {
             Some(line) => Live {
                 locals: BTreeSet::new(),
                 ..lines[line].clone()
@@ -162,7 +162,7 @@ impl Flow<'_> {
     }
 
     /// Applies the kill set.
-    fn sets(&self, line: &Instruction, live: &mut Live) {
+    fn kill(&self, line: &Instruction, live: &mut Live) {
         match line {
             Instruction::Set(place, _) | Instruction::StartTimer(place, _) => live.set(place),
             Instruction::Call(call) => call.into.iter().for_each(|place| live.set(place)),
@@ -184,7 +184,7 @@ impl Flow<'_> {
     }
 
     /// Applies the gen set.
-    fn needs(&self, line: &Instruction, live: &mut Live) {
+    fn add_uses(&self, line: &Instruction, live: &mut Live) {
         let mut bases: Vec<Base> = Vec::new();
         let mut binders: Vec<u16> = Vec::new();
         visit::each_expr(line, &mut |expr| {
@@ -232,7 +232,7 @@ impl Flow<'_> {
 
     fn before_call(&self, at: usize, call: &Call, lines: &[Live]) -> Live {
         let effect = self.effect(call);
-        let (mut positive, negative) = self.ways_out(at, call, lines);
+        let (mut positive, negative) = self.outcomes(at, call, lines);
         if call.enough >= 1 {
             positive.reads.retain(|data| !effect.reads.contains(data));
         }
@@ -244,9 +244,9 @@ impl Flow<'_> {
     }
 
     /// The live sets after a successful and after a failed call.
-    fn ways_out(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
-        let is_far = self.program.network.delay(call.service).is_some();
-        let always = self.effect(call).always_positive && !is_far && !self.can_be_in_vain(call);
+    fn outcomes(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
+        let has_delay = self.program.network.delay(call.service).is_some();
+        let always = self.effect(call).always_positive && !has_delay && !self.can_lose_reply(call);
         let never = Live::default;
         let Some(positive_if) = self.tested(at, call) else {
             let after = self.after(at, lines);
@@ -280,11 +280,11 @@ impl Flow<'_> {
         if !only {
             return None;
         }
-        says(condition, place, &call.answer)
+        value_on_success(condition, place, &call.answer)
     }
 
     /// Whether a fault can prevent the reply.
-    fn can_be_in_vain(&self, call: &Call) -> bool {
+    fn can_lose_reply(&self, call: &Call) -> bool {
         let adversary = &self.program.adversary;
         let is_lossy = adversary.losses.iter().any(|rule| {
             rule.service == call.service
@@ -303,9 +303,9 @@ impl Flow<'_> {
 }
 
 /// The condition's value on success, if it tests exactly that.
-fn says(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
+fn value_on_success(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
     match condition {
-        Expr::Not(inner) => says(inner, place, answer).map(|so| !so),
+        Expr::Not(inner) => value_on_success(inner, place, answer).map(|so| !so),
         Expr::Load(loaded) if loaded == place && *answer == ReplyMode::YesNo => Some(true),
         Expr::Is(one, other) => {
             let is_place = |expr: &Expr| matches!(expr, Expr::Load(loaded) if loaded == place);

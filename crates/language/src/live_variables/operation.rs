@@ -104,8 +104,8 @@ fn read_before(lines: &[Instruction], program: &Program) -> Vec<Option<BTreeSet<
         return known;
     }
     known[0] = Some(BTreeSet::new());
-    let mut open = vec![0];
-    while let Some(at) = open.pop() {
+    let mut worklist = vec![0];
+    while let Some(at) = worklist.pop() {
         let mut here = known[at].clone().unwrap_or_default();
         if let Instruction::Read(place) | Instruction::Write(place, _) = &lines[at]
             && let [only] = values_of(place, &program.data).as_slice()
@@ -119,7 +119,7 @@ fn read_before(lines: &[Instruction], program: &Program) -> Vec<Option<BTreeSet<
             };
             if known[next].as_ref() != Some(&merged) {
                 known[next] = Some(merged);
-                open.push(next);
+                worklist.push(next);
             }
         }
     }

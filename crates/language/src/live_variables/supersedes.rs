@@ -31,8 +31,8 @@ pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId) -> bool {
         || grants(program, call, lock, false) && program.may_extend(lock)
 }
 
-/// Whether a positive answer to a call implies that its client gets a quorum of the lock, if `anew` by a new grant.
-fn grants(program: &Program, call: &Call, lock: LockId, anew: bool) -> bool {
+/// Whether a positive answer to a call implies that its client gets a quorum of the lock, if `fresh` by a new grant.
+fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
     let (known, operation) = (&program.locks[usize::from(lock)], program.callee(call));
     let servers = program.services[usize::from(call.service)].servers;
     // Answers of several servers make a quorum only if they are given at one instant.
@@ -43,12 +43,12 @@ fn grants(program: &Program, call: &Call, lock: LockId, anew: bool) -> bool {
         && always_grants(
             &program.codes[usize::from(operation.code)].lines,
             lock,
-            anew,
+            fresh,
         )
 }
 
-/// Whether every path to a positive answer grants the lock to the caller, if `anew` after finding it free.
-fn always_grants(lines: &[Instruction], lock: LockId, anew: bool) -> bool {
+/// Whether every path to a positive answer grants the lock to the caller, if `fresh` after finding it free.
+fn always_grants(lines: &[Instruction], lock: LockId, fresh: bool) -> bool {
     let is_positive = |ticks: &Expr| matches!(ticks, Expr::Value(Literal::Number(1..)));
     let mut seen = BTreeSet::new();
     let mut todo = vec![(0, Field::Unknown)];
@@ -65,7 +65,7 @@ fn always_grants(lines: &[Instruction], lock: LockId, anew: bool) -> bool {
                 promised,
                 joins: false,
             } if is_field(place, lock)
-                && (field == Field::Free || !anew)
+                && (field == Field::Free || !fresh)
                 && length.iter().chain(promised).all(is_positive) =>
             {
                 Field::Taken

@@ -1,19 +1,19 @@
 //! Groups lines into blocks by indentation (the off-side rule).
 
 use super::cursor::Cursor;
-use super::token::{Line, Piece, Token};
+use super::token::{Lexeme, Line, Token};
 use crate::diagnostic::Diagnostic;
 
 /// A line and the lines indented under it.
 #[derive(Clone, Debug)]
 pub(super) struct Tree<'a> {
     pub(super) indent: usize,
-    pub(super) pieces: &'a [Piece],
+    pub(super) lexemes: &'a [Lexeme],
     pub(super) below: &'a [Line],
 }
 
 /// Splits a block into trees. Inconsistently indented lines are reported and skipped.
-pub(super) fn trees<'a>(lines: &'a [Line], mistakes: &mut Vec<Diagnostic>) -> Vec<Tree<'a>> {
+pub(super) fn trees<'a>(lines: &'a [Line], errors: &mut Vec<Diagnostic>) -> Vec<Tree<'a>> {
     let mut trees: Vec<Tree<'a>> = Vec::new();
     let Some(indent) = lines.first().map(|line| line.indent) else {
         return trees;
@@ -28,12 +28,12 @@ pub(super) fn trees<'a>(lines: &'a [Line], mistakes: &mut Vec<Diagnostic>) -> Ve
         if line.indent == indent {
             trees.push(Tree {
                 indent,
-                pieces: &line.pieces,
+                lexemes: &line.lexemes,
                 below: &lines[at + 1..end],
             });
             at = end;
         } else {
-            mistakes.push(askew(line, indent));
+            errors.push(inconsistent_indent(line, indent));
             at += 1;
         }
     }
@@ -44,8 +44,8 @@ pub(super) fn trees<'a>(lines: &'a [Line], mistakes: &mut Vec<Diagnostic>) -> Ve
 ///
 /// `pieces` are the label, its colon and the first statement; `indent` is the label's indentation, and
 /// `below` are the deeper lines that follow. They need not be aligned with the first statement.
-pub(crate) fn label_body_indent(indent: usize, pieces: &[Piece], below: &[Line]) -> usize {
-    let column = indent + (pieces[2].span.start - pieces[0].span.start);
+pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line]) -> usize {
+    let column = indent + (lexemes[2].span.start - lexemes[0].span.start);
     let Some(next) = below.first() else {
         return column;
     };
@@ -53,8 +53,8 @@ pub(crate) fn label_body_indent(indent: usize, pieces: &[Piece], below: &[Line])
         .iter()
         .map(|line| line.indent)
         .fold(next.indent, usize::min);
-    let statement = Cursor::new(&pieces[2..]);
-    if statement.ahead(1) == Some(&Token::Sign(":")) {
+    let statement = Cursor::new(&lexemes[2..]);
+    if statement.ahead(1) == Some(&Token::Symbol(":")) {
         return column.min(least); // A second label, whose own block may follow.
     }
     let opens_block = matches!(
@@ -80,8 +80,11 @@ pub(crate) fn label_body_indent(indent: usize, pieces: &[Piece], below: &[Line])
     }
 }
 
-fn askew(line: &Line, indent: usize) -> Diagnostic {
-    let span = line.pieces.first().map_or(0..0, |piece| piece.span.clone());
+fn inconsistent_indent(line: &Line, indent: usize) -> Diagnostic {
+    let span = line
+        .lexemes
+        .first()
+        .map_or(0..0, |lexeme| lexeme.span.clone());
     Diagnostic::new(
         span,
         format!(

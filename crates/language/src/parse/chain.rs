@@ -1,6 +1,6 @@
 //! Chains of binary operators with the same precedence.
 
-use super::cursor::{Cursor, Read};
+use super::cursor::{Cursor, ParseResult};
 use crate::ast::{BinaryOp, Expr, Spanned, SpannedExpr};
 use crate::limits;
 
@@ -15,14 +15,14 @@ impl Cursor<'_> {
     pub(super) fn chain(
         &mut self,
         operators: &[(&str, BinaryOp)],
-        operand: fn(&mut Self) -> Read<SpannedExpr>,
-    ) -> Read<SpannedExpr> {
+        operand: fn(&mut Self) -> ParseResult<SpannedExpr>,
+    ) -> ParseResult<SpannedExpr> {
         let siblings = std::mem::take(&mut self.height);
         let first = operand(self)?;
         let mut links: Vec<Link> = Vec::new();
         while let Some(&(_, node)) = operators
             .iter()
-            .find(|(text, _)| self.is_at_sign(text) || self.is_at(&[text]))
+            .find(|(text, _)| self.is_at_symbol(text) || self.is_at(&[text]))
         {
             let span = self.here();
             limits::OPERANDS.check(links.len() + 2, &span)?;

@@ -1,17 +1,17 @@
 //! A cursor over the tokens of one line, with lookahead, depth limits and "expected …" errors.
 
-use super::token::{Piece, Token};
+use super::token::{Lexeme, Token};
 use crate::ast::{Name, Span, Spanned};
 use crate::diagnostic::Diagnostic;
 use crate::{limits, syntax_hints};
 
 /// The maximum nesting of expressions and blocks.
-pub(super) const MOST_DEPTH: usize = 64;
+pub(super) const MAX_DEPTH: usize = 64;
 
-pub(super) type Read<T> = Result<T, Diagnostic>;
+pub(super) type ParseResult<T> = Result<T, Diagnostic>;
 
 pub(super) struct Cursor<'a> {
-    pieces: &'a [Piece],
+    lexemes: &'a [Lexeme],
     at: usize,
     pub(super) depth: usize,
     /// The most levels of operators, indexes and fields in any operand of the current chain.
@@ -19,9 +19,9 @@ pub(super) struct Cursor<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    pub(super) fn new(pieces: &'a [Piece]) -> Cursor<'a> {
+    pub(super) fn new(lexemes: &'a [Lexeme]) -> Cursor<'a> {
         Cursor {
-            pieces,
+            lexemes,
             at: 0,
             depth: 0,
             height: 0,
@@ -29,23 +29,23 @@ impl<'a> Cursor<'a> {
     }
 
     pub(super) fn ahead(&self, by: usize) -> Option<&'a Token> {
-        self.pieces.get(self.at + by).map(|piece| &piece.token)
+        self.lexemes.get(self.at + by).map(|lexeme| &lexeme.token)
     }
 
     pub(super) fn is_at_end(&self) -> bool {
-        self.at >= self.pieces.len()
+        self.at >= self.lexemes.len()
     }
 
-    pub(super) fn rest(&self) -> &'a [Piece] {
-        &self.pieces[self.at..]
+    pub(super) fn rest(&self) -> &'a [Lexeme] {
+        &self.lexemes[self.at..]
     }
 
     /// The span of the next token, or the end of the line.
     pub(super) fn here(&self) -> Span {
-        match self.pieces.get(self.at) {
-            Some(piece) => piece.span.clone(),
+        match self.lexemes.get(self.at) {
+            Some(lexeme) => lexeme.span.clone(),
             None => {
-                let end = self.pieces.last().map_or(0, |piece| piece.span.end);
+                let end = self.lexemes.last().map_or(0, |lexeme| lexeme.span.end);
                 end..end
             }
         }
@@ -60,7 +60,7 @@ impl<'a> Cursor<'a> {
         let end = self
             .at
             .checked_sub(1)
-            .map_or(start, |last| self.pieces[last].span.end);
+            .map_or(start, |last| self.lexemes[last].span.end);
         start..end.max(start)
     }
 
@@ -90,12 +90,12 @@ impl<'a> Cursor<'a> {
         is
     }
 
-    pub(super) fn is_at_sign(&self, sign: &str) -> bool {
-        matches!(self.ahead(0), Some(Token::Sign(next)) if *next == sign)
+    pub(super) fn is_at_symbol(&self, symbol: &str) -> bool {
+        matches!(self.ahead(0), Some(Token::Symbol(next)) if *next == symbol)
     }
 
-    pub(super) fn take_sign(&mut self, sign: &str) -> bool {
-        let is = self.is_at_sign(sign);
+    pub(super) fn eat_symbol(&mut self, symbol: &str) -> bool {
+        let is = self.is_at_symbol(symbol);
         if is {
             self.at += 1;
         }
@@ -106,22 +106,22 @@ impl<'a> Cursor<'a> {
         self.at += 1;
     }
 
-    pub(super) fn expect(&mut self, words: &[&str]) -> Read<()> {
+    pub(super) fn expect(&mut self, words: &[&str]) -> ParseResult<()> {
         if self.take(words) {
             return Ok(());
         }
         Err(self.unexpected(&format!("`{}`", words.join(" "))))
     }
 
-    pub(super) fn expect_sign(&mut self, sign: &'static str) -> Read<()> {
-        if self.take_sign(sign) {
+    pub(super) fn expect_symbol(&mut self, symbol: &'static str) -> ParseResult<()> {
+        if self.eat_symbol(symbol) {
             return Ok(());
         }
-        Err(self.unexpected(&format!("`{sign}`")))
+        Err(self.unexpected(&format!("`{symbol}`")))
     }
 
     /// Parses an identifier; `what` describes it in errors.
-    pub(super) fn name(&mut self, what: &str) -> Read<Name> {
+    pub(super) fn name(&mut self, what: &str) -> ParseResult<Name> {
         match self.ahead(0) {
             Some(Token::Word(word)) => {
                 let span = self.here();
@@ -144,7 +144,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Expects the end of the line.
-    pub(super) fn end(&self) -> Read<()> {
+    pub(super) fn end(&self) -> ParseResult<()> {
         if self.is_at_end() {
             return Ok(());
         }
@@ -155,38 +155,41 @@ impl<'a> Cursor<'a> {
         let found = match self.ahead(0) {
             Some(Token::Word(word)) => format!("`{word}`"),
             Some(Token::Number(number)) => format!("`{number}`"),
-            Some(Token::Sign(sign)) => format!("`{sign}`"),
+            Some(Token::Symbol(symbol)) => format!("`{symbol}`"),
             None => "the end of the line".to_string(),
         };
         let title = format!("expected {expected}, found {found}");
-        Diagnostic::new(self.here(), title, "not this").help(self.way_out())
+        Diagnostic::new(self.here(), title, "not this").help(self.hint())
     }
 
     /// A hint for a commonly misplaced token.
-    fn way_out(&self) -> Option<String> {
-        let way = match self.ahead(0)? {
-            Token::Sign("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
-            Token::Sign(":") if self.ahead(1).is_none() => {
+    fn hint(&self) -> Option<String> {
+        let hint = match self.ahead(0)? {
+            Token::Symbol("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
+            Token::Symbol(":") if self.ahead(1).is_none() => {
                 "leave out the colon: what belongs to a line stands below it, deeper"
             }
             Token::Word(word) => syntax_hints::instead_of(word)?,
             _ => return None,
         };
-        Some(way.to_string())
+        Some(hint.to_string())
     }
 
     /// Accounts for tree levels that a loop builds above the operands parsed so far.
-    pub(super) fn add_height(&mut self, levels: usize) -> Read<()> {
+    pub(super) fn add_height(&mut self, levels: usize) -> ParseResult<()> {
         self.height += levels;
         limits::EXPRESSION_DEPTH.check(self.height, &self.here())
     }
 
     /// Runs `read` one nesting level deeper, enforcing the limit.
-    pub(super) fn deeper<T>(&mut self, read: impl FnOnce(&mut Cursor<'a>) -> Read<T>) -> Read<T> {
-        if self.depth >= MOST_DEPTH {
+    pub(super) fn nested<T>(
+        &mut self,
+        read: impl FnOnce(&mut Cursor<'a>) -> ParseResult<T>,
+    ) -> ParseResult<T> {
+        if self.depth >= MAX_DEPTH {
             return Err(Diagnostic::new(
                 self.here(),
-                format!("an expression that is more than {MOST_DEPTH} levels deep"),
+                format!("an expression that is more than {MAX_DEPTH} levels deep"),
                 "too deep",
             )
             .help(["give a part of it a name of its own".to_string()]));
@@ -241,7 +244,7 @@ impl Cursor<'_> {
         self.at
     }
 
-    pub(super) fn back_to(&mut self, mark: usize) {
+    pub(super) fn rewind(&mut self, mark: usize) {
         self.at = mark;
     }
 }

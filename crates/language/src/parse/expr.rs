@@ -1,6 +1,6 @@
 //! Recursive-descent parser for expressions, with one function per precedence level.
 
-use super::cursor::{Cursor, Read};
+use super::cursor::{Cursor, ParseResult};
 use super::token::Token;
 use crate::ast::{
     Aggregate, BinaryOp, Call, CallTarget, Domain, Expr, Name, Pick, Quorum, Span, Spanned,
@@ -8,12 +8,13 @@ use crate::ast::{
 };
 use crate::diagnostic::Diagnostic;
 
-const BEGINNING: &str = "a value: a name, a number, a call, `yes`, `no`, `nobody`, `none`, `me`, …";
+const EXPECTED_VALUE: &str =
+    "a value: a name, a number, a call, `yes`, `no`, `nobody`, `none`, `me`, …";
 
 impl Cursor<'_> {
     /// The conditional `a if C else b` has the lowest precedence.
-    pub(super) fn expr(&mut self) -> Read<SpannedExpr> {
-        self.deeper(|line| {
+    pub(super) fn expr(&mut self) -> ParseResult<SpannedExpr> {
+        self.nested(|line| {
             let start = line.start();
             let value = line.or()?;
             if !line.is_at(&["if"]) {
@@ -29,19 +30,19 @@ impl Cursor<'_> {
     }
 
     /// An expression without a top-level conditional.
-    pub(super) fn or(&mut self) -> Read<SpannedExpr> {
+    pub(super) fn or(&mut self) -> ParseResult<SpannedExpr> {
         self.chain(&[("or", BinaryOp::Or)], Cursor::and)
     }
 
-    fn and(&mut self) -> Read<SpannedExpr> {
+    fn and(&mut self) -> ParseResult<SpannedExpr> {
         self.chain(&[("and", BinaryOp::And)], Cursor::not)
     }
 
-    fn not(&mut self) -> Read<SpannedExpr> {
+    fn not(&mut self) -> ParseResult<SpannedExpr> {
         if !self.is_at(&["not"]) {
             return self.comparison();
         }
-        self.deeper(|line| {
+        self.nested(|line| {
             let start = line.start();
             line.advance();
             let inner = line.not()?;
@@ -49,7 +50,7 @@ impl Cursor<'_> {
         })
     }
 
-    fn comparison(&mut self) -> Read<SpannedExpr> {
+    fn comparison(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
         let one = self.sum()?;
         let op_span = self.here();
@@ -86,15 +87,12 @@ impl Cursor<'_> {
             ("<", BinaryOp::Less),
             (">", BinaryOp::Greater),
         ];
-        for (sign, op) in orders {
-            if self.take_sign(sign) {
+        for (symbol, op) in orders {
+            if self.eat_symbol(symbol) {
                 let other = self.sum()?;
                 let binary = Expr::Binary(Box::new(one), at(op, op_span), Box::new(other));
                 return Ok(at(binary, self.since(start)));
             }
-        }
-        if self.is_at_sign("=") {
-            return Ok(one); // An assignment, perhaps; whoever expects none says so.
         }
         Ok(one)
     }
@@ -110,7 +108,7 @@ impl Cursor<'_> {
             "empty" => StateWord::Empty,
             _ => return None,
         };
-        if matches!(self.ahead(1), Some(Token::Sign("." | "[" | "("))) {
+        if matches!(self.ahead(1), Some(Token::Symbol("." | "[" | "("))) {
             return None;
         }
         let span = self.here();
@@ -118,25 +116,25 @@ impl Cursor<'_> {
         Some(at(word, span))
     }
 
-    pub(super) fn sum(&mut self) -> Read<SpannedExpr> {
+    pub(super) fn sum(&mut self) -> ParseResult<SpannedExpr> {
         self.chain(
             &[("+", BinaryOp::Plus), ("-", BinaryOp::Minus)],
             Cursor::product,
         )
     }
 
-    fn product(&mut self) -> Read<SpannedExpr> {
+    fn product(&mut self) -> ParseResult<SpannedExpr> {
         self.chain(
             &[("*", BinaryOp::Times), ("/", BinaryOp::Over)],
             Cursor::unary,
         )
     }
 
-    fn unary(&mut self) -> Read<SpannedExpr> {
-        if !self.is_at_sign("-") {
+    fn unary(&mut self) -> ParseResult<SpannedExpr> {
+        if !self.is_at_symbol("-") {
             return self.called();
         }
-        self.deeper(|line| {
+        self.nested(|line| {
             let start = line.start();
             line.advance();
             let inner = line.unary()?;
@@ -145,7 +143,7 @@ impl Cursor<'_> {
     }
 
     /// A postfix expression with optional call clauses.
-    fn called(&mut self) -> Read<SpannedExpr> {
+    fn called(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
         let value = self.place()?;
         let begins_suffix = ["at", "to", "from", "within"]
@@ -156,27 +154,28 @@ impl Cursor<'_> {
             return Ok(value);
         }
         let mut call = into_call(value)?;
-        self.deeper(|line| line.suffixes(&mut call))?;
+        self.nested(|line| line.suffixes(&mut call))?;
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
     }
 
     /// A primary expression with fields, indexes and arguments, but no call clauses.
-    pub(super) fn place(&mut self) -> Read<SpannedExpr> {
+    pub(super) fn place(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
         let siblings = std::mem::take(&mut self.height);
         let mut value = self.primary()?;
         loop {
-            if self.take_sign(".") {
+            if self.eat_symbol(".") {
                 let name = self.field_name()?;
                 value = at(Expr::Field(Box::new(value), name), self.since(start));
-            } else if self.take_sign("[") {
+            } else if self.eat_symbol("[") {
                 let index = self.expr()?;
-                self.expect_sign("]")?;
+                self.expect_symbol("]")?;
                 value = at(
                     Expr::Index(Box::new(value), Box::new(index)),
                     self.since(start),
                 );
-            } else if self.is_at_sign("(") && matches!(value.node, Expr::Name(_) | Expr::Field(..))
+            } else if self.is_at_symbol("(")
+                && matches!(value.node, Expr::Name(_) | Expr::Field(..))
             {
                 value = self.arguments(value, start)?;
             } else {
@@ -188,7 +187,7 @@ impl Cursor<'_> {
     }
 
     /// Unlike other names, these may be reserved words.
-    fn field_name(&mut self) -> Read<Name> {
+    fn field_name(&mut self) -> ParseResult<Name> {
         match self.ahead(0) {
             Some(Token::Word(word)) => {
                 let span = self.here();
@@ -203,27 +202,27 @@ impl Cursor<'_> {
     }
 
     /// `(a, b)` of a call, or `(name: v, done: no)` of a record.
-    fn arguments(&mut self, callee: SpannedExpr, start: usize) -> Read<SpannedExpr> {
-        self.expect_sign("(")?;
+    fn arguments(&mut self, callee: SpannedExpr, start: usize) -> ParseResult<SpannedExpr> {
+        self.expect_symbol("(")?;
         let is_record = matches!(self.ahead(0), Some(Token::Word(_)))
-            && matches!(self.ahead(1), Some(Token::Sign(":")));
+            && matches!(self.ahead(1), Some(Token::Symbol(":")));
         if is_record {
             return self.record(callee, start);
         }
         let mut args = Vec::new();
-        while !self.is_at_sign(")") {
+        while !self.is_at_symbol(")") {
             args.push(self.expr()?);
-            if !self.take_sign(",") {
+            if !self.eat_symbol(",") {
                 break;
             }
         }
-        self.expect_sign(")")?;
+        self.expect_symbol(")")?;
         let mut call = into_call(callee)?;
         call.args = args;
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
     }
 
-    fn record(&mut self, callee: SpannedExpr, start: usize) -> Read<SpannedExpr> {
+    fn record(&mut self, callee: SpannedExpr, start: usize) -> ParseResult<SpannedExpr> {
         let Expr::Name(name) = callee.node else {
             return Err(Diagnostic::new(
                 callee.span,
@@ -232,15 +231,15 @@ impl Cursor<'_> {
             ));
         };
         let mut fields = Vec::new();
-        while !self.is_at_sign(")") {
+        while !self.is_at_symbol(")") {
             let field = self.field_name()?;
-            self.expect_sign(":")?;
+            self.expect_symbol(":")?;
             fields.push((field, self.expr()?));
-            if !self.take_sign(",") {
+            if !self.eat_symbol(",") {
                 break;
             }
         }
-        self.expect_sign(")")?;
+        self.expect_symbol(")")?;
         let name = Spanned {
             node: name,
             span: callee.span,
@@ -248,25 +247,25 @@ impl Cursor<'_> {
         Ok(at(Expr::Record(name, fields), self.since(start)))
     }
 
-    fn primary(&mut self) -> Read<SpannedExpr> {
+    fn primary(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
         match self.ahead(0) {
             Some(Token::Number(number)) => {
                 self.advance();
                 Ok(at(Expr::Number(*number), self.since(start)))
             }
-            Some(Token::Sign("(")) => {
+            Some(Token::Symbol("(")) => {
                 self.advance();
                 let inner = self.expr()?;
-                self.expect_sign(")")?;
+                self.expect_symbol(")")?;
                 Ok(at(inner.node, self.since(start)))
             }
             Some(Token::Word(word)) => self.word(word, start),
-            _ => Err(self.unexpected(BEGINNING)),
+            _ => Err(self.unexpected(EXPECTED_VALUE)),
         }
     }
 
-    fn word(&mut self, word: &str, start: usize) -> Read<SpannedExpr> {
+    fn word(&mut self, word: &str, start: usize) -> ParseResult<SpannedExpr> {
         let simple = match word {
             "yes" => Some(Expr::Yes),
             "no" => Some(Expr::No),
@@ -289,21 +288,21 @@ impl Cursor<'_> {
         // `first` alone is a name like any other.
         let is_first = self.word_ahead(1) == Some("of") || self.word_ahead(2) == Some("in");
         if self.is_at(&["any"]) || is_first && self.is_at(&["first"]) {
-            return self.deeper(|line| line.pick(start));
+            return self.nested(|line| line.pick(start));
         }
         // `record` can also be a variable name.
         if self.word_ahead(2) == Some("with") && self.take(&["record"]) {
-            return self.deeper(|line| line.record_with(start));
+            return self.nested(|line| line.record_with(start));
         }
         if super::cursor::is_reserved(word) {
-            return Err(self.unexpected(BEGINNING));
+            return Err(self.unexpected(EXPECTED_VALUE));
         }
         self.advance();
         Ok(at(Expr::Name(word.to_string()), self.since(start)))
     }
 
     /// `left of t`, `version of d`, `length of q`, `highest of CALL`, …
-    fn of_word(&mut self, start: usize) -> Read<Option<SpannedExpr>> {
+    fn of_word(&mut self, start: usize) -> ParseResult<Option<SpannedExpr>> {
         if self.word_ahead(1) != Some("of") {
             return Ok(None);
         }
@@ -317,12 +316,11 @@ impl Cursor<'_> {
             _ => return Ok(None),
         };
         let word = self.peek_word();
-        let gather_span = start..self.since(start).end.max(start);
         self.advance();
         self.advance();
-        let gather_span = gather_span.start..self.since(start).end;
+        let gather_span = start..self.since(start).end;
         let Some(gather) = gather else {
-            let inner = Box::new(self.deeper(Cursor::place)?);
+            let inner = Box::new(self.nested(Cursor::place)?);
             let found = match word {
                 Some("left") => Expr::LeftOf(inner),
                 Some("version") => Expr::VersionOf(inner),
@@ -330,7 +328,7 @@ impl Cursor<'_> {
             };
             return Ok(Some(at(found, self.since(start))));
         };
-        let inner = self.deeper(Cursor::called)?;
+        let inner = self.nested(Cursor::called)?;
         if gather == Aggregate::Count && matches!(inner.node, Expr::Name(_) | Expr::Index(..)) {
             return Ok(Some(at(Expr::LengthOf(Box::new(inner)), self.since(start))));
         }
@@ -343,7 +341,7 @@ impl Cursor<'_> {
     }
 
     /// `first of line`, `first p in line where C`, `any p in s where C`, `any server [that is up]`.
-    fn pick(&mut self, start: usize) -> Read<SpannedExpr> {
+    fn pick(&mut self, start: usize) -> ParseResult<SpannedExpr> {
         let first = self.take(&["first"]);
         if !first {
             self.advance();
@@ -384,7 +382,7 @@ impl Cursor<'_> {
     }
 
     /// `that is up`.
-    fn that_is(&mut self) -> Read<SpannedExpr> {
+    fn that_is(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
         self.expect(&["is"])?;
         let negated = self.take(&["not"]);
@@ -396,13 +394,13 @@ impl Cursor<'_> {
     }
 
     /// A range, a type or a collection.
-    pub(super) fn domain(&mut self) -> Read<Domain> {
+    pub(super) fn domain(&mut self) -> ParseResult<Domain> {
         if self.is_type_word() {
             return Ok(Domain::Type(self.simple_type()?));
         }
         let start = self.start();
         let low = self.sum()?;
-        if self.take_sign("..") {
+        if self.eat_symbol("..") {
             let high = self.sum()?;
             let range = TypeExpr::Range(Box::new(low), Box::new(high));
             return Ok(Domain::Type(at(range, self.since(start))));
@@ -411,15 +409,15 @@ impl Cursor<'_> {
     }
 
     /// `record job with name = v, done = no`.
-    fn record_with(&mut self, start: usize) -> Read<SpannedExpr> {
+    fn record_with(&mut self, start: usize) -> ParseResult<SpannedExpr> {
         let name = self.name("the name of a record")?;
         let mut fields = Vec::new();
         if self.take(&["with"]) {
             loop {
                 let field = self.field_name()?;
-                self.expect_sign("=")?;
+                self.expect_symbol("=")?;
                 fields.push((field, self.or()?));
-                if !self.take_sign(",") {
+                if !self.eat_symbol(",") {
                     break;
                 }
             }
@@ -428,14 +426,14 @@ impl Cursor<'_> {
     }
 
     /// `at S`, `to all`, `from majority`, `within d`, in any order.
-    pub(super) fn suffixes(&mut self, call: &mut Call) -> Read<()> {
+    pub(super) fn suffixes(&mut self, call: &mut Call) -> ParseResult<()> {
         loop {
             if self.take(&["at"]) {
                 call.to = self.server()?;
             } else if self.take(&["to"]) {
-                call.to = self.whom()?;
+                call.to = self.call_target()?;
             } else if self.take(&["from"]) {
-                call.enough = Some(self.enough()?);
+                call.enough = Some(self.quorum()?);
             } else if self.take(&["within"]) {
                 call.within = Some(Box::new(self.sum()?));
             } else {
@@ -444,14 +442,14 @@ impl Cursor<'_> {
         }
     }
 
-    fn server(&mut self) -> Read<CallTarget> {
+    fn server(&mut self) -> ParseResult<CallTarget> {
         if self.take(&["any", "server"]) {
             return Ok(CallTarget::AnyOne);
         }
         Ok(CallTarget::At(Box::new(self.sum()?)))
     }
 
-    fn whom(&mut self) -> Read<CallTarget> {
+    fn call_target(&mut self) -> ParseResult<CallTarget> {
         if self.take(&["all"]) {
             Ok(CallTarget::All)
         } else if self.take(&["others"]) {
@@ -465,7 +463,7 @@ impl Cursor<'_> {
         }
     }
 
-    fn enough(&mut self) -> Read<Quorum> {
+    fn quorum(&mut self) -> ParseResult<Quorum> {
         if self.take(&["majority"]) {
             Ok(Quorum::Majority)
         } else if self.take(&["all"]) {
@@ -477,7 +475,7 @@ impl Cursor<'_> {
         }
     }
 
-    pub(super) fn call(&mut self) -> Read<Call> {
+    pub(super) fn call(&mut self) -> ParseResult<Call> {
         let value = self.place()?;
         let mut call = into_call(value)?;
         self.suffixes(&mut call)?;
@@ -489,7 +487,7 @@ impl Cursor<'_> {
 const THAT: &str = "that";
 
 /// Reinterprets an expression such as `lock.acquire` as a call.
-pub(super) fn into_call(value: SpannedExpr) -> Read<Call> {
+pub(super) fn into_call(value: SpannedExpr) -> ParseResult<Call> {
     let blank = |service: Option<Name>, operation: Name| Call {
         service,
         operation,
@@ -516,13 +514,13 @@ pub(super) fn into_call(value: SpannedExpr) -> Read<Call> {
                 }),
                 operation,
             )),
-            _ => Err(no_call(value.span)),
+            _ => Err(not_a_call(value.span)),
         },
-        _ => Err(no_call(value.span)),
+        _ => Err(not_a_call(value.span)),
     }
 }
 
-fn no_call(span: Span) -> Diagnostic {
+fn not_a_call(span: Span) -> Diagnostic {
     Diagnostic::new(
         span,
         "only operations of services are called",

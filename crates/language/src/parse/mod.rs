@@ -13,9 +13,9 @@ pub(crate) mod token;
 mod types;
 
 use self::block::{Tree, trees};
-use self::cursor::{Cursor, Read};
+use self::cursor::{Cursor, ParseResult};
 use self::expr::at;
-use self::stmt::Reader;
+use self::stmt::Parser;
 use self::token::{Line, Token};
 use super::ast::{Binder, Code, Declaration, Domain, Item, Name, Spanned, StateKind};
 use super::diagnostic::Diagnostic;
@@ -23,25 +23,25 @@ use super::diagnostic::Diagnostic;
 /// Parses code into a syntax tree and all syntax errors, in source order.
 #[must_use]
 pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
-    let (lines, mistakes) = token::lines(text);
-    let mut reader = Reader::new();
-    let code = items(&lines, &mut reader);
-    let mut all = mistakes;
-    all.extend(reader.mistakes);
-    all.sort_by_key(|mistake| (mistake.span.start, mistake.span.end));
+    let (lines, errors) = token::lines(text);
+    let mut parser = Parser::new();
+    let code = items(&lines, &mut parser);
+    let mut all = errors;
+    all.extend(parser.errors);
+    all.sort_by_key(|error| (error.span.start, error.span.end));
     all.dedup();
     (code, all)
 }
 
-fn items(lines: &[Line], reader: &mut Reader) -> Code {
-    let trees = trees(lines, &mut reader.mistakes);
+fn items(lines: &[Line], parser: &mut Parser) -> Code {
+    let trees = trees(lines, &mut parser.errors);
     let mut code = Code::default();
     let mut at = 0;
     while at < trees.len() {
         let tree = &trees[at];
         let begins_item = begins_item(tree);
         if begins_item {
-            code.items.extend(item(tree, reader));
+            code.items.extend(item(tree, parser));
             at += 1;
             continue;
         }
@@ -50,17 +50,17 @@ fn items(lines: &[Line], reader: &mut Reader) -> Code {
             .iter()
             .position(self::begins_item)
             .map_or(trees.len(), |offset| at + offset);
-        let first = tree.pieces[0].span.start;
+        let first = tree.lexemes[0].span.start;
         let from = lines_of(lines, tree);
         let to = trees
             .get(end)
             .map_or(lines.len(), |tree| lines_of(lines, tree));
-        let body = reader.block(&lines[from..to]);
+        let body = parser.block(&lines[from..to]);
         let last = lines[from..to]
             .iter()
             .rev()
-            .find_map(|line| line.pieces.last());
-        let span = first..last.map_or(first, |piece| piece.span.end);
+            .find_map(|line| line.lexemes.last());
+        let span = first..last.map_or(first, |lexeme| lexeme.span.end);
         let thread = Item::Thread {
             name: None,
             stopped: false,
@@ -73,12 +73,12 @@ fn items(lines: &[Line], reader: &mut Reader) -> Code {
 }
 
 fn lines_of(lines: &[Line], tree: &Tree<'_>) -> usize {
-    let start = tree.pieces[0].span.start;
-    lines.partition_point(|line| line.pieces[0].span.start < start)
+    let start = tree.lexemes[0].span.start;
+    lines.partition_point(|line| line.lexemes[0].span.start < start)
 }
 
 fn begins_item(tree: &Tree<'_>) -> bool {
-    let line = Cursor::new(tree.pieces);
+    let line = Cursor::new(tree.lexemes);
     let heads: [&[&str]; 13] = [
         &["state"],
         &["volatile", "state"],
@@ -96,19 +96,19 @@ fn begins_item(tree: &Tree<'_>) -> bool {
     ];
     let is_head = heads.iter().any(|head| line.is_at(head));
     // `state = 3` or `record: …` are statements of a client that has such names.
-    is_head && !matches!(line.ahead(1), Some(Token::Sign("=" | ":" | ".")))
+    is_head && !matches!(line.ahead(1), Some(Token::Symbol("=" | ":" | ".")))
 }
 
-fn item(tree: &Tree<'_>, reader: &mut Reader) -> Option<Spanned<Item>> {
-    let mut line = Cursor::new(tree.pieces);
+fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
+    let mut line = Cursor::new(tree.lexemes);
     let start = line.start();
     match head(&mut line) {
         Ok(head) => {
             let span = line.since(start);
-            Some(at(with_body(head, tree, reader), span))
+            Some(at(with_body(head, tree, parser), span))
         }
-        Err(mistake) => {
-            reader.mistakes.push(mistake);
+        Err(error) => {
+            parser.errors.push(error);
             None
         }
     }
@@ -121,7 +121,7 @@ enum Head {
     Code(Item),
 }
 
-fn head(line: &mut Cursor<'_>) -> Read<Head> {
+fn head(line: &mut Cursor<'_>) -> ParseResult<Head> {
     let kinds: [(&[&str], StateKind); 4] = [
         (&["state"], StateKind::State),
         (&["volatile", "state"], StateKind::Volatile),
@@ -144,7 +144,7 @@ fn head(line: &mut Cursor<'_>) -> Read<Head> {
     Ok(Head::Code(item))
 }
 
-fn code_head(line: &mut Cursor<'_>) -> Read<Item> {
+fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     let body = Vec::new();
     if line.take(&["operation"]) {
         let name = line.name("the name of the operation")?;
@@ -164,7 +164,7 @@ fn code_head(line: &mut Cursor<'_>) -> Read<Item> {
     }
     if line.take(&["thread"]) {
         let name = Some(line.name("the name of the thread")?);
-        let stopped = line.take_sign(",") && {
+        let stopped = line.eat_symbol(",") && {
             line.expect(&["stopped"])?;
             true
         };
@@ -188,7 +188,7 @@ fn code_head(line: &mut Cursor<'_>) -> Read<Item> {
     }
     if line.take(&["fault"]) {
         let name = line.name("the name of the fault")?;
-        line.take_sign(",");
+        line.eat_symbol(",");
         let binders = binders(line)?;
         let condition = if line.take(&["when"]) {
             Some(line.or()?)
@@ -219,17 +219,17 @@ fn code_head(line: &mut Cursor<'_>) -> Read<Item> {
 }
 
 /// `for any client c, for any j in jobs,`, or nothing.
-fn binders(line: &mut Cursor<'_>) -> Read<Vec<Binder>> {
+fn binders(line: &mut Cursor<'_>) -> ParseResult<Vec<Binder>> {
     let mut binders = Vec::new();
     while line.take(&["for", "any"]) {
         binders.push(binder(line)?);
-        line.take_sign(",");
+        line.eat_symbol(",");
     }
     Ok(binders)
 }
 
 /// `client c`, `0..2 v`, `j in jobs`.
-fn binder(line: &mut Cursor<'_>) -> Read<Binder> {
+fn binder(line: &mut Cursor<'_>) -> ParseResult<Binder> {
     if line.word_ahead(1) == Some("in") {
         let name = line.name("a name")?;
         line.advance();
@@ -253,25 +253,25 @@ fn binder(line: &mut Cursor<'_>) -> Read<Binder> {
     Ok(Binder { name, over })
 }
 
-fn with_body(head: Head, tree: &Tree<'_>, reader: &mut Reader) -> Item {
+fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
     let block = match head {
         Head::State(kind) => {
             return Item::State {
                 kind,
-                fields: declarations(tree, reader),
+                fields: declarations(tree, parser),
             };
         }
         Head::Record(name) => {
             return Item::Record {
                 name,
-                fields: declarations(tree, reader),
+                fields: declarations(tree, parser),
             };
         }
         Head::Code(item) => item,
     };
     if tree.below.is_empty() && !matches!(block, Item::Operation { .. }) {
-        let span = tree.pieces[0].span.clone();
-        reader.mistakes.push(
+        let span = tree.lexemes[0].span.clone();
+        parser.errors.push(
             Diagnostic::new(
                 span,
                 "a declaration without a block",
@@ -280,7 +280,7 @@ fn with_body(head: Head, tree: &Tree<'_>, reader: &mut Reader) -> Item {
             .help(["indent what belongs to it by two spaces".to_string()]),
         );
     }
-    let new = reader.block(tree.below);
+    let new = parser.block(tree.below);
     match block {
         Item::Operation { name, params, .. } => Item::Operation {
             name,
@@ -329,16 +329,16 @@ fn with_body(head: Head, tree: &Tree<'_>, reader: &mut Reader) -> Item {
     }
 }
 
-fn declarations(tree: &Tree<'_>, reader: &mut Reader) -> Vec<Declaration> {
+fn declarations(tree: &Tree<'_>, parser: &mut Parser) -> Vec<Declaration> {
     let mut fields = Vec::new();
-    for line in trees(tree.below, &mut reader.mistakes) {
-        match Cursor::new(line.pieces).declaration() {
+    for line in trees(tree.below, &mut parser.errors) {
+        match Cursor::new(line.lexemes).declaration() {
             Ok(field) => fields.push(field),
-            Err(mistake) => reader.mistakes.push(mistake),
+            Err(error) => parser.errors.push(error),
         }
         if let Some(deeper) = line.below.first() {
-            let span = deeper.pieces[0].span.clone();
-            reader.mistakes.push(Diagnostic::new(
+            let span = deeper.lexemes[0].span.clone();
+            parser.errors.push(Diagnostic::new(
                 span,
                 "a declaration takes no block",
                 "expected as deep as the line above",

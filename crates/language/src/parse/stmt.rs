@@ -1,28 +1,28 @@
 //! Recursive-descent parser for statements and blocks, with error recovery at each line.
 
 use super::block::{Tree, label_body_indent, trees};
-use super::cursor::{Cursor, MOST_DEPTH, Read};
+use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
-use super::token::{Line, Piece, Token};
+use super::token::{Lexeme, Line, Token};
 use crate::ast::{Basis, Binder, Block, Expr, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
 use crate::diagnostic::Diagnostic;
 use crate::syntax_hints;
 
-pub(super) struct Reader {
-    pub(super) mistakes: Vec<Diagnostic>,
+pub(super) struct Parser {
+    pub(super) errors: Vec<Diagnostic>,
     depth: usize,
 }
 
-impl Reader {
-    pub(super) fn new() -> Reader {
-        Reader {
-            mistakes: Vec::new(),
+impl Parser {
+    pub(super) fn new() -> Parser {
+        Parser {
+            errors: Vec::new(),
             depth: 0,
         }
     }
 
     pub(super) fn block(&mut self, lines: &[Line]) -> Block {
-        let trees = trees(lines, &mut self.mistakes);
+        let trees = trees(lines, &mut self.errors);
         self.statements(&trees)
     }
 
@@ -41,10 +41,10 @@ impl Reader {
     /// `otherwise`.
     fn statement(&mut self, trees: &[Tree<'_>]) -> (Option<Spanned<Stmt>>, usize) {
         let tree = &trees[0];
-        if self.depth >= MOST_DEPTH {
-            let span = tree.pieces[0].span.clone();
-            let title = format!("blocks that are more than {MOST_DEPTH} levels deep");
-            self.mistakes.push(
+        if self.depth >= MAX_DEPTH {
+            let span = tree.lexemes[0].span.clone();
+            let title = format!("blocks that are more than {MAX_DEPTH} levels deep");
+            self.errors.push(
                 Diagnostic::new(span, title, "too deep")
                     .help(["make a procedure of a part of it".to_string()]),
             );
@@ -61,22 +61,21 @@ impl Reader {
         if let Some(label) = self.label(tree) {
             return (Some(label), 1);
         }
-        let mut line = Cursor::new(tree.pieces);
+        let mut line = Cursor::new(tree.lexemes);
         let start = line.start();
-        let has_block = match self.compound(&mut line, trees) {
+        match self.compound(&mut line, trees) {
             Ok(Some((statement, used))) => {
                 let span = line.since(start);
                 return (Some(at(statement, span)), used);
             }
-            Ok(None) => false,
-            Err(mistake) => {
-                self.mistakes.push(mistake);
+            Ok(None) => {}
+            Err(error) => {
+                self.errors.push(error);
                 // Still check the indented block for errors.
                 self.block(tree.below);
                 return (Some(at(Stmt::Error, start..start)), 1);
             }
-        };
-        debug_assert!(!has_block, "statements with blocks are compound");
+        }
         let statement = line.simple().and_then(|statement| {
             line.end()?;
             Ok(statement)
@@ -84,11 +83,11 @@ impl Reader {
         let span = line.since(start);
         match statement {
             Ok(statement) => {
-                self.nothing_below(tree);
+                self.reject_block(tree);
                 (Some(at(statement, span)), 1)
             }
-            Err(mistake) => {
-                self.mistakes.push(mistake);
+            Err(error) => {
+                self.errors.push(error);
                 // Still check the indented block for errors.
                 self.block(tree.below);
                 (Some(at(Stmt::Error, span)), 1)
@@ -97,10 +96,10 @@ impl Reader {
     }
 
     /// Reports a block under a statement that takes none.
-    fn nothing_below(&mut self, tree: &Tree<'_>) {
+    fn reject_block(&mut self, tree: &Tree<'_>) {
         if let Some(line) = tree.below.first() {
-            let span = line.pieces[0].span.clone();
-            self.mistakes.push(
+            let span = line.lexemes[0].span.clone();
+            self.errors.push(
                 Diagnostic::new(
                     span,
                     "this line stands deeper, but nothing above takes a block",
@@ -113,36 +112,36 @@ impl Reader {
     }
 
     fn label(&mut self, tree: &Tree<'_>) -> Option<Spanned<Stmt>> {
-        let (Some(Token::Word(_)), Some(Token::Sign(":"))) =
-            (token(tree.pieces, 0), token(tree.pieces, 1))
+        let (Some(Token::Word(_)), Some(Token::Symbol(":"))) =
+            (token(tree.lexemes, 0), token(tree.lexemes, 1))
         else {
             return None;
         };
-        let mut line = Cursor::new(tree.pieces);
+        let mut line = Cursor::new(tree.lexemes);
         let start = line.start();
         let name = match line.name("a label") {
             Ok(name) => name,
-            Err(mut mistake) => {
+            Err(mut error) => {
                 if matches!(
                     line.peek_word(),
                     Some("loop" | "either" | "or" | "else" | "otherwise")
                 ) {
-                    mistake.help = vec!["leave out the colon".to_string()];
+                    error.help = vec!["leave out the colon".to_string()];
                 }
-                self.mistakes.push(mistake);
+                self.errors.push(error);
                 Spanned {
                     node: String::new(),
                     span: line.here(),
                 }
             }
         };
-        let rest = &tree.pieces[2..];
+        let rest = &tree.lexemes[2..];
         let lines: Vec<Line> = match rest.first() {
             Some(_) => {
                 let head = Line {
-                    indent: label_body_indent(tree.indent, tree.pieces, tree.below),
+                    indent: label_body_indent(tree.indent, tree.lexemes, tree.below),
                     has_tabs: false,
-                    pieces: rest.to_vec(),
+                    lexemes: rest.to_vec(),
                 };
                 std::iter::once(head)
                     .chain(tree.below.iter().cloned())
@@ -151,7 +150,7 @@ impl Reader {
             None => tree.below.to_vec(),
         };
         if lines.is_empty() {
-            self.mistakes.push(
+            self.errors.push(
                 Diagnostic::new(
                     name.span.clone(),
                     "a label without a statement",
@@ -161,7 +160,7 @@ impl Reader {
             );
         }
         let body = self.block(&lines);
-        let span = start..tree.pieces.last().map_or(start, |piece| piece.span.end);
+        let span = start..tree.lexemes.last().map_or(start, |lexeme| lexeme.span.end);
         Some(at(Stmt::Label { name, body }, span))
     }
 
@@ -170,16 +169,16 @@ impl Reader {
         &mut self,
         line: &mut Cursor<'_>,
         trees: &[Tree<'_>],
-    ) -> Read<Option<(Stmt, usize)>> {
+    ) -> ParseResult<Option<(Stmt, usize)>> {
         if line.take(&["if"]) {
             return self.if_(line, trees).map(Some);
         }
         if line.is_at(&["loop"]) && line.ahead(1).is_none() {
             line.advance();
-            let body = self.needed(line, &trees[0], "`loop`");
+            let body = self.required_block(line, &trees[0], "`loop`");
             return Ok(Some((Stmt::Loop(body), 1)));
         }
-        if line.is_at(&["repeat"]) && !matches!(line.ahead(1), Some(Token::Sign("="))) {
+        if line.is_at(&["repeat"]) && !matches!(line.ahead(1), Some(Token::Symbol("="))) {
             line.advance();
             return self.repeat(line, trees).map(Some);
         }
@@ -192,7 +191,7 @@ impl Reader {
             line.expect(&["in"])?;
             let over = line.domain()?;
             line.end()?;
-            let body = self.needed(line, &trees[0], "`for each`");
+            let body = self.required_block(line, &trees[0], "`for each`");
             return Ok(Some((
                 Stmt::ForEach {
                     binder: Binder { name, over },
@@ -215,10 +214,10 @@ impl Reader {
         Ok(None)
     }
 
-    fn needed(&mut self, line: &Cursor<'_>, tree: &Tree<'_>, of: &str) -> Block {
+    fn required_block(&mut self, line: &Cursor<'_>, tree: &Tree<'_>, of: &str) -> Block {
         if tree.below.is_empty() {
             let title = format!("{of} without a block");
-            self.mistakes.push(
+            self.errors.push(
                 Diagnostic::new(line.here(), title, "nothing stands below, deeper")
                     .help(["indent what belongs to it by two spaces".to_string()]),
             );
@@ -226,14 +225,14 @@ impl Reader {
         self.block(tree.below)
     }
 
-    fn if_(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> Read<(Stmt, usize)> {
+    fn if_(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> ParseResult<(Stmt, usize)> {
         let condition = line.or()?;
         line.end()?;
-        let mut arms = vec![(condition, self.needed(line, &trees[0], "`if`"))];
+        let mut arms = vec![(condition, self.required_block(line, &trees[0], "`if`"))];
         let mut otherwise = None;
         let mut used = 1;
         while let Some(tree) = trees.get(used) {
-            let mut next = Cursor::new(tree.pieces);
+            let mut next = Cursor::new(tree.lexemes);
             if otherwise.is_some() || !next.take(&["else"]) {
                 break;
             }
@@ -243,35 +242,37 @@ impl Reader {
                     .or()
                     .and_then(|condition| next.end().map(|()| condition))
                 {
-                    Ok(condition) => arms.push((condition, self.needed(&next, tree, "`else if`"))),
-                    Err(mistake) => {
-                        self.mistakes.push(mistake);
+                    Ok(condition) => {
+                        arms.push((condition, self.required_block(&next, tree, "`else if`")))
+                    }
+                    Err(error) => {
+                        self.errors.push(error);
                         self.block(tree.below);
                     }
                 }
             } else {
-                if let Err(mistake) = next.end() {
-                    self.mistakes.push(mistake);
+                if let Err(error) = next.end() {
+                    self.errors.push(error);
                 }
-                otherwise = Some(self.needed(&next, tree, "`else`"));
+                otherwise = Some(self.required_block(&next, tree, "`else`"));
             }
         }
         Ok((Stmt::If { arms, otherwise }, used))
     }
 
-    fn repeat(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> Read<(Stmt, usize)> {
+    fn repeat(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> ParseResult<(Stmt, usize)> {
         let times = line.sum()?;
         line.end()?;
-        let body = self.needed(line, &trees[0], "`repeat`");
+        let body = self.required_block(line, &trees[0], "`repeat`");
         let mut used = 1;
         let mut otherwise = None;
         if let Some(tree) = trees.get(1) {
-            let mut next = Cursor::new(tree.pieces);
+            let mut next = Cursor::new(tree.lexemes);
             if next.take(&["otherwise"]) {
-                if let Err(mistake) = next.end() {
-                    self.mistakes.push(mistake);
+                if let Err(error) = next.end() {
+                    self.errors.push(error);
                 }
-                otherwise = Some(self.needed(&next, tree, "`otherwise`"));
+                otherwise = Some(self.required_block(&next, tree, "`otherwise`"));
                 used = 2;
             }
         }
@@ -286,45 +287,45 @@ impl Reader {
     }
 
     fn either(&mut self, line: &Cursor<'_>, trees: &[Tree<'_>]) -> (Stmt, usize) {
-        let mut ways = vec![self.needed(line, &trees[0], "`either`")];
+        let mut branches = vec![self.required_block(line, &trees[0], "`either`")];
         let mut used = 1;
         while let Some(tree) = trees.get(used) {
-            let mut next = Cursor::new(tree.pieces);
+            let mut next = Cursor::new(tree.lexemes);
             if !(next.take(&["or"]) && next.is_at_end()) {
                 break;
             }
-            ways.push(self.needed(&next, tree, "`or`"));
+            branches.push(self.required_block(&next, tree, "`or`"));
             used += 1;
         }
-        if ways.len() == 1 {
+        if branches.len() == 1 {
             let title = "`either` without `or`";
-            self.mistakes.push(Diagnostic::new(
+            self.errors.push(Diagnostic::new(
                 line.here(),
                 title,
                 "there is nothing to choose",
             ));
         }
-        (Stmt::Either(ways), used)
+        (Stmt::Either(branches), used)
     }
 }
 
-fn token(pieces: &[Piece], at: usize) -> Option<&Token> {
-    pieces.get(at).map(|piece| &piece.token)
+fn token(lexemes: &[Lexeme], at: usize) -> Option<&Token> {
+    lexemes.get(at).map(|lexeme| &lexeme.token)
 }
 
 impl Cursor<'_> {
-    fn simple(&mut self) -> Read<Stmt> {
+    fn simple(&mut self) -> ParseResult<Stmt> {
         if let Some(statement) = self.by_keyword()? {
             return Ok(statement);
         }
         self.assignment_or_call()
     }
 
-    fn by_keyword(&mut self) -> Read<Option<Stmt>> {
+    fn by_keyword(&mut self) -> ParseResult<Option<Stmt>> {
         // A keyword can also be a variable name.
         if matches!(
             self.ahead(1),
-            Some(Token::Sign("=" | "," | "." | "[" | "("))
+            Some(Token::Symbol("=" | "," | "." | "[" | "("))
         ) {
             return Ok(None);
         }
@@ -432,7 +433,7 @@ impl Cursor<'_> {
         Ok(Some(statement))
     }
 
-    fn guard(&mut self) -> Read<Guard> {
+    fn guard(&mut self) -> ParseResult<Guard> {
         if self.is_at_end() {
             Ok(Guard::Always)
         } else if self.take(&["if"]) {
@@ -446,18 +447,18 @@ impl Cursor<'_> {
         }
     }
 
-    fn list_to_end(&mut self) -> Read<Vec<SpannedExpr>> {
+    fn list_to_end(&mut self) -> ParseResult<Vec<SpannedExpr>> {
         let mut values = Vec::new();
         while !self.is_at_end() {
             values.push(self.expr()?);
-            if !self.take_sign(",") {
+            if !self.eat_symbol(",") {
                 break;
             }
         }
         Ok(values)
     }
 
-    fn start_(&mut self) -> Read<Stmt> {
+    fn start_(&mut self) -> ParseResult<Stmt> {
         self.advance();
         let place = self.place()?;
         if self.take(&["for"]) {
@@ -476,11 +477,11 @@ impl Cursor<'_> {
     }
 
     /// An operand before `to` or `from`, which must not parse as call clauses.
-    fn sum_without_call(&mut self) -> Read<SpannedExpr> {
+    fn sum_without_call(&mut self) -> ParseResult<SpannedExpr> {
         self.place()
     }
 
-    fn optional_place(&mut self) -> Read<Option<SpannedExpr>> {
+    fn optional_place(&mut self) -> ParseResult<Option<SpannedExpr>> {
         if self.is_at_end() {
             Ok(None)
         } else {
@@ -488,7 +489,7 @@ impl Cursor<'_> {
         }
     }
 
-    fn basis(&mut self) -> Read<Basis> {
+    fn basis(&mut self) -> ParseResult<Basis> {
         if self.take(&["blind"]) {
             Ok(Basis::Blind)
         } else if self.take(&["from"]) {
@@ -498,12 +499,12 @@ impl Cursor<'_> {
         }
     }
 
-    fn retry(&mut self) -> Read<Stmt> {
+    fn retry(&mut self) -> ParseResult<Stmt> {
         self.advance();
         let mut targets = Vec::new();
-        if self.has_sign("=") {
+        if self.has_symbol("=") {
             targets = self.targets()?;
-            self.expect_sign("=")?;
+            self.expect_symbol("=")?;
         }
         let value = self.or()?;
         Ok(Stmt::Retry {
@@ -512,21 +513,21 @@ impl Cursor<'_> {
         })
     }
 
-    fn has_sign(&self, sign: &str) -> bool {
+    fn has_symbol(&self, symbol: &str) -> bool {
         self.rest()
             .iter()
-            .any(|piece| matches!(&piece.token, Token::Sign(it) if *it == sign))
+            .any(|lexeme| matches!(&lexeme.token, Token::Symbol(it) if *it == symbol))
     }
 
-    fn targets(&mut self) -> Read<Vec<SpannedExpr>> {
+    fn targets(&mut self) -> ParseResult<Vec<SpannedExpr>> {
         let mut targets = vec![self.place()?];
-        while self.take_sign(",") {
+        while self.eat_symbol(",") {
             targets.push(self.place()?);
         }
         Ok(targets)
     }
 
-    fn notify(&mut self) -> Read<Stmt> {
+    fn notify(&mut self) -> ParseResult<Stmt> {
         self.advance();
         let client = self.place()?;
         self.expect(&["of"])?;
@@ -548,7 +549,7 @@ impl Cursor<'_> {
         })
     }
 
-    fn await_(&mut self, targets: Vec<SpannedExpr>) -> Read<Stmt> {
+    fn await_(&mut self, targets: Vec<SpannedExpr>) -> ParseResult<Stmt> {
         self.advance();
         let notice = self.name("the name of a notice")?;
         let within = if self.take(&["within"]) {
@@ -563,7 +564,7 @@ impl Cursor<'_> {
         })
     }
 
-    fn wait(&mut self) -> Read<Stmt> {
+    fn wait(&mut self) -> ParseResult<Stmt> {
         self.advance();
         if self.take(&["until"]) {
             return Ok(Stmt::WaitUntil(self.or()?));
@@ -573,7 +574,7 @@ impl Cursor<'_> {
             return Ok(Stmt::WaitAny);
         }
         let least = self.sum()?;
-        let most = match self.take_sign("..") {
+        let most = match self.eat_symbol("..") {
             false => None,
             true if self.take(&["any"]) => Some(MaxWait::Any),
             true => Some(MaxWait::Ticks(self.sum()?)),
@@ -581,7 +582,7 @@ impl Cursor<'_> {
         Ok(Stmt::Wait { least, most })
     }
 
-    fn hold(&mut self) -> Read<Stmt> {
+    fn hold(&mut self) -> ParseResult<Stmt> {
         self.advance();
         let is_clause = |line: &Self| line.is_at(&["while"]) || line.is_at(&["with"]);
         let lock = match self.is_at_end() || is_clause(self) {
@@ -600,10 +601,10 @@ impl Cursor<'_> {
         }
     }
 
-    fn assignment_or_call(&mut self) -> Read<Stmt> {
+    fn assignment_or_call(&mut self) -> ParseResult<Stmt> {
         let begin = self.here();
         let first_word = self.peek_word().map(str::to_string);
-        if !self.has_sign("=") {
+        if !self.has_symbol("=") {
             let value = self.or();
             return match value {
                 Ok(value) if is_call(&value) && self.is_at_end() => Ok(Stmt::Do(value)),
@@ -612,11 +613,11 @@ impl Cursor<'_> {
                     "this does nothing",
                     "expected a statement",
                 )),
-                Ok(_) | Err(_) => Err(self.no_statement(begin, first_word.as_deref())),
+                Ok(_) | Err(_) => Err(self.not_a_statement(begin, first_word.as_deref())),
             };
         }
         let targets = self.targets()?;
-        self.expect_sign("=")?;
+        self.expect_symbol("=")?;
         if self.is_at(&["await"]) {
             return self.await_(targets);
         }
@@ -626,14 +627,14 @@ impl Cursor<'_> {
         let before = self.mark();
         let value = self.expr()?;
         if self.is_at(&["for"]) || self.is_at(&["promised"]) {
-            self.back_to(before);
+            self.rewind(before);
             return self.grant(targets, false);
         }
         Ok(Stmt::Assign { targets, value })
     }
 
     /// The rest of `owner = caller for ttl promised p`, after `=` or `copy of`.
-    fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> Read<Stmt> {
+    fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> ParseResult<Stmt> {
         let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
             return Err(self.unexpected("one lock to promise"));
         };
@@ -657,7 +658,7 @@ impl Cursor<'_> {
         })
     }
 
-    fn no_statement(&self, span: std::ops::Range<usize>, word: Option<&str>) -> Diagnostic {
+    fn not_a_statement(&self, span: std::ops::Range<usize>, word: Option<&str>) -> Diagnostic {
         let title = match word {
             Some(word) => format!("`{word}` begins no statement like this one"),
             None => "this is no statement".to_string(),

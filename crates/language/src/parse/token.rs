@@ -15,11 +15,11 @@ pub(crate) enum Token {
     /// Letters, digits, `_` and inner hyphens.
     Word(String),
     Number(i64),
-    Sign(&'static str),
+    Symbol(&'static str),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Piece {
+pub(crate) struct Lexeme {
     pub(crate) token: Token,
     pub(crate) span: Span,
 }
@@ -31,31 +31,31 @@ pub(crate) struct Line {
     /// Whether its indentation contains a tab.
     pub(crate) has_tabs: bool,
     /// Never empty.
-    pub(crate) pieces: Vec<Piece>,
+    pub(crate) lexemes: Vec<Lexeme>,
 }
 
 /// Ordered for longest match.
-const SIGNS: [&str; 17] = [
+const SYMBOLS: [&str; 17] = [
     "..", "<=", ">=", "(", ")", "[", "]", ",", ":", ".", "+", "-", "*", "/", "<", ">", "=",
 ];
 
 pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
     let mut lines = Vec::new();
-    let mut mistakes = Vec::new();
+    let mut errors = Vec::new();
     let mut levels = Levels::default();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
         let content = line.trim_end_matches(['\n', '\r']);
-        if let Some(line) = self::line(content, start, &mut mistakes) {
-            let first = &line.pieces[0].span;
+        if let Some(line) = self::line(content, start, &mut errors) {
+            let first = &line.lexemes[0].span;
             if !levels.enter(indentation(content)) {
-                mistakes.push(mixed_indentation(first.clone()));
+                errors.push(mixed_indentation(first.clone()));
             }
             lines.push(line);
         }
         start += line.len();
     }
-    (lines, mistakes)
+    (lines, errors)
 }
 
 fn indentation(content: &str) -> &str {
@@ -71,9 +71,9 @@ fn mixed_indentation(span: Span) -> Diagnostic {
     .help(["indent this line and those above it with only tabs or only spaces".to_string()])
 }
 
-fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<Line> {
+fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Line> {
     let indent = indentation(content);
-    let mut pieces = Vec::new();
+    let mut lexemes = Vec::new();
     let mut rest = content;
     loop {
         rest = rest.trim_start_matches([' ', '\t']);
@@ -83,46 +83,46 @@ fn line(content: &str, start: usize, mistakes: &mut Vec<Diagnostic>) -> Option<L
         let at = start + content.len() - rest.len();
         if rest.starts_with("//") {
             let comment = Diagnostic::new(at..at + 2, "`//` begins no comment", "not here");
-            mistakes.push(comment.help(["a comment begins with `#`".to_string()]));
+            errors.push(comment.help(["a comment begins with `#`".to_string()]));
             break;
         }
-        if let Some((sign, words)) = syntax_hints::operator(rest) {
-            let span = at..at + sign.len();
-            if !matches!(sign, "==" | "!=") {
-                let title = format!("`{sign}` has no meaning");
+        if let Some((symbol, words)) = syntax_hints::operator(rest) {
+            let span = at..at + symbol.len();
+            if !matches!(symbol, "==" | "!=") {
+                let title = format!("`{symbol}` has no meaning");
                 let help = format!("write `{}`", words.join(" "));
-                mistakes.push(Diagnostic::new(span.clone(), title, "not here").help([help]));
+                errors.push(Diagnostic::new(span.clone(), title, "not here").help([help]));
             }
-            pieces.extend(words.iter().map(|word| Piece {
+            lexemes.extend(words.iter().map(|word| Lexeme {
                 token: Token::Word((*word).to_string()),
                 span: span.clone(),
             }));
-            rest = &rest[sign.len()..];
+            rest = &rest[symbol.len()..];
             continue;
         }
         match token.parse_next(&mut rest) {
             Ok(token) => {
                 let end = start + content.len() - rest.len();
-                pieces.push(Piece {
+                lexemes.push(Lexeme {
                     token,
                     span: at..end,
                 });
             }
             Err(_) => {
                 let wrong = rest.chars().next().unwrap_or(' ');
-                mistakes.push(strange(wrong, at));
+                errors.push(unexpected_character(wrong, at));
                 rest = &rest[wrong.len_utf8()..];
             }
         }
     }
-    (!pieces.is_empty()).then_some(Line {
+    (!lexemes.is_empty()).then_some(Line {
         indent: width(indent),
         has_tabs: indent.contains('\t'),
-        pieces,
+        lexemes,
     })
 }
 
-fn strange(wrong: char, at: usize) -> Diagnostic {
+fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
     let span = at..at + wrong.len_utf8();
     if wrong == '"' || wrong == '\'' {
         return Diagnostic::new(span, "a quotation mark", "not here")
@@ -142,7 +142,7 @@ fn strange(wrong: char, at: usize) -> Diagnostic {
 }
 
 fn token(input: &mut &str) -> ModalResult<Token> {
-    alt((word, number, sign)).parse_next(input)
+    alt((word, number, symbol)).parse_next(input)
 }
 
 fn word(input: &mut &str) -> ModalResult<Token> {
@@ -166,11 +166,11 @@ fn number(input: &mut &str) -> ModalResult<Token> {
         .parse_next(input)
 }
 
-fn sign(input: &mut &str) -> ModalResult<Token> {
-    for sign in SIGNS {
-        if let Some(rest) = input.strip_prefix(sign) {
+fn symbol(input: &mut &str) -> ModalResult<Token> {
+    for symbol in SYMBOLS {
+        if let Some(rest) = input.strip_prefix(symbol) {
             *input = rest;
-            return Ok(Token::Sign(sign));
+            return Ok(Token::Symbol(symbol));
         }
     }
     Err(winnow::error::ErrMode::Backtrack(

@@ -1,6 +1,6 @@
 //! Parser for types, variable declarations and parameter lists.
 
-use super::cursor::{Cursor, Read};
+use super::cursor::{Cursor, ParseResult};
 use super::expr::at;
 use super::token::Token;
 use crate::ast::{Declaration, Param, Spanned, TypeExpr};
@@ -17,7 +17,7 @@ impl Cursor<'_> {
             .is_some_and(|word| TYPE_WORDS.contains(&word))
     }
 
-    pub(super) fn type_(&mut self) -> Read<Spanned<TypeExpr>> {
+    pub(super) fn type_(&mut self) -> ParseResult<Spanned<TypeExpr>> {
         if self.is_type_word() {
             return self.simple_type();
         }
@@ -36,17 +36,17 @@ impl Cursor<'_> {
     }
 
     /// A type that is not a choice of words.
-    pub(super) fn simple_type(&mut self) -> Read<Spanned<TypeExpr>> {
-        self.deeper(|line| {
+    pub(super) fn simple_type(&mut self) -> ParseResult<Spanned<TypeExpr>> {
+        self.nested(|line| {
             let start = line.start();
             let ty = line.type_by_word()?;
             Ok(at(ty, line.since(start)))
         })
     }
 
-    fn type_by_word(&mut self) -> Read<TypeExpr> {
+    fn type_by_word(&mut self) -> ParseResult<TypeExpr> {
         if self.take(&["yes"]) {
-            self.expect_sign("/")?;
+            self.expect_symbol("/")?;
             self.expect(&["no"])?;
             return Ok(TypeExpr::YesNo);
         }
@@ -95,11 +95,11 @@ impl Cursor<'_> {
         self.range_or_name()
     }
 
-    fn range_or_name(&mut self) -> Read<TypeExpr> {
+    fn range_or_name(&mut self) -> ParseResult<TypeExpr> {
         let is_lone_word = matches!(self.ahead(0), Some(Token::Word(_)))
             && !matches!(
                 self.ahead(1),
-                Some(Token::Sign(".." | "+" | "-" | "*" | "/" | "(" | "."))
+                Some(Token::Symbol(".." | "+" | "-" | "*" | "/" | "(" | "."))
             );
         if is_lone_word && !self.is_at(&["now"]) {
             let name = self.name("a type")?;
@@ -108,8 +108,8 @@ impl Cursor<'_> {
         if self.is_at_end() {
             return Err(self.unexpected("a type").note(ALLOWED));
         }
-        let low = self.sum().map_err(|mistake| mistake.note(ALLOWED))?;
-        if !self.take_sign("..") {
+        let low = self.sum().map_err(|error| error.note(ALLOWED))?;
+        if !self.eat_symbol("..") {
             return Err(self.unexpected("`..` and the highest number").note(ALLOWED));
         }
         let high = self.sum()?;
@@ -117,9 +117,9 @@ impl Cursor<'_> {
     }
 
     /// `name: type [per client] [guarded by lock] [= initial]`.
-    pub(super) fn declaration(&mut self) -> Read<Declaration> {
+    pub(super) fn declaration(&mut self) -> ParseResult<Declaration> {
         let name = self.name("the name of a variable")?;
-        self.expect_sign(":")?;
+        self.expect_symbol(":")?;
         let ty = self.type_()?;
         let mut per = Vec::new();
         while self.take(&["per"]) {
@@ -130,7 +130,7 @@ impl Cursor<'_> {
             true => Some(self.place()?),
             false => None,
         };
-        let initial = match self.take_sign("=") {
+        let initial = match self.eat_symbol("=") {
             true if self.is_at(&["any"]) && self.ahead(1).is_none() => {
                 let span = self.here();
                 self.advance();
@@ -150,21 +150,21 @@ impl Cursor<'_> {
     }
 
     /// `(v: id, rest-of: 0..ttl)`, or nothing.
-    pub(super) fn params(&mut self) -> Read<Vec<Param>> {
+    pub(super) fn params(&mut self) -> ParseResult<Vec<Param>> {
         let mut params = Vec::new();
-        if !self.take_sign("(") {
+        if !self.eat_symbol("(") {
             return Ok(params);
         }
-        while !self.is_at_sign(")") {
+        while !self.is_at_symbol(")") {
             let name = self.name("the name of an argument")?;
-            self.expect_sign(":")?;
+            self.expect_symbol(":")?;
             let ty = self.type_()?;
             params.push(Param { name, ty });
-            if !self.take_sign(",") {
+            if !self.eat_symbol(",") {
                 break;
             }
         }
-        self.expect_sign(")")?;
+        self.expect_symbol(")")?;
         Ok(params)
     }
 }

@@ -1,8 +1,8 @@
 //! Resolves the names in pause, loss, crash, partition and fault rules to indexes.
 
-use super::diagnostics::Report;
+use super::diagnostics::Diagnostics;
 use super::env::Env;
-use super::number::number_of;
+use super::number::to_id;
 use crate::declaration::ModelDecl;
 use crate::document::wording::{listed, quoted};
 use crate::partition::MOST_APART;
@@ -12,11 +12,11 @@ use crate::program::{
 };
 
 pub(super) fn adversary(
-    page: &ModelDecl,
+    decl: &ModelDecl,
     env: &Env<'_>,
     services: &[Service],
     threads: &[Thread],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Adversary {
     report.source = None;
     let mut adversary = Adversary {
@@ -24,12 +24,12 @@ pub(super) fn adversary(
         partition: env.partition.clone(),
         ..Adversary::default()
     };
-    let apart = page.adversary.apart.iter();
+    let apart = decl.adversary.apart.iter();
     let apart: Vec<PauseTarget> = apart
         .filter_map(|name| paused(name, env, threads))
         .flatten()
         .collect();
-    for rule in &page.adversary.pauses {
+    for rule in &decl.adversary.pauses {
         let mut of = Vec::new();
         for name in &rule.of {
             match paused(name, env, threads) {
@@ -40,7 +40,7 @@ pub(super) fn adversary(
         if rule.of.is_empty() {
             of = (0..env.nodes.len())
                 .filter(|node| env.clients.iter().any(|client| client.node == *node))
-                .map(|node| PauseTarget::Node(number_of(node)))
+                .map(|node| PauseTarget::Node(to_id(node)))
                 .collect();
         }
         let mut of: Vec<PauseTarget> = of
@@ -55,7 +55,7 @@ pub(super) fn adversary(
             length: rule.length,
         });
     }
-    for rule in &page.adversary.losses {
+    for rule in &decl.adversary.losses {
         let Some(service) = service_named(&rule.service, rule.place, services, report) else {
             continue;
         };
@@ -72,16 +72,16 @@ pub(super) fn adversary(
                         quoted(name)
                     );
                     report
-                        .in_page(rule.place, title)
+                        .in_declaration(rule.place, title)
                         .nearest(name, &names)
                         .note(format!("it has {}", listed(&names, "and")));
                     continue;
                 }
-                found.map(number_of)
+                found.map(to_id)
             }
         };
         adversary.losses.push(LossRule {
-            service: number_of(service),
+            service: to_id(service),
             operation,
             what: rule.what,
             budget: rule.budget,
@@ -94,13 +94,13 @@ fn service_named(
     name: &str,
     place: u32,
     services: &[Service],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<usize> {
     let found = services.iter().position(|one| one.name == name);
     if found.is_none() {
         let names: Vec<&str> = services.iter().map(|one| one.name.as_str()).collect();
         report
-            .in_page(place, format!("there is no service {}", quoted(name)))
+            .in_declaration(place, format!("there is no service {}", quoted(name)))
             .nearest(name, &names)
             .note(format!("there is {}", listed(&names, "and")));
     }
@@ -108,10 +108,10 @@ fn service_named(
 }
 
 /// Resolved before any code, because the lowering of `is up` depends on it.
-pub(super) fn crashes(page: &ModelDecl, env: &Env<'_>, report: &mut Report) -> Vec<CrashRule> {
+pub(super) fn crashes(decl: &ModelDecl, env: &Env<'_>, report: &mut Diagnostics) -> Vec<CrashRule> {
     report.source = None;
     let mut rules = Vec::new();
-    for rule in &page.adversary.crashes {
+    for rule in &decl.adversary.crashes {
         let mut of: Vec<Machine> = Vec::new();
         for name in &rule.of {
             let found = machines(name, env);
@@ -133,12 +133,12 @@ pub(super) fn crashes(page: &ModelDecl, env: &Env<'_>, report: &mut Report) -> V
 
 /// Resolved before any code, like [`crashes`].
 pub(super) fn partition(
-    page: &ModelDecl,
+    decl: &ModelDecl,
     env: &Env<'_>,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<PartitionRule> {
     report.source = None;
-    let rule = page.adversary.partition.as_ref()?;
+    let rule = decl.adversary.partition.as_ref()?;
     let services = env.services.iter().map(|service| service.name.to_string());
     let clients = env.clients.iter().map(|client| client.name.clone());
     let names: Vec<String> = match &rule.between[..] {
@@ -151,12 +151,12 @@ pub(super) fn partition(
     let has_server = of.iter().any(|it| matches!(it, Machine::Server(..)));
     if !has_server || of.len() < 2 {
         let title = "nothing lies between these".to_string();
-        let mistake = report.in_page(rule.place, title);
-        mistake.help("clients talk to services only: name a service and somebody else");
+        let error = report.in_declaration(rule.place, title);
+        error.help("clients talk to services only: name a service and somebody else");
     } else if of.len() > MOST_APART {
         let title = format!("{} are too many to be separated", of.len());
-        let mistake = report.in_page(rule.place, title);
-        mistake.help(format!(
+        let error = report.in_declaration(rule.place, title);
+        error.help(format!(
             "at most {MOST_APART} clients and servers: say who with `between`"
         ));
     }
@@ -177,13 +177,13 @@ fn machines(name: &str, env: &Env<'_>) -> Vec<Machine> {
     servers.chain(nodes).collect()
 }
 
-fn unknown_machine(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
+fn unknown_machine(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnostics) {
     let services = env.services.iter().map(|service| service.name);
     let kinds = env.kinds.iter().map(|kind| kind.name);
     let known: Vec<&str> = services.chain(kinds).collect();
     let title = format!("there is nothing named {} to crash", quoted(name));
     report
-        .in_page(place, title)
+        .in_declaration(place, title)
         .nearest(name, &known)
         .note(format!("it can be {}", listed(&known, "or")));
 }
@@ -211,7 +211,7 @@ fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
             .map(|client| env.clients[*client].node)
             .collect(),
     };
-    nodes.into_iter().map(number_of).collect()
+    nodes.into_iter().map(to_id).collect()
 }
 
 fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarget>> {
@@ -232,7 +232,7 @@ fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarg
                 .as_ref()
                 .is_none_or(|clients| clients.contains(&usize::from(one.client)))
         })
-        .map(|(position, _)| PauseTarget::Thread(number_of(position)))
+        .map(|(position, _)| PauseTarget::Thread(to_id(position)))
         .collect();
     (!found.is_empty()).then_some(found)
 }
@@ -259,7 +259,7 @@ fn without(
     }
 }
 
-fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
+fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnostics) {
     let mut names: Vec<String> = Vec::new();
     for kind in &env.kinds {
         names.push(kind.name.to_string());
@@ -278,7 +278,7 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
         }
     }
     report
-        .in_page(
+        .in_declaration(
             place,
             format!("there is nothing named {} to pause", quoted(name)),
         )
@@ -286,8 +286,8 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Report) {
         .note(format!("it can be {}", listed(&known, "or")));
 }
 
-pub(super) fn budget(page: &ModelDecl, service: &str, fault: &str) -> Bound {
-    let rule = page
+pub(super) fn budget(decl: &ModelDecl, service: &str, fault: &str) -> Bound {
+    let rule = decl
         .adversary
         .faults
         .iter()
@@ -299,8 +299,8 @@ pub(super) fn budget(page: &ModelDecl, service: &str, fault: &str) -> Bound {
 }
 
 /// Every allowed fault has to be declared.
-pub(super) fn check_faults(page: &ModelDecl, services: &[Service], report: &mut Report) {
-    for rule in &page.adversary.faults {
+pub(super) fn check_faults(decl: &ModelDecl, services: &[Service], report: &mut Diagnostics) {
+    for rule in &decl.adversary.faults {
         let Some(service) = service_named(&rule.service, rule.place, services, report) else {
             continue;
         };
@@ -314,16 +314,16 @@ pub(super) fn check_faults(page: &ModelDecl, services: &[Service], report: &mut 
             quoted(&rule.service),
             quoted(&rule.fault)
         );
-        let mistake = report
-            .in_page(rule.place, title)
+        let error = report
+            .in_declaration(rule.place, title)
             .nearest(&rule.fault, &names);
         if names.is_empty() {
-            mistake.help(format!(
+            error.help(format!(
                 "declare it in its code: `fault {} when …`",
                 rule.fault
             ));
         } else {
-            mistake.note(format!("it declares {}", listed(&names, "and")));
+            error.note(format!("it declares {}", listed(&names, "and")));
         }
     }
 }

@@ -1,10 +1,10 @@
 //! Type-checks and lowers calls, `send` and `retry`: targets, arguments, quorums and replies.
 
 use super::emit::Mark;
-use super::lower::{Bound, Context, Found, Lower, Typed};
-use super::number::number_of;
+use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
+use super::number::to_id;
 use super::type_exprs;
-use super::types::{Ty, can_be_none, fits, in_words, number, optional};
+use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
 use crate::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
@@ -31,7 +31,7 @@ impl Prepared {
     fn line(self, answer: ReplyMode, into: Vec<Place>) -> program::Call {
         program::Call {
             service: self.service,
-            operation: number_of(self.operation),
+            operation: to_id(self.operation),
             args: self.args,
             to: self.to,
             enough: self.enough.unwrap_or(1),
@@ -51,7 +51,7 @@ impl Lower<'_, '_> {
                 let ast::Expr::Name(service) = &base.node else {
                     return None;
                 };
-                if self.meaning(service).is_some() {
+                if self.lookup(service).is_some() {
                     return None;
                 }
                 let known = self.env.service(service);
@@ -126,7 +126,7 @@ impl Lower<'_, '_> {
         };
         let ty = types.into_iter().next().flatten();
         let name = self.call_name(call);
-        let local = self.hidden(&name, ty.clone());
+        let local = self.temporary(&name, ty.clone());
         let place = self.local_place(local, ty.clone().unwrap_or(Type::YesNo));
         let line = Instruction::Call(prepared.line(answer, vec![place.clone()]));
         self.emit.line(line, &expr.span);
@@ -153,10 +153,10 @@ impl Lower<'_, '_> {
         }
         let args = self.call_arguments(service, operation, call, span);
         let servers = self.env.services[service].servers;
-        let (to, asked) = self.whom(service, call, span, waiting)?;
+        let (to, asked) = self.call_target(service, call, span, waiting)?;
         let enough = match &call.enough {
             None => asked,
-            Some(enough) => self.enough(enough, servers, asked, span)?,
+            Some(enough) => self.quorum(enough, servers, asked, span)?,
         };
         if waiting
             && enough.is_none()
@@ -176,7 +176,7 @@ impl Lower<'_, '_> {
             Some(within) => Some(self.ticks(within)?.0),
         };
         Some(Prepared {
-            service: number_of(service),
+            service: to_id(service),
             operation,
             args: args?,
             to,
@@ -189,7 +189,7 @@ impl Lower<'_, '_> {
     fn may_wait(&mut self, span: &Span) -> bool {
         match self.context {
             Context::Thread(..) | Context::Handler(_) => true,
-            Context::Operation(..) | Context::Act(_) => {
+            Context::Operation(..) | Context::Action(_) => {
                 self.report
                     .error(span, "a server cannot wait for an answer here")
                     .help("`send` waits for nothing");
@@ -218,12 +218,12 @@ impl Lower<'_, '_> {
                     .collect();
                 let name = &call.operation;
                 let title = format!("there is no procedure {}", quoted(&name.node));
-                let mistake = self
+                let error = self
                     .report
                     .error(&name.span, title)
                     .nearest(&name.node, &procedures);
                 if let Some(owner) = owners.first() {
-                    mistake.help(format!("did you mean `{owner}.{}`?", name.node));
+                    error.help(format!("did you mean `{owner}.{}`?", name.node));
                 }
                 None
             }
@@ -244,12 +244,12 @@ impl Lower<'_, '_> {
                 quoted(self.env.services[service].name),
                 quoted(&name.node)
             );
-            let mistake = self
+            let error = self
                 .report
                 .error(&name.span, title)
                 .nearest(&name.node, &names);
             if !names.is_empty() {
-                mistake.note(format!("it has {}", listed(&names, "and")));
+                error.note(format!("it has {}", listed(&names, "and")));
             }
         }
         found
@@ -284,12 +284,12 @@ impl Lower<'_, '_> {
             } else {
                 span
             };
-            let mistake = self.report.error(span, title);
+            let error = self.report.error(span, title);
             if !params.is_empty() {
                 let names: Vec<&str> = params.iter().map(|param| param.name.as_str()).collect();
-                mistake.note(format!("they are {}", listed(&names, "and")));
+                error.note(format!("they are {}", listed(&names, "and")));
             } else {
-                drop(mistake);
+                drop(error);
             }
             for arg in &call.args {
                 self.expr(arg, None);
@@ -304,7 +304,7 @@ impl Lower<'_, '_> {
                     if let Ty::Is(ty) = &typed.ty
                         && !self.dead
                     {
-                        self.env.learn(&variable, &[], ty);
+                        self.env.infer(&variable, &[], ty);
                     }
                     if let Some(args) = &mut args {
                         args.push(typed.expr);
@@ -320,7 +320,7 @@ impl Lower<'_, '_> {
     }
 
     /// The target servers and, if statically known, their number.
-    fn whom(
+    fn call_target(
         &mut self,
         service: usize,
         call: &ast::Call,
@@ -328,7 +328,7 @@ impl Lower<'_, '_> {
         waiting: bool,
     ) -> Option<(CallTarget, Option<u8>)> {
         let servers = self.env.services[service].servers;
-        let server = Type::Server(number_of(service));
+        let server = Type::Server(to_id(service));
         match &call.to {
             ast::CallTarget::Unsaid if servers == 1 => {
                 Some((CallTarget::One(Self::only_server()), Some(1)))
@@ -338,7 +338,7 @@ impl Lower<'_, '_> {
             }
             ast::CallTarget::Unsaid => {
                 let name = self.env.services[service].name;
-                let mistake = self.report.error(
+                let error = self.report.error(
                     span,
                     format!(
                         "the service {} has {servers} servers: which are asked?",
@@ -346,9 +346,9 @@ impl Lower<'_, '_> {
                     ),
                 );
                 if waiting {
-                    mistake.help("say it: `from majority`, `to all`, `at any server`, `at S`");
+                    error.help("say it: `from majority`, `to all`, `at any server`, `at S`");
                 } else {
-                    mistake.help("say it: `to all`, `to others`, `at any server`, `to S`");
+                    error.help("say it: `to all`, `to others`, `at any server`, `to S`");
                 }
                 None
             }
@@ -368,10 +368,11 @@ impl Lower<'_, '_> {
                 Some((CallTarget::Others, Some(servers - 1)))
             }
             ast::CallTarget::Those(condition) => {
-                let local = self.hidden("server", Some(server));
+                let local = self.temporary("server", Some(server));
                 let saved = self.those.replace((service, local));
                 let no_calls = self.no_calls.replace("no call can stand in this condition");
-                self.scope.push(("server".to_string(), Bound::Local(local)));
+                self.scope
+                    .push(("server".to_string(), Binding::Local(local)));
                 let typed = self.yes_no(condition);
                 self.scope.pop();
                 self.no_calls = no_calls;
@@ -382,7 +383,7 @@ impl Lower<'_, '_> {
     }
 
     /// The quorum size; `Some(None)` if it depends on the state.
-    fn enough(
+    fn quorum(
         &mut self,
         enough: &Quorum,
         servers: u8,
@@ -438,7 +439,7 @@ impl Lower<'_, '_> {
                     .error(&gather.span, "this is one value, and not several");
                 return None;
             }
-            return self.gathered(prepared, gather, values, &name);
+            return self.aggregate(prepared, gather, values, &name);
         }
         let Some(values) = values else {
             // The reply type is not inferred yet.
@@ -496,7 +497,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn gathered(
+    fn aggregate(
         &mut self,
         prepared: &Prepared,
         gather: &ast::Spanned<Aggregate>,
@@ -538,7 +539,7 @@ impl Lower<'_, '_> {
             let title = format!(
                 "{} answers with {}, which has no order",
                 quoted(name),
-                in_words(&value)
+                type_name(&value)
             );
             self.report
                 .error(&gather.span, title)
@@ -546,7 +547,7 @@ impl Lower<'_, '_> {
             return None;
         }
         if let (Aggregate::Highest | Aggregate::Lowest, Type::Counter(_)) = (gather.node, &value) {
-            self.compared(&value.clone(), &value);
+            self.unify_counters(&value.clone(), &value);
         }
         Some(match gather.node {
             Aggregate::Highest => (ReplyMode::Highest, vec![Some(optional(&value))]),
@@ -570,7 +571,8 @@ impl Lower<'_, '_> {
         tested: bool,
     ) -> Option<Expr> {
         let prepared = self.prepared(call, span, true);
-        let found: Vec<Option<Found>> = targets.iter().map(|one| self.target(one)).collect();
+        let found: Vec<Option<ResolvedPlace>> =
+            targets.iter().map(|one| self.target(one)).collect();
         for one in found.iter().flatten() {
             self.takes_answer(&one.variable);
             if found.len() > 1 {
@@ -581,7 +583,7 @@ impl Lower<'_, '_> {
         let prepared = prepared?;
         let snapshot = match found.as_slice() {
             [
-                Some(Found {
+                Some(ResolvedPlace {
                     ty: Ty::Is(Type::Copy(data)),
                     ..
                 }),
@@ -609,24 +611,24 @@ impl Lower<'_, '_> {
                 continue;
             };
             if let Ty::Is(known) = &found.ty
-                && !fits(known, &ty)
+                && !is_assignable(known, &ty)
             {
-                let title = format!("the answer is {}, not {}", in_words(&ty), in_words(known));
-                let mistake = self.report.error(&target.span, title);
+                let title = format!("the answer is {}, not {}", type_name(&ty), type_name(known));
+                let error = self.report.error(&target.span, title);
                 if ty == Type::YesNo && !call.to.eq(&ast::CallTarget::Unsaid) {
-                    mistake.help(
+                    error.help(
                         "for a value of several servers, say `highest of`, `same of` or `each of`",
                     );
                 }
                 return None;
             }
-            self.learn(&found, &Ty::Is(ty.clone()));
+            self.infer(&found, &Ty::Is(ty.clone()));
             let direct = can_be_none(&found.place.ty) || yes_no || !can_be_none(&ty) || !tested;
             let place = if direct {
                 found.place.clone()
             } else {
                 let name = self.call_name(call);
-                let local = self.hidden(&name, Some(ty.clone()));
+                let local = self.temporary(&name, Some(ty.clone()));
                 let place = self.local_place(local, ty.clone());
                 moved.push((found.place.clone(), Expr::Load(place.clone()), index));
                 place
@@ -659,7 +661,7 @@ impl Lower<'_, '_> {
             return Some(Expr::Value(program::Literal::YesNo(true)));
         }
         let name = self.call_name(call);
-        let local = self.hidden(&name, Some(Type::YesNo));
+        let local = self.temporary(&name, Some(Type::YesNo));
         let place = self.local_place(local, Type::YesNo);
         let line = Instruction::Call(prepared.line(ReplyMode::YesNo, vec![place.clone()]));
         self.emit.line(line, span);
@@ -691,7 +693,7 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn send(&mut self, call: &ast::Call, span: &Span) {
-        if let Context::Act(_) = self.context {
+        if let Context::Action(_) = self.context {
             self.report
                 .error(
                     span,

@@ -3,8 +3,8 @@
 //! A rate matters only for clocks that drive a timer, lease or wait; an offset only for clocks read
 //! by `now`.
 
-use super::diagnostics::Report;
-use super::number::number_of;
+use super::diagnostics::Diagnostics;
+use super::number::to_id;
 use super::visit;
 use crate::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats};
 use crate::declaration::{ClockDecl, ModelDecl, Offset};
@@ -14,15 +14,15 @@ use crate::program::{
 };
 
 /// The most that backward jumps can prolong a timer.
-pub(super) fn set_back(page: &ModelDecl) -> Ticks {
-    let jumps = page.adversary.clocks.iter();
+pub(super) fn max_backward_jump(decl: &ModelDecl) -> Ticks {
+    let jumps = decl.adversary.clocks.iter();
     let jumps = jumps.filter_map(|clock| clock.jump.as_ref());
     let back = jumps.map(|(jump, _)| jump.back.saturating_mul(jump.times.unwrap_or(1)));
     back.max().unwrap_or(0)
 }
 
 /// The maximum skew between simultaneous readings.
-pub(super) fn spread(page: &ModelDecl) -> Ticks {
+pub(super) fn max_skew(decl: &ModelDecl) -> Ticks {
     let far = |clock: &ClockDecl| {
         let offset = match clock.offset.as_ref().map(|(offset, _)| offset) {
             Some(Offset::Apart(ticks)) => *ticks,
@@ -38,7 +38,7 @@ pub(super) fn spread(page: &ModelDecl) -> Ticks {
         });
         offset.saturating_add(jumps)
     };
-    let far = page.adversary.clocks.iter().map(far).max().unwrap_or(0);
+    let far = decl.adversary.clocks.iter().map(far).max().unwrap_or(0);
     far.saturating_mul(2)
 }
 
@@ -53,9 +53,9 @@ struct Owner {
     reads: bool,
 }
 
-pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -> Clocks {
+pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnostics) -> Clocks {
     report.source = None;
-    let pages = &page.adversary.clocks;
+    let decls = &decl.adversary.clocks;
     let owners: Vec<Owner> = owners(program)
         .into_iter()
         .filter(|owner| owner.runs || owner.reads)
@@ -63,7 +63,7 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
     let mut clocks = Clocks::default();
     let mut jumping: Vec<(u32, JumpRule)> = Vec::new();
     let readers: Vec<&Owner> = owners.iter().filter(|owner| owner.reads).collect();
-    let apart = readers.iter().map(|owner| match offset_of(pages, owner) {
+    let apart = readers.iter().map(|owner| match offset_of(decls, owner) {
         Some((Offset::Apart(ticks), _)) => i16::try_from(*ticks).ok(),
         _ => None,
     });
@@ -72,17 +72,17 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
     let widest = widest.and_then(|all| all.into_iter().max());
     clocks.relative = widest.is_some();
     for owner in &owners {
-        let rates = narrowest(pages, owner, |page| page.rate.as_ref());
+        let rates = most_specific(decls, owner, |decl| decl.rate.as_ref());
         let rates = rates.filter(|(rates, _)| rates[..] != [Rate::TRUE]);
-        let offset = offset_of(pages, owner).filter(|_| owner.reads && readers.len() > 1);
-        let jump = narrowest(pages, owner, |page| page.jump.as_ref());
+        let offset = offset_of(decls, owner).filter(|_| owner.reads && readers.len() > 1);
+        let jump = most_specific(decls, owner, |decl| decl.jump.as_ref());
         let jump = jump.filter(|(jump, _)| jump.times != Some(0) && jump.ahead + jump.back > 0);
         if rates.is_none() && offset.is_none() && jump.is_none() {
             continue;
         }
         // A drifting clock that is only read still loads. The search answers unknown for it.
         if let Some((_, place)) = rates.filter(|_| owner.reads && owner.runs) {
-            drifts_away(report, *place, &owner.name);
+            report_unbounded_drift(report, *place, &owner.name);
         }
         let (ahead, apart) = match offset {
             None => (vec![0], None),
@@ -93,14 +93,14 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
                 (all.collect(), Some(*ticks))
             }
             Some((Offset::Any, place)) => {
-                needs_bound(report, *place, &owner.name);
+                report_unbounded_offset(report, *place, &owner.name);
                 (vec![0], None)
             }
         };
-        let number = number_of(clocks.all.len());
+        let number = to_id(clocks.all.len());
         if let Some((jump, place)) = jump {
             if jump.times.is_none() && (jump.back > 0 || owner.reads) {
-                jumps_without_end(report, *place);
+                report_unbounded_jumps(report, *place);
             }
             match jumping.iter_mut().find(|(known, _)| known == place) {
                 Some((_, rule)) => rule.of.push(number),
@@ -129,51 +129,51 @@ pub(super) fn clocks(page: &ModelDecl, program: &Program, report: &mut Report) -
 }
 
 /// The value from the most specific table that sets it.
-fn narrowest<'p, T>(
-    pages: &'p [ClockDecl],
+fn most_specific<'p, T>(
+    decls: &'p [ClockDecl],
     owner: &Owner,
     what: impl Fn(&'p ClockDecl) -> Option<&'p T>,
 ) -> Option<&'p T> {
     let named = |name: &String| {
-        let mut pages = pages.iter();
-        pages.find_map(|page| what(page).filter(|_| page.of.as_ref() == Some(name)))
+        let mut decls = decls.iter();
+        decls.find_map(|decl| what(decl).filter(|_| decl.of.as_ref() == Some(name)))
     };
     let of_all = || {
-        let mut pages = pages.iter();
-        pages.find_map(|page| what(page).filter(|_| page.of.is_none()))
+        let mut decls = decls.iter();
+        decls.find_map(|decl| what(decl).filter(|_| decl.of.is_none()))
     };
     owner.names.iter().find_map(named).or_else(of_all)
 }
 
-fn offset_of<'p>(pages: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u32)> {
-    let offset = narrowest(pages, owner, |page| page.offset.as_ref());
+fn offset_of<'p>(decls: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u32)> {
+    let offset = most_specific(decls, owner, |decl| decl.offset.as_ref());
     offset.filter(|(offset, _)| *offset != Offset::Apart(0) && *offset != Offset::OneOf(vec![0]))
 }
 
-fn drifts_away(report: &mut Report, place: u32, name: &str) {
+fn report_unbounded_drift(report: &mut Diagnostics, place: u32, name: &str) {
     let title = format!(
         "the clock of {} is read, and drifts away without end",
         quoted(name)
     );
     report
-        .in_page(place, title)
+        .in_declaration(place, title)
         .label("no bound holds for how far it is off")
         .note("`now` is compared with other readings; a rate is for timers, waits and leases")
         .help("say how far clocks are apart with `offset`, or give the rate to others: `[clock.NAME]`");
 }
 
-fn needs_bound(report: &mut Report, place: u32, name: &str) {
+fn report_unbounded_offset(report: &mut Diagnostics, place: u32, name: &str) {
     let title = format!("how far can the clock of {} be off?", quoted(name));
     report
-        .in_page(place, title)
+        .in_declaration(place, title)
         .label("code reads it, so that it matters")
         .note("`\"any\"` is for clocks that nobody compares with others")
         .help("write how many ticks clocks are apart at most, such as `offset = 3`");
 }
 
-fn jumps_without_end(report: &mut Report, place: u32) {
+fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
     report
-        .in_page(place, "how often can a clock jump?")
+        .in_declaration(place, "how often can a clock jump?")
         .label("each jump takes it further away")
         .note("any number of jumps is for clocks that are never set back, and that no code reads")
         .help("write a number, such as `times = 1`");
@@ -327,7 +327,7 @@ fn is_read(expr: &Expr) -> bool {
     found
 }
 
-pub(super) fn check_names(page: &ModelDecl, program: &Program, report: &mut Report) {
+pub(super) fn check_names(decl: &ModelDecl, program: &Program, report: &mut Diagnostics) {
     let owners = owners(program);
     let mut names: Vec<&str> = Vec::new();
     for name in owners.iter().flat_map(|owner| &owner.names) {
@@ -335,12 +335,12 @@ pub(super) fn check_names(page: &ModelDecl, program: &Program, report: &mut Repo
             names.push(name);
         }
     }
-    for clock in &page.adversary.clocks {
+    for clock in &decl.adversary.clocks {
         if let Some(of) = &clock.of
             && !names.contains(&of.as_str())
         {
             report
-                .in_page(
+                .in_declaration(
                     clock.place,
                     format!("nobody named {} has a clock", quoted(of)),
                 )

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostics::Report;
+use super::diagnostics::Diagnostics;
 use crate::ast::{BinaryOp, Expr, Span, Spanned, SpannedExpr};
 use crate::declaration::{Constant, Parameter};
 use crate::document::wording::{did_you_mean, quoted};
@@ -24,10 +24,10 @@ impl NotConstant {
         }
     }
 
-    pub(super) fn report(self, report: &mut Report) {
-        let mistake = report.error(&self.span, self.title);
+    pub(super) fn report(self, report: &mut Diagnostics) {
+        let error = report.error(&self.span, self.title);
         if let Some(help) = self.help {
-            mistake.help(help);
+            error.help(help);
         }
     }
 }

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::diagnostics::Report;
+use super::diagnostics::Diagnostics;
 use super::env::{
-    ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape, Text,
-    ThreadEnv, VariableEnv, innermost,
+    ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape,
+    SourceScope, ThreadEnv, VariableEnv, innermost,
 };
-use super::number::number_of;
+use super::number::to_id;
 use super::size;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
@@ -22,9 +22,9 @@ const RESERVED: [&str; 16] = [
     "client", "server", "id", "counter", "timer",
 ];
 
-pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
+pub(super) fn declare<'p>(decl: &'p ModelDecl, report: &mut Diagnostics) -> Env<'p> {
     let mut env = Env {
-        page,
+        decl,
         services: Vec::new(),
         kinds: Vec::new(),
         nodes: Vec::new(),
@@ -53,25 +53,25 @@ pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
         crashes: Vec::new(),
         partition: None,
     };
-    for parameter in all_parameters(page) {
+    for parameter in all_parameters(decl) {
         if let Some(words) = &parameter.one_of
             && let Err(error) = limits::WORDS.check(words.len(), &(0..0))
         {
             report
-                .in_page(parameter.place, error.title)
+                .in_declaration(parameter.place, error.title)
                 .note(error.notes.concat())
                 .help(error.help.concat());
         }
         if RESERVED.contains(&parameter.name.as_str()) {
             let title = format!("{} cannot be a name", quoted(&parameter.name));
-            report.in_page(parameter.place, title).note(format!(
+            report.in_declaration(parameter.place, title).note(format!(
                 "these words are taken: {}",
                 listed(RESERVED, "and")
             ));
         }
     }
-    for service in &page.services {
-        let text = text_of(page, service.source, &service.parameters, report);
+    for service in &decl.services {
+        let text = source_scope(decl, service.source, &service.parameters, report);
         env.services.push(ServiceEnv {
             name: &service.name,
             servers: service.servers.max(1),
@@ -82,7 +82,7 @@ pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
             operations: Vec::new(),
         });
     }
-    clients(&mut env, page, report);
+    clients(&mut env, decl, report);
     for service in 0..env.services.len() {
         protected(&mut env, service, report);
     }
@@ -98,53 +98,55 @@ pub(super) fn declare<'p>(page: &'p ModelDecl, report: &mut Report) -> Env<'p> {
     for kind in 0..env.kinds.len() {
         client_state(&mut env, kind, report);
     }
-    for node in &page.nodes {
+    for node in &decl.nodes {
         node_state(&mut env, node, report);
     }
-    env.crashes = super::adversary::crashes(page, &env, report);
-    env.partition = super::adversary::partition(page, &env, report);
+    env.crashes = super::adversary::crashes(decl, &env, report);
+    env.partition = super::adversary::partition(decl, &env, report);
     env
 }
 
-pub(super) fn all_parameters(page: &ModelDecl) -> impl Iterator<Item = &Parameter> {
-    let copies = page.clients.iter().flat_map(|client| &client.copies);
-    page.parameters
+pub(super) fn all_parameters(decl: &ModelDecl) -> impl Iterator<Item = &Parameter> {
+    let copies = decl.clients.iter().flat_map(|client| &client.copies);
+    decl.parameters
         .iter()
-        .chain(page.services.iter().flat_map(|service| &service.parameters))
+        .chain(decl.services.iter().flat_map(|service| &service.parameters))
         .chain(copies.flat_map(|copy| &copy.parameters))
 }
 
-fn items(page: &ModelDecl, source: u16) -> &[ast::Spanned<Item>] {
-    page.sources
+fn items(decl: &ModelDecl, source: u16) -> &[ast::Spanned<Item>] {
+    decl.sources
         .get(usize::from(source))
         .map_or(&[], |source| source.code.items.as_slice())
 }
 
 /// What a text declares for itself: records and procedures.
-fn text_of<'p>(
-    page: &'p ModelDecl,
+fn source_scope<'p>(
+    decl: &'p ModelDecl,
     source: u16,
     own: &'p [Parameter],
-    report: &mut Report,
-) -> Text<'p> {
+    report: &mut Diagnostics,
+) -> SourceScope<'p> {
     report.source = Some(source);
-    let mut text = Text {
+    let mut text = SourceScope {
         source,
-        parameters: own.iter().chain(&page.parameters).collect(),
+        parameters: own.iter().chain(&decl.parameters).collect(),
         records: BTreeMap::new(),
         procedures: BTreeMap::new(),
     };
-    for item in items(page, source) {
+    for item in items(decl, source) {
         match &item.node {
             Item::Record { name, fields } => {
                 let known = text.records.insert(&name.node, fields);
-                known.iter().for_each(|_| twice(name, "record", report));
+                known
+                    .iter()
+                    .for_each(|_| report_duplicate(name, "record", report));
             }
             Item::Procedure { name, params, body } => {
-                free(name, &text.parameters, report);
+                check_name(name, &text.parameters, report);
                 let procedure = Procedure { name, params, body };
                 if text.procedures.insert(&name.node, procedure).is_some() {
-                    twice(name, "procedure", report);
+                    report_duplicate(name, "procedure", report);
                 }
             }
             _ => {}
@@ -153,13 +155,17 @@ fn text_of<'p>(
     text
 }
 
-fn twice(name: &ast::Name, what: &str, report: &mut Report) {
+fn report_duplicate(name: &ast::Name, what: &str, report: &mut Diagnostics) {
     let title = format!("there are two {what}s named {}", quoted(&name.node));
     report.error(&name.span, title);
 }
 
 /// Checks that a name is neither reserved nor a parameter.
-pub(super) fn free(name: &ast::Name, parameters: &[&Parameter], report: &mut Report) -> bool {
+pub(super) fn check_name(
+    name: &ast::Name,
+    parameters: &[&Parameter],
+    report: &mut Diagnostics,
+) -> bool {
     if RESERVED.contains(&name.node.as_str()) {
         let title = format!("{} cannot be a name", quoted(&name.node));
         report.error(&name.span, title).note(format!(
@@ -178,7 +184,7 @@ pub(super) fn free(name: &ast::Name, parameters: &[&Parameter], report: &mut Rep
     true
 }
 
-fn clients<'p>(env: &mut Env<'p>, page: &'p ModelDecl, report: &mut Report) {
+fn clients<'p>(env: &mut Env<'p>, decl: &'p ModelDecl, report: &mut Diagnostics) {
     let mut nodes: Vec<String> = Vec::new();
     let mut node = |name: &str| {
         let known = nodes.iter().position(|one| one == name);
@@ -187,7 +193,7 @@ fn clients<'p>(env: &mut Env<'p>, page: &'p ModelDecl, report: &mut Report) {
             nodes.len() - 1
         })
     };
-    for client in &page.clients {
+    for client in &decl.clients {
         let first = env.kinds.len();
         // Copies are of one kind if they have the same parameters, and see the variables of the same node.
         let mut groups = Vec::new();
@@ -202,10 +208,10 @@ fn clients<'p>(env: &mut Env<'p>, page: &'p ModelDecl, report: &mut Report) {
             let known = groups.iter().position(|group| *group == of_copy);
             let group = known.unwrap_or_else(|| {
                 groups.push(of_copy);
-                env.kinds.push(kind(page, client, &copy.parameters, report));
+                env.kinds.push(kind(decl, client, &copy.parameters, report));
                 groups.len() - 1
             });
-            // Copies that are alike share their code, so a use of a parameter counts for all.
+            // Identical copies share their code, so a use of a parameter counts for all.
             env.clients.push(ClientEnv {
                 name: copy.name.clone(),
                 kind: first + group,
@@ -214,7 +220,7 @@ fn clients<'p>(env: &mut Env<'p>, page: &'p ModelDecl, report: &mut Report) {
             env.kinds[first + group].node = on.map(&mut node);
         }
     }
-    for named in &page.nodes {
+    for named in &decl.nodes {
         node(&named.name);
     }
     env.nodes = nodes
@@ -227,14 +233,14 @@ fn clients<'p>(env: &mut Env<'p>, page: &'p ModelDecl, report: &mut Report) {
 }
 
 fn kind<'p>(
-    page: &'p ModelDecl,
+    decl: &'p ModelDecl,
     client: &'p crate::declaration::ClientDecl,
     own: &'p [Parameter],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> KindEnv<'p> {
-    let text = text_of(page, client.source, own, report);
+    let text = source_scope(decl, client.source, own, report);
     let mut threads: Vec<ThreadEnv<'p>> = Vec::new();
-    for item in items(page, client.source) {
+    for item in items(decl, client.source) {
         match &item.node {
             Item::Thread {
                 name,
@@ -242,9 +248,9 @@ fn kind<'p>(
                 body,
             } => {
                 if let Some(name) = name {
-                    free(name, &text.parameters, report);
+                    check_name(name, &text.parameters, report);
                     if threads.iter().any(|thread| thread.name == name.node) {
-                        twice(name, "thread", report);
+                        report_duplicate(name, "thread", report);
                     }
                 }
                 let named = name.as_ref().map_or(&client.name, |name| &name.node);
@@ -281,12 +287,12 @@ pub(super) fn head(span: &Span) -> Span {
     span.start..span.end.min(span.start + 4)
 }
 
-fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Report) {
+fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
     report.error(&head(&item.span), format!("this {why}"));
 }
 
-fn state_fields(page: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
-    let blocks = items(page, source)
+fn state_fields(decl: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
+    let blocks = items(decl, source)
         .iter()
         .filter_map(|item| match &item.node {
             Item::State { kind, fields } => Some((*kind, fields)),
@@ -298,11 +304,11 @@ fn state_fields(page: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declarat
 }
 
 /// The locks and protected values of a service.
-fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
-    let page = env.page;
-    let source = page.services[service].source;
+fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
+    let decl = env.decl;
+    let source = decl.services[service].source;
     report.source = Some(source);
-    for (kind, field) in state_fields(page, source) {
+    for (kind, field) in state_fields(decl, source) {
         let shared = kind == StateKind::Shared;
         let owner = Owner::Service(service);
         match field.ty.node {
@@ -312,7 +318,7 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
                 for name in names {
                     let lock = Lock {
                         name,
-                        service: number_of(service),
+                        service: to_id(service),
                         shared,
                         quorum: quorum(env, service, shared),
                         longest: Some(0),
@@ -327,16 +333,16 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
                 } else {
                     env.services[service].servers
                 };
-                let first = number_of::<DataId>(env.data.len());
+                let first = to_id::<DataId>(env.data.len());
                 let mut count = 1;
                 for server in 0..servers {
                     let prefix = (servers > 1).then_some(server);
                     let names = names_of(env, service, &field.name.node, prefix, &domains);
-                    count = number_of(names.len());
+                    count = to_id(names.len());
                     for name in names {
                         env.data.push(DataField {
                             name,
-                            service: number_of(service),
+                            service: to_id(service),
                             server: (!shared).then_some(server),
                             guard: None,
                         });
@@ -353,7 +359,7 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
     }
     let limit = usize::from(u8::MAX) - 1;
     if env.locks.len() > limit || env.data.len() > limit {
-        report.nowhere(format!(
+        report.unlocated(format!(
             "there are more than {limit} locks or protected values"
         ));
         env.locks.truncate(limit);
@@ -363,7 +369,7 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Report) {
 
 fn quorum(env: &Env<'_>, service: usize, shared: bool) -> u8 {
     let servers = env.services[service].servers;
-    match env.page.services[service].quorum {
+    match env.decl.services[service].quorum {
         _ if shared => 1,
         Some(quorum) => quorum,
         None => servers / 2 + 1,
@@ -374,7 +380,7 @@ fn domains(
     env: &mut Env<'_>,
     owner: &Owner,
     field: &ast::Declaration,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Vec<Domain> {
     field
         .per
@@ -415,9 +421,9 @@ fn names_of(
     names
 }
 
-fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
-    let page = env.page;
-    let source = page.services[service].source;
+fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
+    let decl = env.decl;
+    let source = decl.services[service].source;
     report.source = Some(source);
     let mut locks = first_of(
         env.locks.iter().map(|lock| usize::from(lock.service)),
@@ -428,7 +434,7 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
         service,
     );
     let owner = Owner::Service(service);
-    for (kind, field) in state_fields(page, source) {
+    for (kind, field) in state_fields(decl, source) {
         let Some(mut variable) = variable(env, &owner, field, report) else {
             continue;
         };
@@ -436,11 +442,11 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
         let places = size::values(env, &variable.ty);
         match innermost_mut(&mut variable.ty) {
             Type::Grant(lock) => {
-                *lock = number_of(locks);
+                *lock = to_id(locks);
                 locks += places;
             }
             Type::Data(first) => {
-                *first = number_of(data);
+                *first = to_id(data);
                 let shape = env.shapes.get(first).copied();
                 let each = shape.is_some_and(|shape| shape.of_each_server);
                 let servers = usize::from(env.services[service].servers);
@@ -459,7 +465,7 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Report) {
                 .error(&field.name.span, "protected data survives a restart")
                 .help("declare it under `state`; what guards it may be volatile");
         }
-        unlike_others(env.fields(service), field, report);
+        check_unique(env.fields(service), field, report);
         let service = &mut env.services[service];
         let list = match kind {
             StateKind::Shared => &mut service.shared,
@@ -480,10 +486,10 @@ fn innermost_mut(ty: &mut Type) -> &mut Type {
     }
 }
 
-fn unlike_others<'v>(
+fn check_unique<'v>(
     mut others: impl Iterator<Item = &'v VariableEnv>,
     field: &ast::Declaration,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) {
     if let Some(other) = others.find(|other| other.name == field.name.node) {
         let title = format!("{} is declared twice", quoted(&field.name.node));
@@ -497,14 +503,14 @@ fn variable(
     env: &mut Env<'_>,
     owner: &Owner,
     field: &ast::Declaration,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<VariableEnv> {
     let text = type_exprs::text(env, owner);
     let parameters = text
         .map(|text| text.parameters.clone())
-        .unwrap_or_else(|| env.page.parameters.iter().collect());
-    free(&field.name, &parameters, report);
-    unlike_names(env, owner, &field.name, report);
+        .unwrap_or_else(|| env.decl.parameters.iter().collect());
+    check_name(&field.name, &parameters, report);
+    check_shadowing(env, owner, &field.name, report);
     let mut ty = type_exprs::type_of(env, owner, &field.ty, &field.name.node, report)?;
     if field.guarded_by.is_some() && ty != Type::Data(0) {
         report
@@ -537,7 +543,7 @@ fn variable(
 }
 
 /// Rejects a variable that shadows a service or procedure.
-fn unlike_names(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut Report) {
+fn check_shadowing(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut Diagnostics) {
     let procedures = type_exprs::text(env, owner).map(|text| &text.procedures);
     let what = if env.services.iter().any(|service| service.name == name.node) {
         "a service"
@@ -559,12 +565,12 @@ fn words_of(ty: &ast::Spanned<ast::TypeExpr>) -> Option<Vec<String>> {
     }
 }
 
-fn guards(env: &mut Env<'_>, report: &mut Report) {
-    let page = env.page;
+fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
+    let decl = env.decl;
     for service in 0..env.services.len() {
-        let source = page.services[service].source;
+        let source = decl.services[service].source;
         report.source = Some(source);
-        for (_, field) in state_fields(page, source) {
+        for (_, field) in state_fields(decl, source) {
             if field.ty.node != ast::TypeExpr::Data {
                 continue;
             }
@@ -576,7 +582,7 @@ fn guards(env: &mut Env<'_>, report: &mut Report) {
             let Some((lock, locks)) = guard(env, service, field, report) else {
                 continue;
             };
-            let Some(shape) = env.shapes.get(&number_of(first)).copied() else {
+            let Some(shape) = env.shapes.get(&to_id(first)).copied() else {
                 continue;
             };
             let servers = if shape.of_each_server {
@@ -600,7 +606,7 @@ fn guards(env: &mut Env<'_>, report: &mut Report) {
                 .enumerate()
             {
                 let offset = if locks > 1 { position % count } else { 0 };
-                data.guard = Some(number_of(usize::from(lock) + offset));
+                data.guard = Some(to_id(usize::from(lock) + offset));
             }
         }
     }
@@ -611,7 +617,7 @@ fn guard(
     env: &Env<'_>,
     service: usize,
     field: &ast::Declaration,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<(LockId, usize)> {
     let Some(guarded_by) = &field.guarded_by else {
         return match env.locks.len() {
@@ -634,11 +640,11 @@ fn guard(
     type_exprs::named_lock(env, Some(service), guarded_by, report)
 }
 
-fn operations(env: &mut Env<'_>, service: usize, report: &mut Report) {
-    let page = env.page;
-    let source = page.services[service].source;
+fn operations(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
+    let decl = env.decl;
+    let source = decl.services[service].source;
     report.source = Some(source);
-    for item in items(page, source) {
+    for item in items(decl, source) {
         match &item.node {
             Item::Operation { name, params, body } => {
                 let known = &env.services[service].operations;
@@ -648,7 +654,7 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Report) {
                     return;
                 }
                 if known.iter().any(|other| other.name.node == name.node) {
-                    twice(name, "operation", report);
+                    report_duplicate(name, "operation", report);
                     continue;
                 }
                 let owner = Owner::Service(service);
@@ -674,14 +680,14 @@ pub(super) fn arguments(
     env: &mut Env<'_>,
     owner: &Owner,
     params: &[ast::Param],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Vec<VariableEnv> {
     let mut arguments: Vec<VariableEnv> = Vec::new();
     for param in params {
         let parameters = type_exprs::text(env, owner)
             .map(|text| text.parameters.clone())
             .unwrap_or_default();
-        free(&param.name, &parameters, report);
+        check_name(&param.name, &parameters, report);
         let shadowed = match owner {
             Owner::Service(service) => env
                 .fields(*service)
@@ -705,7 +711,7 @@ pub(super) fn arguments(
                 .help("a name means one thing only; choose another one");
         }
         if arguments.iter().any(|one| one.name == param.name.node) {
-            twice(&param.name, "argument", report);
+            report_duplicate(&param.name, "argument", report);
         }
         // A placeholder type keeps the positions of later arguments.
         let ty = type_exprs::type_of(env, owner, &param.ty, &param.name.node, report)
@@ -722,12 +728,12 @@ pub(super) fn arguments(
     arguments
 }
 
-fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Report) {
-    let page = env.page;
+fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Diagnostics) {
+    let decl = env.decl;
     let source = env.kinds[kind].text.source;
     report.source = Some(source);
     let owner = Owner::Kind(kind);
-    for (block, field) in state_fields(page, source) {
+    for (block, field) in state_fields(decl, source) {
         if let StateKind::Shared | StateKind::Volatile = block {
             report
                 .error(
@@ -741,7 +747,7 @@ fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Report) {
         };
         variable.survives = block == StateKind::Durable;
         refuse_protected(&variable, report);
-        unlike_others(env.kinds[kind].state.iter(), field, report);
+        check_unique(env.kinds[kind].state.iter(), field, report);
         if let Some(thread) = env.kinds[kind]
             .threads
             .iter()
@@ -755,7 +761,7 @@ fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Report) {
     }
 }
 
-fn refuse_protected(variable: &VariableEnv, report: &mut Report) {
+fn refuse_protected(variable: &VariableEnv, report: &mut Diagnostics) {
     if let Type::Grant(_) | Type::Data(_) = innermost(&variable.ty) {
         report
             .error(&variable.span, "only a service has grants and data")
@@ -765,13 +771,13 @@ fn refuse_protected(variable: &VariableEnv, report: &mut Report) {
     }
 }
 
-fn node_state(env: &mut Env<'_>, node: &crate::declaration::NodeDecl, report: &mut Report) {
+fn node_state(env: &mut Env<'_>, node: &crate::declaration::NodeDecl, report: &mut Diagnostics) {
     report.source = Some(node.source);
     let Some(position) = env.nodes.iter().position(|one| one.name == node.name) else {
         return;
     };
-    let page = env.page;
-    for item in items(page, node.source) {
+    let decl = env.decl;
+    for item in items(decl, node.source) {
         if !matches!(item.node, Item::State { .. }) {
             misplaced(
                 item,
@@ -780,13 +786,13 @@ fn node_state(env: &mut Env<'_>, node: &crate::declaration::NodeDecl, report: &m
             );
         }
     }
-    for (kind, field) in state_fields(page, node.source) {
+    for (kind, field) in state_fields(decl, node.source) {
         let Some(mut variable) = variable(env, &Owner::Node(position), field, report) else {
             continue;
         };
         variable.survives = kind == StateKind::Durable;
         refuse_protected(&variable, report);
-        unlike_others(env.nodes[position].state.iter(), field, report);
+        check_unique(env.nodes[position].state.iter(), field, report);
         env.nodes[position].state.push(variable);
     }
 }

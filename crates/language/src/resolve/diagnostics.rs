@@ -9,7 +9,7 @@ use crate::document::wording::did_you_mean;
 use crate::limits::Limit;
 
 #[derive(Debug, Default)]
-pub(super) struct Report {
+pub(super) struct Diagnostics {
     /// Discards errors, while types are still being inferred.
     pub quiet: bool,
     /// The current source text.
@@ -20,7 +20,7 @@ pub(super) struct Report {
     exceeded: Option<LocatedDiagnostic>,
 }
 
-impl Report {
+impl Diagnostics {
     /// Whether `count` is within the limit. If not, this is reported.
     pub(super) fn within(&mut self, limit: Limit, count: usize, span: &Span) -> bool {
         if count > limit.max {
@@ -42,27 +42,31 @@ impl Report {
         self.exceeded.is_some()
     }
 
-    pub(super) fn error(&mut self, span: &Span, title: impl Into<String>) -> Mistake<'_> {
+    pub(super) fn error(&mut self, span: &Span, title: impl Into<String>) -> DiagnosticBuilder<'_> {
         let source = self.source;
-        self.mistake(source, span.clone(), None, title.into())
+        self.begin(source, span.clone(), None, title.into())
     }
 
     /// An error in the TOML, by location key.
-    pub(super) fn in_page(&mut self, place: u32, title: impl Into<String>) -> Mistake<'_> {
-        self.mistake(None, 0..0, Some(place), title.into())
+    pub(super) fn in_declaration(
+        &mut self,
+        place: u32,
+        title: impl Into<String>,
+    ) -> DiagnosticBuilder<'_> {
+        self.begin(None, 0..0, Some(place), title.into())
     }
 
-    pub(super) fn nowhere(&mut self, title: impl Into<String>) -> Mistake<'_> {
-        self.mistake(None, 0..0, None, title.into())
+    pub(super) fn unlocated(&mut self, title: impl Into<String>) -> DiagnosticBuilder<'_> {
+        self.begin(None, 0..0, None, title.into())
     }
 
-    fn mistake(
+    fn begin(
         &mut self,
         source: Option<u16>,
         span: Span,
         parameter: Option<u32>,
         title: String,
-    ) -> Mistake<'_> {
+    ) -> DiagnosticBuilder<'_> {
         let diagnostic = Diagnostic {
             span,
             title,
@@ -76,7 +80,7 @@ impl Report {
             beside: None,
             parameter,
         };
-        Mistake {
+        DiagnosticBuilder {
             report: self,
             located: Some(located),
         }
@@ -87,7 +91,7 @@ impl Report {
     }
 
     /// All errors in source order, deduplicated because copies of a client share their code.
-    pub(super) fn into_found(mut self) -> Vec<LocatedDiagnostic> {
+    pub(super) fn into_sorted(mut self) -> Vec<LocatedDiagnostic> {
         if let Some(exceeded) = self.exceeded {
             return vec![exceeded];
         }
@@ -103,12 +107,12 @@ impl Report {
 }
 
 /// Records the diagnostic when dropped.
-pub(super) struct Mistake<'r> {
-    report: &'r mut Report,
+pub(super) struct DiagnosticBuilder<'r> {
+    report: &'r mut Diagnostics,
     located: Option<LocatedDiagnostic>,
 }
 
-impl Mistake<'_> {
+impl DiagnosticBuilder<'_> {
     fn change(mut self, change: impl FnOnce(&mut LocatedDiagnostic)) -> Self {
         if let Some(located) = &mut self.located {
             change(located);
@@ -146,7 +150,7 @@ impl Mistake<'_> {
     }
 }
 
-impl Drop for Mistake<'_> {
+impl Drop for DiagnosticBuilder<'_> {
     fn drop(&mut self) {
         if let Some(located) = self.located.take()
             && !self.report.quiet

@@ -12,7 +12,7 @@ pub(super) type Mark = Pc;
 
 /// Until `finish`, jump operands are marks.
 #[derive(Debug, Default)]
-pub(super) struct Emit {
+pub(super) struct Emitter {
     lines: Vec<Emitted>,
     marks: Vec<Option<usize>>,
     /// The current label.
@@ -38,7 +38,7 @@ pub(super) struct Finished {
     pub bounded: BTreeSet<usize>,
 }
 
-impl Emit {
+impl Emitter {
     pub(super) fn mark(&mut self) -> Mark {
         let Ok(mark) = Mark::try_from(self.marks.len()) else {
             self.too_long = true;
@@ -80,7 +80,7 @@ impl Emit {
 
     /// A thread suspended at a call or timed await has already started it. One that begins with
     /// either therefore needs a yield point in front.
-    pub(super) fn rest_before_asking(&mut self) {
+    pub(super) fn yield_at_entry(&mut self) {
         let Some(first) = self.lines.first() else {
             return;
         };
@@ -184,7 +184,7 @@ impl Emit {
             }
             let mut line = self.lines[at].line.clone();
             each_target(&mut line, |mark| open.push(targets[usize::from(*mark)]));
-            if goes_on(&line) {
+            if falls_through(&line) {
                 open.push(at + 1);
             }
         }
@@ -216,7 +216,7 @@ pub(super) fn each_target(line: &mut Instruction, mut visit: impl FnMut(&mut Pc)
     }
 }
 
-pub(crate) fn goes_on(line: &Instruction) -> bool {
+pub(crate) fn falls_through(line: &Instruction) -> bool {
     !matches!(
         line,
         Instruction::Jump(_)

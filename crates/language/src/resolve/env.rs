@@ -12,7 +12,7 @@ use crate::program::{
 };
 
 pub(super) struct Env<'p> {
-    pub page: &'p ModelDecl,
+    pub decl: &'p ModelDecl,
     pub services: Vec<ServiceEnv<'p>>,
     pub kinds: Vec<KindEnv<'p>>,
     pub nodes: Vec<NodeEnv>,
@@ -21,7 +21,7 @@ pub(super) struct Env<'p> {
     pub data: Vec<DataField>,
     /// The shape of each protected field, by its first value.
     pub shapes: BTreeMap<DataId, Shape>,
-    pub notices: Vec<NoticeEnv>,
+    pub notices: Vec<NotificationEnv>,
     pub effects: Vec<String>,
     pub counters: Counters,
     /// The types of locals, by routine and name.
@@ -58,7 +58,7 @@ pub(super) struct Env<'p> {
 }
 
 /// The definitions local to one source text.
-pub(super) struct Text<'p> {
+pub(super) struct SourceScope<'p> {
     pub source: u16,
     pub parameters: Parameters<'p>,
     pub records: BTreeMap<&'p str, &'p [ast::Declaration]>,
@@ -77,7 +77,7 @@ pub(super) struct ServiceEnv<'p> {
     pub servers: u8,
     /// Whether calls may leave out arguments that can be `none`.
     pub lenient: bool,
-    pub text: Text<'p>,
+    pub text: SourceScope<'p>,
     pub state: Vec<VariableEnv>,
     pub shared: Vec<VariableEnv>,
     pub operations: Vec<OperationEnv<'p>>,
@@ -97,7 +97,7 @@ pub(super) struct OperationEnv<'p> {
 
 pub(super) struct KindEnv<'p> {
     pub name: &'p str,
-    pub text: Text<'p>,
+    pub text: SourceScope<'p>,
     pub state: Vec<VariableEnv>,
     pub threads: Vec<ThreadEnv<'p>>,
     pub node: Option<usize>,
@@ -132,7 +132,7 @@ pub(super) struct VariableEnv {
     pub index_words: Vec<String>,
 }
 
-pub(super) struct NoticeEnv {
+pub(super) struct NotificationEnv {
     pub name: String,
     pub value: Option<Type>,
 }
@@ -178,8 +178,8 @@ pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e Variable
         all.extend(kind.state.iter().enumerate().map(own));
     }
     for (position, node) in env.nodes.iter().enumerate() {
-        let source = env.page.nodes.iter().find(|page| page.name == node.name);
-        let source = source.map_or(0, |page| page.source);
+        let source = env.decl.nodes.iter().find(|decl| decl.name == node.name);
+        let source = source.map_or(0, |decl| decl.source);
         let own = |(index, one)| (source, Variable::Node(position, index), one);
         all.extend(node.state.iter().enumerate().map(own));
     }
@@ -187,7 +187,7 @@ pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e Variable
 }
 
 /// The number of values that `= any` ranges over; `None` if the type does not allow it.
-pub(super) fn beginnings(env: &Env<'_>, ty: &Type) -> Option<usize> {
+pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
     match ty {
         Type::YesNo => Some(2),
         Type::Number { low, high, .. } => {
@@ -261,7 +261,7 @@ impl Env<'_> {
     }
 
     /// Widens the type at `path` within a variable to accept `source`.
-    pub(super) fn learn(&mut self, variable: &Variable, path: &[Part], source: &Type) {
+    pub(super) fn infer(&mut self, variable: &Variable, path: &[Part], source: &Type) {
         let declared = !matches!(variable, Variable::Local(..));
         let Some(old) = self.type_of(variable).cloned() else {
             if let Variable::Local(code, name) = variable {

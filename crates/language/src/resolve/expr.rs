@@ -1,8 +1,8 @@
 //! Type-checks and lowers expressions, folding constants and hoisting calls.
 
-use super::lower::{Bound, Context, Found, Lower, Meant, Typed, with_stack};
-use super::number::number_of;
-use super::types::{Ty, can_be_none, fits, in_words, number, optional};
+use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_stack};
+use super::number::to_id;
+use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
 use super::{clocks, constant, type_exprs};
 use crate::ast::{self, BinaryOp, Spanned, SpannedExpr, StateWord};
 use crate::declaration::{Constant, Parameter};
@@ -26,7 +26,7 @@ impl Lower<'_, '_> {
                 ty: Ty::None,
             },
             ast::Expr::Me => match self.context.service() {
-                Some(service) => Typed::new(Expr::MeServer, Type::Server(number_of(service))),
+                Some(service) => Typed::new(Expr::MeServer, Type::Server(to_id(service))),
                 None => Typed::new(Expr::MeClient, Type::Client),
             },
             ast::Expr::Caller => self.caller(expr),
@@ -72,12 +72,12 @@ impl Lower<'_, '_> {
             Ty::None => self.wrong_type(expr, "none", "yes or no"),
             Ty::Is(ty) => {
                 let maybe = can_be_none(ty);
-                let words = in_words(ty);
-                let mistake = self
+                let words = type_name(ty);
+                let error = self
                     .report
                     .error(&expr.span, format!("this is {words}, not yes or no"));
                 if maybe {
-                    mistake.help("ask whether it is there: `… is not none`");
+                    error.help("ask whether it is there: `… is not none`");
                 }
                 Typed::unknown()
             }
@@ -102,11 +102,11 @@ impl Lower<'_, '_> {
             Ty::Unknown => false,
             Ty::None if can_be_none(expected) => true,
             Ty::None => {
-                self.wrong_type(expr, "none", &in_words(expected));
+                self.wrong_type(expr, "none", &type_name(expected));
                 false
             }
-            Ty::Is(ty) if !fits(expected, ty) => {
-                let (is, wanted) = (in_words(ty), in_words(expected));
+            Ty::Is(ty) if !is_assignable(expected, ty) => {
+                let (is, wanted) = (type_name(ty), type_name(expected));
                 if is == wanted {
                     self.report.error(
                         &expr.span,
@@ -154,7 +154,7 @@ impl Lower<'_, '_> {
                 None
             }
             Ty::Is(ty) => {
-                self.wrong_type(expr, &in_words(&ty), "a number");
+                self.wrong_type(expr, &type_name(&ty), "a number");
                 None
             }
         }
@@ -174,22 +174,22 @@ impl Lower<'_, '_> {
         if let Context::Operation(..) = self.context {
             return Typed::new(Expr::Caller, Type::Client);
         }
-        let mistake = self
+        let error = self
             .report
             .error(&expr.span, "nobody has called here")
             .note("only an operation has a caller");
         match self.context {
-            Context::Act(_) => mistake.help("name the client: `for any client c, when …`"),
-            _ => mistake.help("the own client is `me`"),
+            Context::Action(_) => error.help("name the client: `for any client c, when …`"),
+            _ => error.help("the own client is `me`"),
         };
         Typed::unknown()
     }
 
     fn name(&mut self, name: &str, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
-        match self.meaning(name) {
-            Some(Meant::Parameter(parameter)) => self.parameter(parameter, &expr.span),
-            Some(Meant::Constant(value, ty)) => Typed::new(Expr::Value(value), ty),
-            Some(Meant::Variable(_)) => self.loaded(expr),
+        match self.lookup(name) {
+            Some(Symbol::Parameter(parameter)) => self.parameter(parameter, &expr.span),
+            Some(Symbol::Constant(value, ty)) => Typed::new(Expr::Value(value), ty),
+            Some(Symbol::Variable(_)) => self.loaded(expr),
             None => {
                 if let Some(Type::Choice { words, .. }) = expected
                     && let Some(position) = words.iter().position(|word| word == name)
@@ -198,7 +198,7 @@ impl Lower<'_, '_> {
                         words: words.clone(),
                         optional: false,
                     };
-                    return Typed::new(Expr::Value(Literal::Choice(number_of(position))), ty);
+                    return Typed::new(Expr::Value(Literal::Choice(to_id(position))), ty);
                 }
                 self.unknown_name(name, expr, expected);
                 Typed::unknown()
@@ -235,8 +235,8 @@ impl Lower<'_, '_> {
         right: &SpannedExpr,
     ) -> Typed {
         match operator.node {
-            BinaryOp::And => self.both(left, right, false),
-            BinaryOp::Or => self.both(left, right, true),
+            BinaryOp::And => self.logical(left, right, false),
+            BinaryOp::Or => self.logical(left, right, true),
             BinaryOp::Is => self.is(left, right),
             BinaryOp::IsNot => negated(self.is(left, right)),
             BinaryOp::Less => self.less(left, right, false),
@@ -249,8 +249,8 @@ impl Lower<'_, '_> {
                 let parameters = self.text().parameters.clone();
                 match constant::number(expr, &parameters, &mut self.env.used) {
                     Ok(value) => self.constant_number(value, &expr.span),
-                    Err(mistake) => {
-                        mistake.report(self.report);
+                    Err(error) => {
+                        error.report(self.report);
                         Typed::unknown()
                     }
                 }
@@ -259,7 +259,7 @@ impl Lower<'_, '_> {
     }
 
     /// Short-circuit `and` or `or`.
-    fn both(&mut self, left: &SpannedExpr, right: &SpannedExpr, decided_by: bool) -> Typed {
+    fn logical(&mut self, left: &SpannedExpr, right: &SpannedExpr, decided_by: bool) -> Typed {
         let one = self.yes_no(left);
         let decided = one.constant() == Some(decided_by);
         let dead = self.dead;
@@ -315,7 +315,7 @@ impl Lower<'_, '_> {
 
     fn is_bare_word(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
-            ast::Expr::Name(name) => self.meaning(name).is_none(),
+            ast::Expr::Name(name) => self.lookup(name).is_none(),
             _ => false,
         }
     }
@@ -329,21 +329,21 @@ impl Lower<'_, '_> {
                 if !can_be_none(ty) {
                     let span = left.span.start..right.span.end;
                     self.report
-                        .error(&span, format!("{} is never none", in_words(ty)));
+                        .error(&span, format!("{} is never none", type_name(ty)));
                     return Typed::unknown();
                 }
             }
             (Ty::Is(ty), Ty::Is(given)) => {
-                if !fits(ty, given) && !fits(given, ty) {
+                if !is_assignable(ty, given) && !is_assignable(given, ty) {
                     let span = left.span.start..right.span.end;
-                    let (ty, given) = (in_words(ty), in_words(given));
+                    let (ty, given) = (type_name(ty), type_name(given));
                     self.report
                         .error(&span, "things of different types are compared")
                         .label(format!("{ty} and {given}"));
                     return Typed::unknown();
                 }
                 if let Type::Copy(_) | Type::Timer(_) | Type::Table(..) = ty {
-                    let words = in_words(ty);
+                    let words = type_name(ty);
                     let span = left.span.start..right.span.end;
                     self.report
                         .error(&span, format!("{words} is not compared"))
@@ -352,7 +352,7 @@ impl Lower<'_, '_> {
                 }
                 let (ty, given) = (ty.clone(), given.clone());
 
-                self.compared(&ty, &given);
+                self.unify_counters(&ty, &given);
             }
         }
         if let (Expr::Value(one), Expr::Value(other)) = (&one.expr, &other.expr) {
@@ -375,7 +375,7 @@ impl Lower<'_, '_> {
                 Ty::Is(Type::Number { .. } | Type::Counter(_) | Type::Instant { .. })
                 | Ty::Unknown => {}
                 Ty::Is(ty) => {
-                    let words = in_words(ty);
+                    let words = type_name(ty);
                     self.report
                         .error(&side.span, format!("{words} has no order"))
                         .note("numbers, counters and instants have");
@@ -386,15 +386,15 @@ impl Lower<'_, '_> {
         let (Ty::Is(ty), Ty::Is(given)) = (one.ty, other.ty) else {
             return Typed::unknown();
         };
-        if !fits(&ty, &given) {
+        if !is_assignable(&ty, &given) {
             let span = left.span.start..right.span.end;
             self.report
                 .error(&span, "things of different types are compared")
-                .label(format!("{} and {}", in_words(&ty), in_words(&given)));
+                .label(format!("{} and {}", type_name(&ty), type_name(&given)));
             return Typed::unknown();
         }
 
-        self.compared(&ty, &given);
+        self.unify_counters(&ty, &given);
         let (one, other) = if swapped {
             (other.expr, one.expr)
         } else {
@@ -457,7 +457,7 @@ impl Lower<'_, '_> {
                 Typed::unknown()
             }
             ty => {
-                let words = in_words(ty);
+                let words = type_name(ty);
                 self.wrong_type(left, &words, "a number")
             }
         }
@@ -466,7 +466,7 @@ impl Lower<'_, '_> {
     /// `phase is running`, where that is a word of a choice.
     fn is_word(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Option<Typed> {
         let is_variable = match &of.node {
-            ast::Expr::Name(name) => self.meaning(name).is_some(),
+            ast::Expr::Name(name) => self.lookup(name).is_some(),
             ast::Expr::Index(..) | ast::Expr::Field(..) => self.as_call(of).is_none(),
             _ => false,
         };
@@ -482,7 +482,7 @@ impl Lower<'_, '_> {
         let position = words
             .iter()
             .position(|one| one == spelled_word(word.node))?;
-        let value = Expr::Value(Literal::Choice(number_of(position)));
+        let value = Expr::Value(Literal::Choice(to_id(position)));
         Some(match typed.expr {
             Expr::Value(known) => {
                 let is = Expr::Value(known) == value;
@@ -504,7 +504,7 @@ impl Lower<'_, '_> {
             };
         }
         if let ast::Expr::Name(name) = &of.node
-            && self.meaning(name).is_none()
+            && self.lookup(name).is_none()
             && let Some(thread) = self.thread(name)
         {
             return self.thread_is(thread, word);
@@ -533,11 +533,11 @@ impl Lower<'_, '_> {
                     let threads = &self.env.kinds[kind].threads;
                     names.extend(threads.iter().map(|thread| thread.name.clone()));
                 }
-                let mistake = self
+                let error = self
                     .report
                     .error(&of.span, "only a thread of the own client is stopped");
                 if let ast::Expr::Name(name) = &of.node {
-                    mistake.nearest(name, &names);
+                    error.nearest(name, &names);
                 }
                 Typed::unknown()
             }
@@ -552,7 +552,7 @@ impl Lower<'_, '_> {
                 .help("call it: a server that is down does not answer");
             return Typed::unknown();
         };
-        let Some(server) = self.expected(of, &Type::Server(number_of(service))) else {
+        let Some(server) = self.expected(of, &Type::Server(to_id(service))) else {
             return Typed::unknown();
         };
         Typed::yes_no(match self.env.can_seem_down(service) {
@@ -567,7 +567,7 @@ impl Lower<'_, '_> {
     }
 
     fn thread_is(&mut self, thread: usize, word: &Spanned<StateWord>) -> Typed {
-        let stopped = Typed::yes_no(Expr::IsStopped(number_of(thread)));
+        let stopped = Typed::yes_no(Expr::IsStopped(to_id(thread)));
         match word.node {
             StateWord::Stopped => stopped,
             StateWord::Running => negated(stopped),
@@ -586,12 +586,12 @@ impl Lower<'_, '_> {
     }
 
     /// Resolves a timer without marking it as read.
-    pub(super) fn timer_to_set(&mut self, of: &SpannedExpr) -> Option<Found> {
+    pub(super) fn timer_to_set(&mut self, of: &SpannedExpr) -> Option<ResolvedPlace> {
         let found = self.place(of)?;
         match found.ty {
             Ty::Is(Type::Timer(_)) => Some(found),
             Ty::Is(ty) => {
-                self.wrong_type(of, &in_words(&ty), "a timer");
+                self.wrong_type(of, &type_name(&ty), "a timer");
                 None
             }
             Ty::Unknown | Ty::None => None,
@@ -607,7 +607,7 @@ impl Lower<'_, '_> {
                 Some((found.place, *member, most))
             }
             Ty::Is(ty) => {
-                self.wrong_type(of, &in_words(&ty), "a queue or a set");
+                self.wrong_type(of, &type_name(&ty), "a queue or a set");
                 None
             }
             Ty::Unknown | Ty::None => None,
@@ -622,7 +622,7 @@ impl Lower<'_, '_> {
         match self.expected(member, &ty) {
             Some(typed) => {
                 if let Ty::Is(given) = &typed.ty {
-                    self.compared(&ty, &given.clone());
+                    self.unify_counters(&ty, &given.clone());
                 }
                 Typed::yes_no(Expr::In(Box::new(typed.expr), place))
             }
@@ -644,14 +644,14 @@ impl Lower<'_, '_> {
             }
             Ty::Unknown | Ty::None => (None, false),
             Ty::Is(ty) => {
-                let words = in_words(ty);
+                let words = type_name(ty);
                 self.wrong_type(of, &words, "a timer or a grant");
                 (None, false)
             }
         };
         match most {
             Some(most) => {
-                let most = most.saturating_add(clocks::set_back(self.env.page));
+                let most = most.saturating_add(clocks::max_backward_jump(self.env.decl));
                 let ty = number(0, i32::from(most));
                 let ty = if endless { optional(&ty) } else { ty };
                 Typed::new(Expr::LeftOf(found.place), ty)
@@ -728,8 +728,8 @@ impl Lower<'_, '_> {
             self.may_declare(name);
         }
         let text = name.map_or("it", |name| &name.node);
-        let local = self.hidden(text, Some(member.clone()));
-        self.scope.push((text.to_string(), Bound::Local(local)));
+        let local = self.temporary(text, Some(member.clone()));
+        self.scope.push((text.to_string(), Binding::Local(local)));
         let saved = self.no_calls.replace("no call can stand in this condition");
         let typed = self.yes_no(condition);
         self.no_calls = saved;
@@ -793,7 +793,7 @@ impl Lower<'_, '_> {
             };
             if let Some(typed) = self.expected(value, ty) {
                 if let Ty::Is(given) = &typed.ty {
-                    self.compared(ty, &given.clone());
+                    self.unify_counters(ty, &given.clone());
                 }
                 values.push(typed.expr);
             }
@@ -852,12 +852,12 @@ impl Lower<'_, '_> {
             (Ty::Unknown, _) | (_, Ty::Unknown) => return Typed::unknown(),
             (Ty::None, Ty::None) => Ty::None,
             (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => Ty::Is(optional(ty)),
-            (Ty::Is(ty), Ty::Is(given)) if fits(ty, given) => {
+            (Ty::Is(ty), Ty::Is(given)) if is_assignable(ty, given) => {
                 Ty::Is(self.env.counters.merged(ty, given, false))
             }
             (Ty::Is(ty), Ty::Is(given)) => {
                 let span = yes.span.start..no.span.end;
-                let label = format!("{} or {}", in_words(ty), in_words(given));
+                let label = format!("{} or {}", type_name(ty), type_name(given));
                 self.report
                     .error(
                         &span,

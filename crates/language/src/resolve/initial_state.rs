@@ -1,22 +1,22 @@
 //! Limits the number of initial states that `= any` declarations produce.
 
-use super::diagnostics::Report;
-use super::env::{Env, VariableEnv, beginnings, declared, members};
+use super::diagnostics::Diagnostics;
+use super::env::{Env, VariableEnv, declared, initial_value_count, members};
 use super::size::owners;
 use crate::document::wording::quoted;
 use crate::program::{Literal, Type};
 
 /// All initial states are explored.
-const MOST_WAYS: usize = 65_536;
+const MAX_INITIAL_STATES: usize = 65_536;
 
 /// Reports the variable that exceeds the limit.
-pub(super) fn too_many(env: &Env<'_>, report: &mut Report) {
-    let mut ways = 1usize;
+pub(super) fn too_many(env: &Env<'_>, report: &mut Diagnostics) {
+    let mut count = 1usize;
     for (source, variable, declared) in declared(env) {
         for _ in 0..owners(env, &variable) {
-            ways = ways.saturating_mul(ways_of(env, &declared.ty, &declared.initial));
+            count = count.saturating_mul(initial_states(env, &declared.ty, &declared.initial));
         }
-        if ways > MOST_WAYS {
+        if count > MAX_INITIAL_STATES {
             report.source = Some(source);
             too_many_with(declared, report);
             return;
@@ -24,9 +24,9 @@ pub(super) fn too_many(env: &Env<'_>, report: &mut Report) {
     }
 }
 
-fn too_many_with(declared: &VariableEnv, report: &mut Report) {
+fn too_many_with(declared: &VariableEnv, report: &mut Diagnostics) {
     let title = format!(
-        "with {} there are more than {MOST_WAYS} ways to begin",
+        "with {} there are more than {MAX_INITIAL_STATES} ways to begin",
         quoted(&declared.name)
     );
     report
@@ -35,13 +35,13 @@ fn too_many_with(declared: &VariableEnv, report: &mut Report) {
         .help("let fewer variables begin with any value, or give them fewer values");
 }
 
-fn ways_of(env: &Env<'_>, ty: &Type, initial: &Literal) -> usize {
+fn initial_states(env: &Env<'_>, ty: &Type, initial: &Literal) -> usize {
     match (ty, initial) {
         (Type::Table(domain, of), Literal::Each(each)) => {
             let exponent = u32::try_from(members(env, domain)).unwrap_or(u32::MAX);
-            ways_of(env, of, each).saturating_pow(exponent)
+            initial_states(env, of, each).saturating_pow(exponent)
         }
-        (ty, Literal::Any) => beginnings(env, ty).unwrap_or(1),
+        (ty, Literal::Any) => initial_value_count(env, ty).unwrap_or(1),
         _ => 1,
     }
 }

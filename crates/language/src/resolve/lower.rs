@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::constant;
-use super::declare::free;
-use super::diagnostics::Report;
-use super::emit::{Emit, Finished, Mark};
-use super::env::{Env, Part, Text, Variable, VariableEnv};
-use super::number::number_of;
+use super::declare::check_name;
+use super::diagnostics::Diagnostics;
+use super::emit::{Emitter, Finished, Mark};
+use super::env::{Env, Part, SourceScope, Variable, VariableEnv};
+use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};
 use crate::ast::{self, Span, SpannedExpr};
@@ -26,7 +26,7 @@ pub(super) enum Context {
     /// An operation of a service.
     Operation(usize, usize),
     /// An internal action, fault or restart handler of a service.
-    Act(usize),
+    Action(usize),
     /// A thread of a kind of client.
     Thread(usize, usize),
     /// A notification or restart handler of a client kind.
@@ -36,7 +36,7 @@ pub(super) enum Context {
 impl Context {
     pub(super) fn service(self) -> Option<usize> {
         match self {
-            Context::Operation(service, _) | Context::Act(service) => Some(service),
+            Context::Operation(service, _) | Context::Action(service) => Some(service),
             Context::Thread(..) | Context::Handler(_) => None,
         }
     }
@@ -44,13 +44,13 @@ impl Context {
     pub(super) fn kind(self) -> Option<usize> {
         match self {
             Context::Thread(kind, _) | Context::Handler(kind) => Some(kind),
-            Context::Operation(..) | Context::Act(_) => None,
+            Context::Operation(..) | Context::Action(_) => None,
         }
     }
 
     pub(super) fn owner(self) -> Owner {
         match self {
-            Context::Operation(service, _) | Context::Act(service) => Owner::Service(service),
+            Context::Operation(service, _) | Context::Action(service) => Owner::Service(service),
             Context::Thread(kind, _) | Context::Handler(kind) => Owner::Kind(kind),
         }
     }
@@ -83,7 +83,7 @@ pub(super) struct GoTo {
     pub mark: Mark,
 }
 
-pub(super) enum Meant<'p> {
+pub(super) enum Symbol<'p> {
     Variable(Base),
     Parameter(&'p Parameter),
     /// An argument of a procedure that is a constant.
@@ -92,14 +92,14 @@ pub(super) enum Meant<'p> {
 
 pub(super) struct Lower<'a, 'p> {
     pub env: &'a mut Env<'p>,
-    pub report: &'a mut Report,
+    pub report: &'a mut Diagnostics,
     pub context: Context,
     /// The routine's index, which keys the types of its locals.
     pub code: usize,
-    pub emit: Emit,
+    pub emit: Emitter,
     pub locals: Vec<Local>,
     /// Names of binders and arguments, the innermost last.
-    pub scope: Vec<(String, Bound)>,
+    pub scope: Vec<(String, Binding)>,
     /// Implicit locals.
     pub named: BTreeMap<String, u16>,
     pub loops: Vec<Loop>,
@@ -126,12 +126,12 @@ pub(super) struct Lower<'a, 'p> {
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Bound {
+pub(super) enum Binding {
     Local(u16),
     Constant(Literal, Type),
 }
 
-pub(super) struct Found {
+pub(super) struct ResolvedPlace {
     pub place: Place,
     pub ty: Ty,
     pub variable: Option<Variable>,
@@ -174,7 +174,7 @@ impl Typed {
 impl<'a, 'p> Lower<'a, 'p> {
     pub(super) fn new(
         env: &'a mut Env<'p>,
-        report: &'a mut Report,
+        report: &'a mut Diagnostics,
         context: Context,
         code: usize,
     ) -> Lower<'a, 'p> {
@@ -183,7 +183,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             report,
             context,
             code,
-            emit: Emit::default(),
+            emit: Emitter::default(),
             locals: Vec::new(),
             scope: Vec::new(),
             named: BTreeMap::new(),
@@ -205,7 +205,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         lower
     }
 
-    pub(super) fn text(&self) -> &Text<'p> {
+    pub(super) fn text(&self) -> &SourceScope<'p> {
         match self.context.owner() {
             Owner::Service(service) => &self.env.services[service].text,
             Owner::Kind(kind) => &self.env.kinds[kind].text,
@@ -217,17 +217,17 @@ impl<'a, 'p> Lower<'a, 'p> {
     pub(super) fn declared(&mut self, variable: &VariableEnv, known: Option<Variable>) -> u16 {
         let number = self.local(&variable.name, Some(variable.ty.clone()), known);
         self.scope
-            .push((variable.name.clone(), Bound::Local(number)));
+            .push((variable.name.clone(), Binding::Local(number)));
         number
     }
 
     /// Creates a temporary.
-    pub(super) fn hidden(&mut self, name: &str, ty: Option<Type>) -> u16 {
+    pub(super) fn temporary(&mut self, name: &str, ty: Option<Type>) -> u16 {
         self.local(name, ty, None)
     }
 
     fn local(&mut self, name: &str, ty: Option<Type>, variable: Option<Variable>) -> u16 {
-        let number = number_of(self.locals.len());
+        let number = to_id(self.locals.len());
         self.locals.push(Local {
             name: name.to_string(),
             ty,
@@ -236,25 +236,25 @@ impl<'a, 'p> Lower<'a, 'p> {
         number
     }
 
-    pub(super) fn meaning(&mut self, name: &str) -> Option<Meant<'p>> {
+    pub(super) fn lookup(&mut self, name: &str) -> Option<Symbol<'p>> {
         if let Some((_, bound)) = self.scope.iter().rev().find(|(known, _)| known == name) {
             return Some(match bound {
-                Bound::Local(local) => Meant::Variable(Base::Local(*local)),
-                Bound::Constant(value, ty) => Meant::Constant(value.clone(), ty.clone()),
+                Binding::Local(local) => Symbol::Variable(Base::Local(*local)),
+                Binding::Constant(value, ty) => Symbol::Constant(value.clone(), ty.clone()),
             });
         }
         if let Some(base) = self.declared_variable(name) {
-            return Some(Meant::Variable(base));
+            return Some(Symbol::Variable(base));
         }
         let parameters = self.text().parameters.clone();
         if let Some(parameter) = constant::find(name, &parameters, &mut self.env.used) {
-            return Some(Meant::Parameter(parameter));
+            return Some(Symbol::Parameter(parameter));
         }
         if let Some(local) = self.named.get(name) {
-            return Some(Meant::Variable(Base::Local(*local)));
+            return Some(Symbol::Variable(Base::Local(*local)));
         }
         let assigned_later = self.env.locals.contains_key(&(self.code, name.to_string()));
-        assigned_later.then(|| Meant::Variable(Base::Local(self.assigned(name))))
+        assigned_later.then(|| Symbol::Variable(Base::Local(self.assigned(name))))
     }
 
     fn declared_variable(&self, name: &str) -> Option<Base> {
@@ -262,15 +262,15 @@ impl<'a, 'p> Lower<'a, 'p> {
         match self.context.owner() {
             Owner::Service(service) => {
                 let service = &self.env.services[service];
-                let own = at(&service.state).map(|index| Base::Server(number_of(index)));
-                own.or_else(|| at(&service.shared).map(|index| Base::Shared(number_of(index))))
+                let own = at(&service.state).map(|index| Base::Server(to_id(index)));
+                own.or_else(|| at(&service.shared).map(|index| Base::Shared(to_id(index))))
             }
             Owner::Kind(kind) => {
                 let kind = &self.env.kinds[kind];
-                let own = at(&kind.state).map(|index| Base::Client(number_of(index)));
+                let own = at(&kind.state).map(|index| Base::Client(to_id(index)));
                 own.or_else(|| {
                     let node = &self.env.nodes[kind.node?];
-                    at(&node.state).map(|index| Base::Node(number_of(index)))
+                    at(&node.state).map(|index| Base::Node(to_id(index)))
                 })
             }
             Owner::Node(_) => None,
@@ -310,7 +310,7 @@ impl<'a, 'p> Lower<'a, 'p> {
     }
 
     /// Widens a place's type to accept `source`.
-    pub(super) fn learn(&mut self, found: &Found, source: &Ty) {
+    pub(super) fn infer(&mut self, found: &ResolvedPlace, source: &Ty) {
         let Some(variable) = &found.variable else {
             return;
         };
@@ -320,7 +320,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             return;
         }
         match (source, known) {
-            (Ty::Is(ty), _) => self.env.learn(variable, &found.parts, ty),
+            (Ty::Is(ty), _) => self.env.infer(variable, &found.parts, ty),
             (Ty::None, Some(known))
                 if matches!(variable, Variable::Local(..)) && !can_be_none(&known) =>
             {
@@ -337,7 +337,7 @@ impl<'a, 'p> Lower<'a, 'p> {
     }
 
     /// Unifies the counter classes of two types.
-    pub(super) fn compared(&mut self, one: &Type, other: &Type) {
+    pub(super) fn unify_counters(&mut self, one: &Type, other: &Type) {
         if !self.dead {
             self.env.counters.join_types(one, other);
             self.env.changed |= std::mem::take(&mut self.env.counters.changed);
@@ -354,7 +354,7 @@ impl<'a, 'p> Lower<'a, 'p> {
                     words: words.clone(),
                     optional: false,
                 };
-                Typed::new(Expr::Value(Literal::Choice(number_of(position))), ty)
+                Typed::new(Expr::Value(Literal::Choice(to_id(position))), ty)
             }
             (Constant::Word(_), None) => Typed::unknown(),
         }
@@ -378,7 +378,7 @@ impl<'a, 'p> Lower<'a, 'p> {
     pub(super) fn constant(&mut self, expr: &SpannedExpr) -> Option<i32> {
         let owner = self.context.owner();
         if let ast::Expr::Name(name) = &expr.node
-            && let Some(Meant::Constant(Literal::Number(number), _)) = self.meaning(name)
+            && let Some(Symbol::Constant(Literal::Number(number), _)) = self.lookup(name)
         {
             return Some(number);
         }
@@ -387,7 +387,7 @@ impl<'a, 'p> Lower<'a, 'p> {
 
     pub(super) fn may_declare(&mut self, name: &ast::Name) -> bool {
         let parameters = self.text().parameters.clone();
-        if !free(name, &parameters, self.report) {
+        if !check_name(name, &parameters, self.report) {
             return false;
         }
         let taken = self.scope.iter().any(|(known, _)| *known == name.node)
@@ -477,13 +477,13 @@ impl<'a, 'p> Lower<'a, 'p> {
                 Some(mark) => self.emit.place_at(goto.mark, mark),
                 None => {
                     let title = format!("there is no label {}", quoted(&goto.name.node));
-                    let mistake = self
+                    let error = self
                         .report
                         .error(&goto.name.span, title)
                         .nearest(&goto.name.node, &names);
                     if !names.is_empty() {
                         let listed = crate::document::wording::listed(&names, "and");
-                        mistake.note(format!("labels that it can go to: {listed}"));
+                        error.note(format!("labels that it can go to: {listed}"));
                     }
                 }
             }

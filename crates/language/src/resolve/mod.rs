@@ -37,11 +37,11 @@ use crate::document::wording::quoted;
 use super::declaration::{LocatedDiagnostic, ModelDecl, Parameter};
 use super::live_variables;
 use super::program::{ClassId, CounterClass, Lock, Program, Type};
-use diagnostics::Report;
+use diagnostics::Diagnostics;
 use env::Env;
 
 /// The inference passes after which a growing range counts as unbounded.
-const ROUNDS: usize = 40;
+const MAX_PASSES: usize = 40;
 
 /// The highest counter value explored without rank normalisation.
 const COUNTER_BOUND: u16 = 15;
@@ -50,23 +50,23 @@ const COUNTER_BOUND: u16 = 15;
 ///
 /// # Errors
 /// All independent errors, in source order.
-pub fn resolve(page: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
-    let mut report = Report::default();
-    let mut env = declare::declare(page, &mut report);
+pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
+    let mut report = Diagnostics::default();
+    let mut env = declare::declare(decl, &mut report);
     // Invalid declarations would cause spurious errors in code.
     if too_many(&env, &mut report) || !report.is_empty() {
-        return Err(report.into_found());
+        return Err(report.into_sorted());
     }
-    learn(&mut env, &mut report);
+    infer(&mut env, &mut report);
     if report.has_exceeded_limit() {
-        return Err(report.into_found());
+        return Err(report.into_sorted());
     }
     let classes = close(&mut env);
     env.used_procedures.clear();
     env.assigned.clear();
     let mut program = program::program(&mut env, &mut report);
-    clocks::check_names(page, &program, &mut report);
-    program.adversary.clocks = clocks::clocks(page, &program, &mut report);
+    clocks::check_names(decl, &program, &mut report);
+    program.adversary.clocks = clocks::clocks(decl, &program, &mut report);
     if report.is_empty() {
         // Another error may hide a use.
         unused(&env, &mut report);
@@ -74,7 +74,7 @@ pub fn resolve(page: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
         initial_state::too_many(&env, &mut report);
     }
     if !report.is_empty() {
-        return Err(report.into_found());
+        return Err(report.into_sorted());
     }
     program.classes = classes;
     program.locks = locks(&env);
@@ -83,19 +83,19 @@ pub fn resolve(page: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     }
     program.queue_notices();
     live_variables::fill(&mut program);
-    program.delay_notices();
+    program.delay_notifications();
     if let Err(why) = program.make_links() {
-        report.nowhere(why);
+        report.unlocated(why);
     }
     size::check_state(&env, &program, &mut report);
     if !report.is_empty() {
-        return Err(report.into_found());
+        return Err(report.into_sorted());
     }
-    program.bound_instants(env.shift, clocks::spread(page));
+    program.bound_instants(env.shift, clocks::max_skew(decl));
     Ok(program)
 }
 
-fn too_many(env: &Env<'_>, report: &mut Report) -> bool {
+fn too_many(env: &Env<'_>, report: &mut Diagnostics) -> bool {
     let threads: usize = env
         .clients
         .iter()
@@ -111,26 +111,26 @@ fn too_many(env: &Env<'_>, report: &mut Report) -> bool {
     let mut found = false;
     for (what, count) in counts {
         if count > 64 {
-            report.nowhere(format!("there are {count} {what}, and 64 are the most"));
+            report.unlocated(format!("there are {count} {what}, and 64 are the most"));
             found = true;
         }
     }
     if env.counters.too_many {
-        report.nowhere("there are more than 256 counters");
+        report.unlocated("there are more than 256 counters");
     }
     found
 }
 
-fn learn(env: &mut Env<'_>, report: &mut Report) {
+fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
     report.quiet = true;
-    for round in 0..=ROUNDS {
+    for round in 0..=MAX_PASSES {
         env.changed = false;
         env.growing = None;
         program::program(env, report);
         if !env.changed || report.has_exceeded_limit() {
             break;
         }
-        if round == ROUNDS {
+        if round == MAX_PASSES {
             report.quiet = false;
             let (name, source, span) = env.growing.take().unwrap_or_default();
             report.source = source;
@@ -187,11 +187,11 @@ fn locks(env: &Env<'_>) -> Vec<Lock> {
 }
 
 /// Reports unused parameters and procedures.
-fn unused(env: &Env<'_>, report: &mut Report) {
+fn unused(env: &Env<'_>, report: &mut Diagnostics) {
     let is_used = |parameter: &Parameter| parameter.used || env.used.contains(&parameter.place);
-    for parameter in declare::all_parameters(env.page) {
+    for parameter in declare::all_parameters(env.decl) {
         // Identical copies share code, which uses the first copy's parameter.
-        let of_copies = env.page.clients.iter().find_map(|client| {
+        let of_copies = env.decl.clients.iter().find_map(|client| {
             let parameters = || client.copies.iter().flat_map(|copy| &copy.parameters);
             let is_own = parameters().any(|own| own.place == parameter.place);
             is_own.then(|| parameters().any(|own| own.name == parameter.name && is_used(own)))
@@ -199,7 +199,7 @@ fn unused(env: &Env<'_>, report: &mut Report) {
         if !is_used(parameter) && of_copies != Some(true) {
             let title = format!("nothing uses the parameter {}", quoted(&parameter.name));
             report
-                .in_page(parameter.place, title)
+                .in_declaration(parameter.place, title)
                 .help("use it in code, or leave it out");
         }
     }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostics::Report;
-use super::emit::{each_target, goes_on};
+use super::diagnostics::Diagnostics;
+use super::emit::{each_target, falls_through};
 use crate::program::{Code, Instruction, Pc, Service};
 
 pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
     let mut line = lines[at].clone();
     let mut found = Vec::new();
-    if goes_on(&line) && at + 1 < lines.len() {
+    if falls_through(&line) && at + 1 < lines.len() {
         found.push(at + 1);
     }
     each_target(&mut line, |target: &mut Pc| {
@@ -35,21 +35,21 @@ pub(super) fn check(
     is_thread: bool,
     bounded: &BTreeSet<usize>,
     services: &[Service],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) {
     report.source = Some(code.source);
-    if has_endless_step(code, is_thread, bounded, report) {
+    if has_stepless_cycle(code, is_thread, bounded, report) {
         return;
     }
     calls(code, services, report);
 }
 
 /// Searches for a cycle within one step.
-fn has_endless_step(
+fn has_stepless_cycle(
     code: &Code,
     is_thread: bool,
     bounded: &BTreeSet<usize>,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> bool {
     #[derive(Clone, Copy, PartialEq)]
     enum Seen {
@@ -65,32 +65,32 @@ fn has_endless_step(
             continue;
         }
         // Depth-first search; instructions on the stack are `Open`.
-        let mut way: Vec<(usize, Vec<usize>)> = vec![(start, within_step(code, bounded, start))];
+        let mut stack: Vec<(usize, Vec<usize>)> = vec![(start, within_step(code, bounded, start))];
         seen[start] = Seen::Open;
-        while let Some((at, next)) = way.last_mut() {
+        while let Some((at, next)) = stack.last_mut() {
             let Some(following) = next.pop() else {
                 seen[*at] = Seen::Done;
-                way.pop();
+                stack.pop();
                 continue;
             };
             match seen[following] {
                 Seen::Done => {}
                 Seen::Never => {
                     seen[following] = Seen::Open;
-                    way.push((following, within_step(code, bounded, following)));
+                    stack.push((following, within_step(code, bounded, following)));
                 }
                 Seen::Open => {
-                    let circle = way.iter().rev().take_while(|(at, _)| *at != following);
-                    let places = circle.map(|(at, _)| *at).chain([following]);
+                    let cycle = stack.iter().rev().take_while(|(at, _)| *at != following);
+                    let places = cycle.map(|(at, _)| *at).chain([following]);
                     let first = places.filter(|at| !code.spans[*at].is_empty()).max();
                     if !found && let Some(first) = first {
-                        let mistake = report
+                        let error = report
                             .error(&code.spans[first], "a loop without a step")
                             .note("it would go round for ever within one step");
                         if is_thread {
-                            mistake.help("put a label, `wait 1` or `continue` into it");
+                            error.help("put a label, `wait 1` or `continue` into it");
                         } else {
-                            mistake.help("`repeat` and `for each` come to an end");
+                            error.help("`repeat` and `for each` come to an end");
                         }
                     }
                     found = true;
@@ -111,7 +111,7 @@ fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> 
 }
 
 /// Reports a second blocking call in one step.
-fn calls(code: &Code, services: &[Service], report: &mut Report) {
+fn calls(code: &Code, services: &[Service], report: &mut Diagnostics) {
     let mut reported: BTreeSet<usize> = BTreeSet::new();
     for (first, line) in code.lines.iter().enumerate() {
         let Instruction::Call(call) = line else {
@@ -134,16 +134,16 @@ fn calls(code: &Code, services: &[Service], report: &mut Report) {
                     format!("`{}.{}`", service.name, operation.name)
                 };
                 let (one, two) = (name(call), name(other));
-                let mistake = report
+                let error = report
                     .error(&code.spans[at], "two waiting calls in one step")
                     .label(format!("{two}, which may follow {one} in the same step"));
                 // Unrolled iterations share a span.
-                let mistake = if code.spans[at] == code.spans[first] {
-                    mistake
+                let error = if code.spans[at] == code.spans[first] {
+                    error
                 } else {
-                    mistake.beside(&code.spans[first], format!("{one} is the first"))
+                    error.beside(&code.spans[first], format!("{one} is the first"))
                 };
-                mistake
+                error
                     .note("a thread waits for one answer in each step")
                     .help("put a label before the second, or `wait 1` between them");
             }

@@ -1,8 +1,8 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
 
 use super::env::Part;
-use super::lower::{Found, Lower, Meant, Typed};
-use super::types::{Ty, in_words, number};
+use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
+use super::types::{Ty, number, type_name};
 use crate::ast::{self, Expr, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
@@ -10,7 +10,7 @@ use crate::syntax_hints;
 
 impl Lower<'_, '_> {
     /// `None` after a reported error.
-    pub(super) fn place(&mut self, expr: &SpannedExpr) -> Option<Found> {
+    pub(super) fn place(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
         match &expr.node {
             Expr::Name(name) => self.named_place(name, expr),
             Expr::Index(base, index) => self.indexed(base, index),
@@ -24,17 +24,17 @@ impl Lower<'_, '_> {
     }
 
     /// Resolves an assignment target. An undeclared name becomes a local.
-    pub(super) fn target(&mut self, expr: &SpannedExpr) -> Option<Found> {
+    pub(super) fn target(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
         let Expr::Name(name) = &expr.node else {
             return self.place(expr);
         };
-        match self.meaning(name) {
-            Some(Meant::Variable(base)) => {
+        match self.lookup(name) {
+            Some(Symbol::Variable(base)) => {
                 let found = self.found(base);
                 self.assigns(name, &found, &expr.span);
                 Some(found)
             }
-            Some(Meant::Parameter(_) | Meant::Constant(..)) => {
+            Some(Symbol::Parameter(_) | Symbol::Constant(..)) => {
                 self.report
                     .error(&expr.span, format!("{} is a constant", quoted(name)))
                     .note("parameters are the same in a whole check: nothing is assigned to them");
@@ -57,7 +57,7 @@ impl Lower<'_, '_> {
     }
 
     /// Marks a variable as read.
-    pub(super) fn reads(&mut self, found: &Found) {
+    pub(super) fn reads(&mut self, found: &ResolvedPlace) {
         if let Some(variable) = &found.variable {
             self.env.read.insert(variable.clone());
         }
@@ -86,9 +86,9 @@ impl Lower<'_, '_> {
         threads.iter().position(|thread| thread.name == name)
     }
 
-    pub(super) fn found(&self, base: Base) -> Found {
+    pub(super) fn found(&self, base: Base) -> ResolvedPlace {
         let ty = self.type_of(base);
-        Found {
+        ResolvedPlace {
             place: Place {
                 base,
                 path: Vec::new(),
@@ -100,10 +100,10 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn named_place(&mut self, name: &str, expr: &SpannedExpr) -> Option<Found> {
-        match self.meaning(name) {
-            Some(Meant::Variable(base)) => Some(self.of_each(self.found(base))),
-            Some(Meant::Parameter(_) | Meant::Constant(..)) => {
+    fn named_place(&mut self, name: &str, expr: &SpannedExpr) -> Option<ResolvedPlace> {
+        match self.lookup(name) {
+            Some(Symbol::Variable(base)) => Some(self.of_each(self.found(base))),
+            Some(Symbol::Parameter(_) | Symbol::Constant(..)) => {
                 self.report
                     .error(&expr.span, format!("{} is a constant", quoted(name)))
                     .label("a variable is expected here");
@@ -117,7 +117,7 @@ impl Lower<'_, '_> {
     }
 
     /// In `to those where …`, per-server tables are implicitly indexed by the candidate server.
-    fn of_each(&self, mut found: Found) -> Found {
+    fn of_each(&self, mut found: ResolvedPlace) -> ResolvedPlace {
         if let Some((service, local)) = self.those
             && let Type::Table(Domain::Server(of), member) = found.place.ty.clone()
             && usize::from(of) == service
@@ -152,17 +152,17 @@ impl Lower<'_, '_> {
         names.extend(words.iter().cloned());
         let meant = syntax_hints::minus(name, |part| names.iter().any(|known| known == part))
             .or_else(|| syntax_hints::instead_of(name).map(str::to_string));
-        let mistake = self.report.error(&expr.span, title);
-        let mistake = match meant {
-            Some(meant) => mistake.help(meant),
-            None => mistake.nearest(name, &names),
+        let error = self.report.error(&expr.span, title);
+        let error = match meant {
+            Some(meant) => error.help(meant),
+            None => error.nearest(name, &names),
         };
         if !words.is_empty() {
-            mistake.note(format!("it can be {}", listed(&words, "or")));
+            error.note(format!("it can be {}", listed(&words, "or")));
         }
     }
 
-    fn indexed(&mut self, base: &SpannedExpr, index: &SpannedExpr) -> Option<Found> {
+    fn indexed(&mut self, base: &SpannedExpr, index: &SpannedExpr) -> Option<ResolvedPlace> {
         let saved = self.those.take();
         let found = self.place(base);
         self.those = saved;
@@ -172,7 +172,7 @@ impl Lower<'_, '_> {
             return None;
         }
         let Type::Table(domain, member) = found.place.ty.clone() else {
-            let title = format!("this is {}, and has no index", in_words(&found.place.ty));
+            let title = format!("this is {}, and has no index", type_name(&found.place.ty));
             self.report
                 .error(&base.span, title)
                 .note("only what is declared `per` something has one");
@@ -187,7 +187,7 @@ impl Lower<'_, '_> {
         Some(found)
     }
 
-    fn member_type(&self, domain: &Domain, found: &Found) -> Type {
+    fn member_type(&self, domain: &Domain, found: &ResolvedPlace) -> Type {
         match domain {
             Domain::Client => Type::Client,
             Domain::Server(service) => Type::Server(*service),
@@ -208,9 +208,9 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn field(&mut self, base: &SpannedExpr, field: &ast::Name) -> Option<Found> {
+    fn field(&mut self, base: &SpannedExpr, field: &ast::Name) -> Option<ResolvedPlace> {
         if let Expr::Name(service) = &base.node
-            && self.meaning(service).is_none()
+            && self.lookup(service).is_none()
             && let Some(number) = self.env.service(service)
         {
             self.remote(base, field, usize::from(number));
@@ -221,7 +221,7 @@ impl Lower<'_, '_> {
             return None;
         }
         let Type::Record(fields) = &found.place.ty else {
-            let title = format!("this is {}, and has no fields", in_words(&found.place.ty));
+            let title = format!("this is {}, and has no fields", type_name(&found.place.ty));
             self.report.error(&base.span, title);
             return None;
         };
@@ -283,7 +283,7 @@ impl Lower<'_, '_> {
         let found = self.place(expr)?;
         let Type::Data(first) = found.place.ty else {
             let title = match found.ty {
-                Ty::Is(ty) => format!("this is {}, and no `data`", in_words(&ty)),
+                Ty::Is(ty) => format!("this is {}, and no `data`", type_name(&ty)),
                 Ty::Unknown | Ty::None => return None,
             };
             self.report.error(&expr.span, title);
@@ -309,7 +309,7 @@ impl Lower<'_, '_> {
         })
     }
 
-    pub(super) fn load(&mut self, expr: &SpannedExpr, found: Found) -> Typed {
+    pub(super) fn load(&mut self, expr: &SpannedExpr, found: ResolvedPlace) -> Typed {
         self.reads(&found);
         if let Type::Data(first) = found.place.ty {
             return match self.data_place(expr) {

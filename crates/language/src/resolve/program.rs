@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostics::Report;
+use super::diagnostics::Diagnostics;
 use super::env::{self, Env, VariableEnv};
-use super::lower::{Bound, Context, Lower};
-use super::number::number_of;
+use super::lower::{Binding, Context, Lower};
+use super::number::to_id;
 use super::type_exprs::{self, Owner};
-use super::types::in_words;
+use super::types::type_name;
 use super::{adversary, paths, summary, visit};
 use crate::ast::{self, Item, Spanned};
 use crate::declaration::OWN_FAULTS;
@@ -20,18 +20,18 @@ use crate::program::{
     Service, Thread, ThreadKind, Type, Variable, YieldPoint,
 };
 
-struct Made<'e, 'p, 'r> {
+struct ProgramBuilder<'e, 'p, 'r> {
     env: &'e mut Env<'p>,
-    report: &'r mut Report,
+    report: &'r mut Diagnostics,
     codes: Vec<Code>,
     contexts: Vec<Context>,
     bounded: Vec<BTreeSet<usize>>,
 }
 
-pub(super) fn program(env: &mut Env<'_>, report: &mut Report) -> Program {
-    let page = env.page;
+pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
+    let decl = env.decl;
     env.code_size = 0;
-    let mut made = Made {
+    let mut made = ProgramBuilder {
         env,
         report,
         codes: Vec::new(),
@@ -44,20 +44,20 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Report) -> Program {
     let kinds: Vec<ClientKind> = (0..made.env.kinds.len())
         .map(|kind| made.kind(kind))
         .collect();
-    let begins_anew: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).collect();
-    made.check(&services, &begins_anew);
-    let Made {
+    let restarts: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).collect();
+    made.check(&services, &restarts);
+    let ProgramBuilder {
         env, report, codes, ..
     } = made;
     let (clients, threads) = clients(env, &kinds);
-    adversary::check_faults(page, &services, report);
-    let adversary = adversary::adversary(page, env, &services, &threads, report);
+    adversary::check_faults(decl, &services, report);
+    let adversary = adversary::adversary(decl, env, &services, &threads, report);
     let nodes = env.nodes.iter().map(|node| Node {
         name: node.name.clone(),
         state: node.state.iter().map(variable).collect(),
     });
     let network = Network {
-        delays: page.services.iter().map(|service| service.delay).collect(),
+        delays: decl.services.iter().map(|service| service.delay).collect(),
         links: Vec::new(),
     };
     let notices = env.notices.iter().map(|notice| Notification {
@@ -94,20 +94,20 @@ fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (Vec<Client>, Vec<Thread>) {
     let mut clients = Vec::new();
     let mut threads: Vec<Thread> = Vec::new();
     for (position, client) in env.clients.iter().enumerate() {
-        let first = number_of(threads.len());
+        let first = to_id(threads.len());
         for (number, thread) in kinds[client.kind].threads.iter().enumerate() {
             threads.push(Thread {
                 name: thread.name.clone(),
-                client: number_of(position),
-                number: number_of(number),
+                client: to_id(position),
+                number: to_id(number),
                 code: thread.code,
             });
         }
         clients.push(Client {
             name: client.name.clone(),
-            kind: number_of(client.kind),
-            node: number_of(client.node),
-            threads: first..number_of(threads.len()),
+            kind: to_id(client.kind),
+            node: to_id(client.node),
+            threads: first..to_id(threads.len()),
         });
     }
     (clients, threads)
@@ -116,7 +116,7 @@ fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (Vec<Client>, Vec<Thread>) {
 /// A source range with normalised whitespace.
 fn words(env: &Env<'_>, source: u16, from: usize, to: usize) -> String {
     let text = env
-        .page
+        .decl
         .sources
         .get(usize::from(source))
         .map_or("", |source| source.text.as_str());
@@ -124,7 +124,7 @@ fn words(env: &Env<'_>, source: u16, from: usize, to: usize) -> String {
     words.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-impl Made<'_, '_, '_> {
+impl ProgramBuilder<'_, '_, '_> {
     fn code(
         &mut self,
         context: Context,
@@ -153,7 +153,7 @@ impl Made<'_, '_, '_> {
             locals,
             rests: Vec::new(),
         };
-        code.rests = rests(
+        code.rests = yield_points(
             &code,
             &finished.labels,
             matches!(context, Context::Thread(..)),
@@ -161,16 +161,16 @@ impl Made<'_, '_, '_> {
         self.codes.push(code);
         self.contexts.push(context);
         self.bounded.push(finished.bounded);
-        number_of(number)
+        to_id(number)
     }
 
     fn service(&mut self, service: usize) -> Service {
         let operations = (0..self.env.services[service].operations.len())
             .map(|operation| self.operation(service, operation))
             .collect();
-        let page = self.env.page;
+        let decl = self.env.decl;
         let source = self.env.services[service].text.source;
-        let items = page
+        let items = decl
             .sources
             .get(usize::from(source))
             .map_or(&[][..], |source| source.code.items.as_slice());
@@ -186,7 +186,7 @@ impl Made<'_, '_, '_> {
         };
         for item in items {
             match &item.node {
-                Item::When { .. } => self.act(service, &mut made, item),
+                Item::When { .. } => self.internal_action(service, &mut made, item),
                 Item::Fault {
                     name,
                     binders,
@@ -194,7 +194,7 @@ impl Made<'_, '_, '_> {
                     body,
                 } => self.fault(service, &mut made, name, binders, condition.as_ref(), body),
                 Item::OnRestart(body) => {
-                    made.on_restart = self.on_restart(Context::Act(service), &made.name, body);
+                    made.on_restart = self.on_restart(Context::Action(service), &made.name, body);
                 }
                 _ => {}
             }
@@ -203,7 +203,7 @@ impl Made<'_, '_, '_> {
                 break;
             }
         }
-        self.one_restart(items, source);
+        self.check_single_restart(items, source);
         let known = &self.env.services[service];
         made.state = known.state.iter().map(variable).collect();
         made.shared = known.shared.iter().map(variable).collect();
@@ -236,22 +236,22 @@ impl Made<'_, '_, '_> {
             answers = vec![Type::Copy(place.first)];
             super::reads::answer_with_snapshot(&mut self.codes[usize::from(code)], &place);
         } else if !answers.is_empty() {
-            self.all_answer(code, name);
+            self.check_returns(code, name);
         }
         Operation {
             name: name.node.clone(),
-            arguments: number_of(params.len()),
+            arguments: to_id(params.len()),
             answers,
             code,
             can_write: summary.can_write,
             can_read: summary.can_read,
-            waits: summary.waits || self.env.page.services[service].delay.is_some(),
+            waits: summary.waits || self.env.decl.services[service].delay.is_some(),
             can_clear: summary.can_clear,
         }
     }
 
     /// Checks that every positive reply returns values.
-    fn all_answer(&mut self, code: CodeId, name: &ast::Name) {
+    fn check_returns(&mut self, code: CodeId, name: &ast::Name) {
         let code = &self.codes[usize::from(code)];
         self.report.source = Some(code.source);
         if code.lines.last() == Some(&Instruction::End) {
@@ -274,7 +274,7 @@ impl Made<'_, '_, '_> {
         }
     }
 
-    fn act(&mut self, service: usize, made: &mut Service, item: &Spanned<Item>) {
+    fn internal_action(&mut self, service: usize, made: &mut Service, item: &Spanned<Item>) {
         let Item::When {
             binders,
             condition,
@@ -293,8 +293,8 @@ impl Made<'_, '_, '_> {
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: {name}", made.name);
-        let code = self.code(Context::Act(service), full, Instruction::End, |lower| {
-            head = lower.act_head(binders, Some(condition), within);
+        let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
+            head = lower.action_header(binders, Some(condition), within);
             lower.block(body);
         });
         let (domains, condition, within) = head;
@@ -348,8 +348,8 @@ impl Made<'_, '_, '_> {
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: fault {}", made.name, name.node);
-        let code = self.code(Context::Act(service), full, Instruction::End, |lower| {
-            head = lower.act_head(binders, condition, None);
+        let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
+            head = lower.action_header(binders, condition, None);
             lower.block(body);
         });
         self.check_bindings(&head.0, &name.span);
@@ -369,7 +369,7 @@ impl Made<'_, '_, '_> {
             binders: head.0,
             of_each_server: summary::is_of_each_server(condition.as_ref(), code_made, &known),
             condition,
-            budget: adversary::budget(self.env.page, &made.name, &name.node),
+            budget: adversary::budget(self.env.decl, &made.name, &name.node),
             code,
             span: name.span.clone(),
         });
@@ -398,7 +398,7 @@ impl Made<'_, '_, '_> {
     }
 
     /// Rejects a second `on restart`.
-    fn one_restart(&mut self, items: &[Spanned<Item>], source: u16) {
+    fn check_single_restart(&mut self, items: &[Spanned<Item>], source: u16) {
         let mut all = items
             .iter()
             .filter(|item| matches!(item.node, Item::OnRestart(_)));
@@ -424,7 +424,7 @@ impl Made<'_, '_, '_> {
             let context = Context::Thread(kind, thread);
             let code = self.code(context, full, Instruction::Stop, |lower| {
                 lower.block(body);
-                lower.emit.rest_before_asking();
+                lower.emit.yield_at_entry();
             });
             threads.push(ThreadKind {
                 name,
@@ -432,9 +432,9 @@ impl Made<'_, '_, '_> {
                 stopped,
             });
         }
-        let page = self.env.page;
+        let decl = self.env.decl;
         let source = self.env.kinds[kind].text.source;
-        let items = page
+        let items = decl
             .sources
             .get(usize::from(source))
             .map_or(&[][..], |source| source.code.items.as_slice());
@@ -452,7 +452,7 @@ impl Made<'_, '_, '_> {
                 _ => {}
             }
         }
-        self.one_restart(items, source);
+        self.check_single_restart(items, source);
         let known = &self.env.kinds[kind];
         ClientKind {
             name: known.name.to_string(),
@@ -475,7 +475,7 @@ impl Made<'_, '_, '_> {
         let mut notice = None;
         let full = format!("{}: on notice {}", self.env.kinds[kind].name, name.node);
         let code = self.code(Context::Handler(kind), full, Instruction::End, |lower| {
-            notice = lower.heard(name);
+            notice = lower.lookup_notification(name);
             if let Some(value) = value {
                 lower.notice_value(value, notice);
             }
@@ -496,18 +496,18 @@ impl Made<'_, '_, '_> {
     }
 
     /// Checks that need all routines.
-    fn check(&mut self, services: &[Service], begins_anew: &BTreeSet<CodeId>) {
+    fn check(&mut self, services: &[Service], restarts: &BTreeSet<CodeId>) {
         if self.report.quiet {
             return;
         }
-        let delays = self.env.page.services.iter();
+        let delays = self.env.decl.services.iter();
         let delays: Vec<_> = delays.map(|service| service.delay).collect();
         let contexts = self.contexts.iter().zip(&self.bounded);
         for (number, (code, (context, bounded))) in (0..).zip(self.codes.iter().zip(contexts)) {
             let is_thread = matches!(context, Context::Thread(..));
             paths::check(code, is_thread, bounded, services, self.report);
-            messages(code, *context, services, &delays, self.report);
-            if begins_anew.contains(&number) {
+            check_delays(code, *context, services, &delays, self.report);
+            if restarts.contains(&number) {
                 sends_at_restart(code, services, &delays, self.report);
             }
         }
@@ -541,12 +541,12 @@ fn empty_service(servers: u8) -> Service {
 }
 
 /// Rejects calls and notifications that the service's delay setting cannot support.
-fn messages(
+fn check_delays(
     code: &Code,
     context: Context,
     services: &[Service],
     delays: &[Option<Delay>],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) {
     report.source = Some(code.source);
     for (line, span) in code.lines.iter().zip(&code.spans) {
@@ -575,7 +575,7 @@ fn messages(
             continue;
         }
         let full = format!("`{}.{}`", service.name, operation.name);
-        let is_far = delays[usize::from(call.service)].is_some();
+        let has_delay = delays[usize::from(call.service)].is_some();
         let help = format!("write `[network.{}]` and `delay = [1, 1]`", service.name);
         if let (Context::Handler(_), false) = (context, sent) {
             report
@@ -584,7 +584,7 @@ fn messages(
                     format!("{full} takes its time, and a handler is one step"),
                 )
                 .help("let a thread call it");
-        } else if sent && !is_far {
+        } else if sent && !has_delay {
             report
                 .error(
                     span,
@@ -592,7 +592,7 @@ fn messages(
                 )
                 .note("this needs messages that travel")
                 .help(help);
-        } else if call.within.is_some() && !is_far {
+        } else if call.within.is_some() && !has_delay {
             report
                 .error(span, format!("{full} takes its time, and may be given up"))
                 .note("this needs messages that travel")
@@ -606,7 +606,7 @@ fn sends_at_restart(
     code: &Code,
     services: &[Service],
     delays: &[Option<Delay>],
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) {
     report.source = Some(code.source);
     for (line, span) in code.lines.iter().zip(&code.spans) {
@@ -626,7 +626,11 @@ fn sends_at_restart(
     }
 }
 
-fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> Vec<YieldPoint> {
+fn yield_points(
+    code: &Code,
+    labels: &[Option<std::rc::Rc<str>>],
+    is_thread: bool,
+) -> Vec<YieldPoint> {
     let mut rests: Vec<YieldPoint> = Vec::new();
     let first = if is_thread {
         Some(code.rests_first())
@@ -634,8 +638,8 @@ fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> V
         None
     };
     for (position, line) in code.lines.iter().enumerate() {
-        let pc: Pc = number_of(position);
-        let is_rest = match line {
+        let pc: Pc = to_id(position);
+        let yields = match line {
             Instruction::Step
             | Instruction::Wait { .. }
             | Instruction::WaitUntil(_)
@@ -645,7 +649,7 @@ fn rests(code: &Code, labels: &[Option<std::rc::Rc<str>>], is_thread: bool) -> V
             | Instruction::Call(_) => true,
             _ => first == Some(pc),
         };
-        if is_rest {
+        if yields {
             rests.push(YieldPoint {
                 pc,
                 label: label(code, labels, position),
@@ -707,7 +711,7 @@ impl Code {
 
 impl Lower<'_, '_> {
     /// Lowers a guard. It is re-evaluated continually, so it cannot choose or create ids.
-    pub(super) fn looked_at(&mut self, condition: &ast::SpannedExpr) -> Expr {
+    pub(super) fn guard_condition(&mut self, condition: &ast::SpannedExpr) -> Expr {
         let typed = self.yes_no(condition);
         let mut chooses = false;
         visit::each_part(&typed.expr, &mut |part| {
@@ -723,7 +727,7 @@ impl Lower<'_, '_> {
     }
 
     /// Lowers an action's header to its domains, guard and maximum delay.
-    fn act_head(
+    fn action_header(
         &mut self,
         binders: &[ast::Binder],
         condition: Option<&ast::SpannedExpr>,
@@ -753,9 +757,9 @@ impl Lower<'_, '_> {
             let (Some(domain), Some(ty)) = (domain, ty) else {
                 continue;
             };
-            let local = self.hidden(&binder.name.node, Some(ty.clone()));
+            let local = self.temporary(&binder.name.node, Some(ty.clone()));
             self.scope
-                .push((binder.name.node.clone(), Bound::Local(local)));
+                .push((binder.name.node.clone(), Binding::Local(local)));
             domains.push(domain);
             if let Some(place) = of {
                 let member = Expr::Load(self.local_place(local, ty));
@@ -763,7 +767,7 @@ impl Lower<'_, '_> {
             }
         }
         let saved = self.no_calls.replace("no call can stand in this condition");
-        let typed = condition.map(|condition| self.looked_at(condition));
+        let typed = condition.map(|condition| self.guard_condition(condition));
         self.no_calls = saved;
         let always = Expr::Value(crate::program::Literal::YesNo(true));
         let own = typed.filter(|condition| *condition != always);
@@ -786,12 +790,12 @@ impl Lower<'_, '_> {
             Type::Client => Some(Domain::Client),
             Type::Server(service) => Some(Domain::Server(*service)),
             Type::Number { low, high, .. } => Some(Domain::Number(*low, *high)),
-            Type::Choice { words, .. } => Some(Domain::Choice(number_of(words.len()))),
+            Type::Choice { words, .. } => Some(Domain::Choice(to_id(words.len()))),
             Type::YesNo => Some(Domain::YesNo),
             other => {
                 let title = format!(
                     "an act cannot go over a collection ({} each)",
-                    in_words(other)
+                    type_name(other)
                 );
                 self.report
                     .error(&of.span, title)
@@ -814,7 +818,7 @@ impl Lower<'_, '_> {
                 .error(&name.span, "this notice brings no value")
                 .help("leave out `with …`");
         }
-        let local = self.hidden(&name.node, known.flatten());
-        self.scope.push((name.node.clone(), Bound::Local(local)));
+        let local = self.temporary(&name.node, known.flatten());
+        self.scope.push((name.node.clone(), Binding::Local(local)));
     }
 }

@@ -1,6 +1,6 @@
 //! The number of values in a type and in the whole state.
 
-use super::diagnostics::Report;
+use super::diagnostics::Diagnostics;
 use super::env::{Env, Variable, declared, members};
 use crate::limits;
 use crate::program::{CodeId, Program, Type};
@@ -22,7 +22,7 @@ pub(super) fn values(env: &Env<'_>, ty: &Type) -> usize {
 }
 
 /// Reports the variable or routine with which the state becomes too large.
-pub(super) fn check_state(env: &Env<'_>, program: &Program, report: &mut Report) {
+pub(super) fn check_state(env: &Env<'_>, program: &Program, report: &mut Diagnostics) {
     let variables = declared(env)
         .into_iter()
         .map(|(source, variable, declared)| {

@@ -10,9 +10,9 @@ mod replies;
 mod waits;
 
 use super::env::{Part, Variable};
-use super::lower::{Context, Found, GoTo, Lower, with_stack};
-use super::number::number_of;
-use super::types::{Ty, fits, in_words};
+use super::lower::{Context, GoTo, Lower, ResolvedPlace, with_stack};
+use super::number::to_id;
+use super::types::{Ty, is_assignable, type_name};
 use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
 use crate::document::wording::{listed, quoted};
 use crate::limits;
@@ -70,7 +70,7 @@ impl Lower<'_, '_> {
             Stmt::Refuse(guard) => self.guarded(guard, Instruction::Refuse, "refuse", span),
             Stmt::NoAnswer(guard) => self.guarded(guard, Instruction::NoAnswer, "no answer", span),
             Stmt::Return(values) => self.returned(values, span),
-            Stmt::Do(expr) => self.done(expr, span),
+            Stmt::Do(expr) => self.call_statement(expr, span),
             Stmt::Send(call) => self.send(call, span),
             Stmt::Retry { targets, call } => self.retry(targets, call, span),
             Stmt::Notify {
@@ -125,9 +125,9 @@ impl Lower<'_, '_> {
                 "label" => format!("a label belongs to {belongs}"),
                 _ => format!("`{what}` belongs to {belongs}"),
             };
-            let mistake = self.report.error(span, title);
+            let error = self.report.error(span, title);
             if what == "return" && self.context.kind().is_some() {
-                mistake.help("a thread goes on with `continue` or `go to`, and ends with `stop`");
+                error.help("a thread goes on with `continue` or `go to`, and ends with `stop`");
             }
         }
         is_here
@@ -231,7 +231,7 @@ impl Lower<'_, '_> {
                 matches!(found.variable, Some(Variable::Local(..))) && found.parts.is_empty();
             // A local's range widens to fit the value.
             let fine = match (&typed.ty, is_local) {
-                (Ty::Is(ty), true) if fits(known, ty) => true,
+                (Ty::Is(ty), true) if is_assignable(known, ty) => true,
                 (Ty::None, true) => {
                     matches!(known, Type::Number { .. } | Type::Choice { .. })
                         || self.check(value, &typed, known)
@@ -243,7 +243,7 @@ impl Lower<'_, '_> {
             }
         }
         let before = self.env.changed;
-        self.learn(&found, &typed.ty);
+        self.infer(&found, &typed.ty);
         if self.env.changed
             && !before
             && let (Some(Variable::Local(_, name)), Ty::Is(Type::Number { .. })) =
@@ -262,7 +262,7 @@ impl Lower<'_, '_> {
         match &found.ty {
             Ty::Is(Type::Counter(_)) => self.emit.line(Instruction::Raise(found.place), span),
             Ty::Is(ty) => {
-                let words = in_words(ty);
+                let words = type_name(ty);
                 self.report.error(
                     &target.span,
                     format!("this is {words}, and only a counter is raised"),
@@ -279,13 +279,13 @@ impl Lower<'_, '_> {
         };
         match (&found.ty, ticks) {
             (Ty::Is(Type::Timer(_)), Some((value, most))) => {
-                self.learn(&found, &Ty::Is(Type::Timer(most)));
+                self.infer(&found, &Ty::Is(Type::Timer(most)));
                 self.emit
                     .line(Instruction::StartTimer(found.place, value), span);
             }
             (Ty::Is(Type::Timer(_)) | Ty::Unknown | Ty::None, _) => {}
             (Ty::Is(ty), _) => {
-                let words = in_words(ty);
+                let words = type_name(ty);
                 self.report
                     .error(&timer.span, format!("this is {words}, not a timer"));
             }
@@ -301,12 +301,12 @@ impl Lower<'_, '_> {
                 names.extend(threads.iter().map(|thread| thread.name.clone()));
             }
             let title = format!("the client has no thread {}", quoted(&name.node));
-            let mistake = self
+            let error = self
                 .report
                 .error(&name.span, title)
                 .nearest(&name.node, &names);
             if !names.is_empty() {
-                mistake.note(format!("it has {}", listed(&names, "and")));
+                error.note(format!("it has {}", listed(&names, "and")));
             }
         }
         found
@@ -327,7 +327,7 @@ impl Lower<'_, '_> {
             return;
         }
         self.emit
-            .line(Instruction::StartThread(number_of(thread)), span);
+            .line(Instruction::StartThread(to_id(thread)), span);
     }
 
     fn stop(&mut self, what: Option<&SpannedExpr>, span: &Span) {
@@ -338,7 +338,7 @@ impl Lower<'_, '_> {
             return;
         };
         match &what.node {
-            Ast::Name(name) if self.thread(name).is_some() || self.meaning(name).is_none() => {
+            Ast::Name(name) if self.thread(name).is_some() || self.lookup(name).is_none() => {
                 let name = Spanned {
                     node: name.clone(),
                     span: what.span.clone(),
@@ -363,9 +363,7 @@ impl Lower<'_, '_> {
         };
         match self.context {
             Context::Thread(_, own) if own == thread => self.emit.line(Instruction::Stop, span),
-            _ => self
-                .emit
-                .line(Instruction::StopThread(number_of(thread)), span),
+            _ => self.emit.line(Instruction::StopThread(to_id(thread)), span),
         }
     }
 
@@ -377,11 +375,11 @@ impl Lower<'_, '_> {
             return;
         };
         if let Some(typed) = self.expected(value, &member) {
-            let inside = Found {
+            let inside = ResolvedPlace {
                 parts: [found.parts.as_slice(), &[Part::Member]].concat(),
                 ..found
             };
-            self.learn(&inside, &typed.ty);
+            self.infer(&inside, &typed.ty);
             self.emit
                 .line(Instruction::Push(inside.place, typed.expr), span);
         }
@@ -396,14 +394,18 @@ impl Lower<'_, '_> {
         };
         if let Some(typed) = self.expected(value, &member) {
             if let Ty::Is(given) = &typed.ty {
-                self.compared(&member, &given.clone());
+                self.unify_counters(&member, &given.clone());
             }
             self.emit
                 .line(Instruction::Remove(found.place, typed.expr), span);
         }
     }
 
-    fn collection_of(&mut self, found: Option<Found>, expr: &SpannedExpr) -> Option<(Found, Type)> {
+    fn collection_of(
+        &mut self,
+        found: Option<ResolvedPlace>,
+        expr: &SpannedExpr,
+    ) -> Option<(ResolvedPlace, Type)> {
         let found = found?;
         match &found.ty {
             Ty::Is(Type::Queue(member, _) | Type::Set(member, _)) => {
@@ -411,7 +413,7 @@ impl Lower<'_, '_> {
                 Some((found, member))
             }
             Ty::Is(ty) => {
-                let words = in_words(ty);
+                let words = type_name(ty);
                 self.report
                     .error(&expr.span, format!("this is {words}, not a queue or a set"));
                 None

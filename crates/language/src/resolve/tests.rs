@@ -5,8 +5,8 @@ use crate::declaration::*;
 use crate::program::*;
 
 fn read(text: &str) -> SourceCode {
-    let (code, mistakes) = crate::parse(text);
-    assert_eq!(mistakes, [], "{text}");
+    let (code, errors) = crate::parse(text);
+    assert_eq!(errors, [], "{text}");
     SourceCode {
         text: text.to_string(),
         code,
@@ -41,29 +41,29 @@ fn parameter(name: &str, value: Constant, one_of: Option<Vec<String>>) -> Parame
 }
 
 /// A model of services (name, servers, code) and client kinds (name, copies, code).
-fn page(
+fn decl(
     parameters: Vec<Parameter>,
     services: &[(&str, u8, &str)],
     clients: &[(&str, &[&str], &str)],
 ) -> ModelDecl {
-    let mut page = ModelDecl {
+    let mut decl = ModelDecl {
         parameters,
         ..ModelDecl::default()
     };
     for (name, servers, code) in services {
-        page.services.push(ServiceDecl {
+        decl.services.push(ServiceDecl {
             name: (*name).to_string(),
             servers: *servers,
             quorum: None,
-            source: u16::try_from(page.sources.len()).unwrap_or(0),
+            source: u16::try_from(decl.sources.len()).unwrap_or(0),
             lenient: false,
             parameters: Vec::new(),
             delay: None,
         });
-        page.sources.push(read(code));
+        decl.sources.push(read(code));
     }
     for (name, copies, code) in clients {
-        page.clients.push(ClientDecl {
+        decl.clients.push(ClientDecl {
             name: (*name).to_string(),
             copies: copies
                 .iter()
@@ -75,27 +75,27 @@ fn page(
                 .collect(),
             on: None,
             any_pace: false,
-            source: u16::try_from(page.sources.len()).unwrap_or(0),
+            source: u16::try_from(decl.sources.len()).unwrap_or(0),
         });
-        page.sources.push(read(code));
+        decl.sources.push(read(code));
     }
-    page
+    decl
 }
 
-fn program(page: &ModelDecl) -> Program {
-    match resolve(page) {
+fn program(decl: &ModelDecl) -> Program {
+    match resolve(decl) {
         Ok(program) => program,
-        Err(found) => panic!("{}", shown(page, &found)),
+        Err(found) => panic!("{}", shown(decl, &found)),
     }
 }
 
-fn shown(page: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
+fn shown(decl: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
     let mut text = String::new();
     for one in found {
         let said = &one.diagnostic;
         text += &format!("error: {}\n", said.title);
         if let Some(source) = one.source {
-            let code = &page.sources[usize::from(source)].text;
+            let code = &decl.sources[usize::from(source)].text;
             let words = |span: &std::ops::Range<usize>| code.get(span.clone()).unwrap_or("?");
             text += &format!("  at `{}` {}\n", words(&said.span), said.label);
             if let Some((span, label)) = &one.beside {
@@ -103,7 +103,7 @@ fn shown(page: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
             }
         }
         if let Some(place) = one.parameter {
-            let known = page.parameters.iter().find(|one| one.place == place);
+            let known = decl.parameters.iter().find(|one| one.place == place);
             text += &format!("  at parameter {:?}\n", known.map(|one| &one.name));
         }
         said.notes
@@ -132,7 +132,7 @@ const TAXI_RANK: &str = include_str!("tests/taxi-rank.toml");
 const NIGHT_WATCH: &str = include_str!("tests/night-watch.toml");
 
 fn reading_room(looks_at: &str) -> ModelDecl {
-    page(
+    decl(
         vec![
             number("evening", 10),
             word("looks-at", looks_at, &["nothing", "entries", "everything"]),
@@ -159,7 +159,7 @@ fn rest<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint 
 }
 
 #[test]
-fn token_and_snapshot_are_forgotten_after_the_write() {
+fn token_and_snapshot_are_dead_after_the_write() {
     for looks_at in ["nothing", "entries", "everything"] {
         let program = program(&reading_room(looks_at));
         let (read, write, release) = (
@@ -206,12 +206,12 @@ fn parameters_are_folded_and_counters_that_meet_are_one_class() {
 
 #[test]
 fn a_lease_shorter_than_the_work_resolves() {
-    let page = page(
+    let decl = decl(
         vec![number("stay", 3), number("hours", 6)],
         &[("quay", 1, piece(SHORT_MOORING, "[service.quay]"))],
         &[("ship", &["A", "B"], piece(SHORT_MOORING, "[client.ship]"))],
     );
-    let program = program(&page);
+    let program = program(&decl);
     let sign = rest(&program, 0, "sign");
     assert!(sign.forget.reads.is_empty());
     // A read that cannot fail kills the previous one, even if its reply is ignored.
@@ -220,9 +220,9 @@ fn a_lease_shorter_than_the_work_resolves() {
 }
 
 #[test]
-fn a_write_under_way_resolves() {
+fn an_in_flight_write_resolves() {
     for checked in [false, true] {
-        let page = page(
+        let decl = decl(
             vec![number("days", 5), yes_no("recheck", checked)],
             &[
                 ("office", 1, piece(LATE_PAPER, "[service.office]")),
@@ -230,7 +230,7 @@ fn a_write_under_way_resolves() {
             ],
             &[("editor", &["A", "B"], piece(LATE_PAPER, "[client.editor]"))],
         );
-        let program = program(&page);
+        let program = program(&decl);
         let print = &program.services[1].operations[1];
         assert!(print.waits);
         let code = &program.codes[usize::from(print.code)];
@@ -255,7 +255,7 @@ fn a_write_under_way_resolves() {
 
 #[test]
 fn code_of_examples_that_need_messages_resolves_without_them() {
-    let taxi_rank = page(
+    let taxi_rank = decl(
         vec![
             number("patience", 6),
             word("trusts", "the-radio", &["the-radio", "nothing"]),
@@ -279,7 +279,7 @@ fn code_of_examples_that_need_messages_resolves_without_them() {
 
 #[test]
 fn threads_that_renew_and_work_resolve() {
-    let page = page(
+    let decl = decl(
         vec![number("watch", 6), number("faith", 4), number("turn", 1)],
         &[
             ("board", 1, piece(NIGHT_WATCH, "[service.board]")),
@@ -287,7 +287,7 @@ fn threads_that_renew_and_work_resolve() {
         ],
         &[("guard", &["A", "B"], piece(NIGHT_WATCH, "[client.guard]"))],
     );
-    let program = program(&page);
+    let program = program(&decl);
     let kind = &program.kinds[0];
     let names: Vec<&str> = kind.state.iter().map(|one| one.name.as_str()).collect();
     assert_eq!(names, ["last", "chalk", "glass", "sure", "ink"]);
@@ -311,20 +311,20 @@ fn threads_that_renew_and_work_resolve() {
 
 fn lines(client: &str) -> Vec<Instruction> {
     let code = unindented(client);
-    let page = page(
+    let decl = decl(
         vec![],
         &[("lock", 3, LOCK), ("store", 1, STORE)],
         &[("worker", &["A", "B"], &code)],
     );
-    let program = program(&page);
+    let program = program(&decl);
     program.codes[usize::from(program.threads[0].code)]
         .lines
         .clone()
 }
 
 #[test]
-fn a_procedure_stands_for_its_text_labels_included() {
-    let page = page(
+fn procedures_are_inlined_with_their_labels() {
+    let decl = decl(
         vec![],
         &[("lock", 1, LOCK)],
         &[(
@@ -345,7 +345,7 @@ fn a_procedure_stands_for_its_text_labels_included() {
             ),
         )],
     );
-    let program = program(&page);
+    let program = program(&decl);
     let code = &program.codes[usize::from(program.threads[0].code)];
     let labels: Vec<&str> = code
         .rests
@@ -406,7 +406,7 @@ fn a_call_in_a_condition_is_made_before_it() {
 
 #[test]
 fn a_snapshot_is_kept_where_a_copy_is_declared() {
-    let page = page(
+    let decl = decl(
         vec![],
         &[(
             "store",
@@ -419,7 +419,7 @@ fn a_snapshot_is_kept_where_a_copy_is_declared() {
             "state\n  x: copy of store.value\nthread worker\n  loop\n    read: x = store.read\n    show: serve x\n    write: store.write(x)\n    last: serve store.value\n",
         )],
     );
-    let program = program(&page);
+    let program = program(&decl);
     let read = &program.services[0].operations[0];
     assert_eq!(read.answers, [Type::Copy(0)]);
     let code = &program.codes[usize::from(read.code)];
@@ -481,24 +481,24 @@ fn collections_choices_and_several_locks_resolve() {
                   stop
         ",
     );
-    let mut page = page(
+    let mut decl = decl(
         vec![],
         &[("s", 1, &service)],
         &[("w", &["A", "B"], &client)],
     );
-    page.adversary.faults.push(FaultDecl {
+    decl.adversary.faults.push(FaultDecl {
         service: "s".to_string(),
         fault: "lose".to_string(),
         budget: Some(1),
         place: 0,
     });
-    page.adversary.pauses.push(PauseDecl {
+    decl.adversary.pauses.push(PauseDecl {
         of: vec!["w".to_string()],
         count: Some(1),
         length: Some(3),
         place: 1,
     });
-    let program = program(&page);
+    let program = program(&decl);
     let names: Vec<&str> = program
         .locks
         .iter()
@@ -524,15 +524,15 @@ fn collections_choices_and_several_locks_resolve() {
 
 #[test]
 fn copies_with_parameters_of_their_own_are_kinds_of_their_own() {
-    let mut page = page(
+    let mut decl = decl(
         vec![],
         &[],
         &[("w", &["A", "B", "C"], "loop\n  a: wait length\n")],
     );
-    for (copy, length) in page.clients[0].copies.iter_mut().zip([3, 3, 4]) {
+    for (copy, length) in decl.clients[0].copies.iter_mut().zip([3, 3, 4]) {
         copy.parameters.push(number("length", length));
     }
-    let program = program(&page);
+    let program = program(&decl);
     let kinds: Vec<u8> = program.clients.iter().map(|client| client.kind).collect();
     assert_eq!(kinds, [0, 0, 1]);
     assert_eq!(program.codes.len(), 2);
@@ -565,30 +565,30 @@ operation write
   write value
 ";
 
-fn client_mistakes(code: &str) -> String {
+fn client_errors(code: &str) -> String {
     let code = unindented(code);
-    let page = page(
+    let decl = decl(
         vec![],
         &[("lock", 1, LOCK), ("store", 1, STORE)],
         &[("worker", &["A", "B"], &code)],
     );
-    mistakes(&page)
+    errors(&decl)
 }
 
-fn service_mistakes(code: &str) -> String {
+fn service_errors(code: &str) -> String {
     let code = unindented(code);
-    let page = page(
+    let decl = decl(
         vec![],
         &[("s", 1, &code)],
         &[("worker", &["A", "B"], "wait any\n")],
     );
-    mistakes(&page)
+    errors(&decl)
 }
 
 #[test]
 fn instants_are_compared_with_the_clock_and_with_each_other() {
     let with = |condition: &str| {
-        service_mistakes(&format!(
+        service_errors(&format!(
             "state\n  a: instant\n  b: instant\noperation x\n  a = now\n  b = now + 2\n  refuse if b is none or a is none or {condition}\n"
         ))
     };
@@ -606,9 +606,9 @@ fn instants_are_compared_with_the_clock_and_with_each_other() {
 }
 
 #[test]
-fn only_what_is_bounded_begins_with_any_value() {
+fn only_finite_types_allow_any_initial_value() {
     let with = |declared: &str| {
-        service_mistakes(&format!(
+        service_errors(&format!(
             "state\n  a: {declared} = any\noperation x\n  refuse if a is none\n"
         ))
     };
@@ -626,7 +626,7 @@ fn only_what_is_bounded_begins_with_any_value() {
         assert!(found.contains(wrong), "{declared}: {found}");
         assert_eq!(found.matches("error").count(), 1, "{found}");
     }
-    let many = service_mistakes(
+    let many = service_errors(
         "state\n  a: yes/no per 0..15 = any\n  b: client = any\noperation x\n  refuse if a[0] and b is caller\n",
     );
     assert!(
@@ -635,10 +635,10 @@ fn only_what_is_bounded_begins_with_any_value() {
     );
 }
 
-fn mistakes(page: &ModelDecl) -> String {
-    match resolve(page) {
+fn errors(decl: &ModelDecl) -> String {
+    match resolve(decl) {
         Ok(_) => "no mistake\n".to_string(),
-        Err(found) => shown(page, &found),
+        Err(found) => shown(decl, &found),
     }
 }
 
@@ -1229,18 +1229,18 @@ const SERVICES: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn what_is_wrong_with_clients_is_said_where_it_is() {
+fn client_diagnostics() {
     let said = CLIENTS
         .iter()
-        .map(|(name, code)| format!("== {name}\n{}\n", client_mistakes(code)));
+        .map(|(name, code)| format!("== {name}\n{}\n", client_errors(code)));
     insta::assert_snapshot!(said.collect::<String>());
 }
 
 #[test]
-fn what_is_wrong_with_services_is_said_where_it_is() {
+fn service_diagnostics() {
     let said = SERVICES
         .iter()
-        .map(|(name, code)| format!("== {name}\n{}\n", service_mistakes(code)));
+        .map(|(name, code)| format!("== {name}\n{}\n", service_errors(code)));
     insta::assert_snapshot!(said.collect::<String>());
 }
 
@@ -1248,15 +1248,15 @@ fn what_is_wrong_with_services_is_said_where_it_is() {
 fn a_timer_of_a_table_is_stopped() {
     let code = "state\n  quiet: timer per client\n\noperation ping\n  start quiet[caller] for 3\n\n\
                 operation leave\n  stop quiet[caller]\n\noperation ask\n  refuse if quiet[caller] is over\n";
-    assert_eq!(service_mistakes(code), "no mistake\n");
+    assert_eq!(service_errors(code), "no mistake\n");
 }
 
 #[test]
-fn what_is_wrong_around_code_is_said_where_it_is() {
+fn declaration_diagnostics() {
     let mut text = String::new();
     let mut unused = reading_room("nothing");
     unused.parameters.push(number("unused", 3));
-    text += &format!("== a parameter that nothing uses\n{}\n", mistakes(&unused));
+    text += &format!("== a parameter that nothing uses\n{}\n", errors(&unused));
     let mut pauses = reading_room("nothing");
     pauses.adversary.pauses.push(PauseDecl {
         of: vec!["raeder".to_string(), "A".to_string()],
@@ -1284,8 +1284,8 @@ fn what_is_wrong_around_code_is_said_where_it_is() {
         budget: Some(1),
         place: 4,
     });
-    text += &format!("== an adversary of unknown names\n{}\n", mistakes(&pauses));
-    let several = page(
+    text += &format!("== an adversary of unknown names\n{}\n", errors(&pauses));
+    let several = decl(
         vec![],
         &[("one", 1, LOCK), ("two", 3, LOCK)],
         &[(
@@ -1296,11 +1296,11 @@ fn what_is_wrong_around_code_is_said_where_it_is() {
     );
     text += &format!(
         "== which of several locks and servers\n{}\n",
-        mistakes(&several)
+        errors(&several)
     );
-    let none = page(vec![], &[], &[("worker", &["A"], "loop\n  a: want\n")]);
-    text += &format!("== no lock at all\n{}\n", mistakes(&none));
-    let slow = page(
+    let none = decl(vec![], &[], &[("worker", &["A"], "loop\n  a: want\n")]);
+    text += &format!("== no lock at all\n{}\n", errors(&none));
+    let slow = decl(
         vec![],
         &[("s", 1, "operation go\n  wait 0..any\n")],
         &[(
@@ -1309,7 +1309,7 @@ fn what_is_wrong_around_code_is_said_where_it_is() {
             "loop\n  a: send s.go\n  b: s.go within 3\n",
         )],
     );
-    text += &format!("== what needs messages\n{}\n", mistakes(&slow));
+    text += &format!("== what needs messages\n{}\n", errors(&slow));
     insta::assert_snapshot!(text);
 }
 
@@ -1350,7 +1350,7 @@ fn mutated(text: &str, seed: &mut u64) -> String {
     lines.join("\n")
 }
 
-fn mutated_page(file: &str, seed: &mut u64) -> ModelDecl {
+fn mutated_model(file: &str, seed: &mut u64) -> ModelDecl {
     let mut made = ModelDecl {
         parameters: vec![
             number("evening", 10),
@@ -1381,8 +1381,8 @@ fn mutated_page(file: &str, seed: &mut u64) -> ModelDecl {
         let head = head.split(']').next().unwrap_or("");
         let (sort, name) = head.split_once('.').unwrap_or(("", ""));
         let mut other = match sort {
-            "service" => page(vec![], &[(name, 3, "")], &[]),
-            _ => page(vec![], &[], &[(name, &["A", "B"], "")]),
+            "service" => decl(vec![], &[(name, 3, "")], &[]),
+            _ => decl(vec![], &[], &[(name, &["A", "B"], "")]),
         };
         let source = u16::try_from(made.sources.len()).unwrap_or(0);
         other
@@ -1415,7 +1415,7 @@ fn mutated_code_never_panics() {
     let mut programs = 0;
     let count = count.unwrap_or(500);
     for number in 0..count {
-        let made = mutated_page(files[number % files.len()], &mut seed);
+        let made = mutated_model(files[number % files.len()], &mut seed);
         match resolve(&made) {
             Ok(_) => programs += 1,
             Err(found) => {

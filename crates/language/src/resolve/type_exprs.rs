@@ -1,11 +1,11 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
 
 use super::constant::{self, Parameters};
-use super::diagnostics::Report;
-use super::env::{Env, Text, beginnings, innermost, members};
-use super::number::number_of;
+use super::diagnostics::Diagnostics;
+use super::env::{Env, SourceScope, initial_value_count, innermost, members};
+use super::number::to_id;
 use super::size;
-use super::types::{can_be_none, in_words, initial, number};
+use super::types::{can_be_none, initial, number, type_name};
 use crate::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
 use crate::declaration::Constant;
 use crate::document::wording::{listed, quoted};
@@ -19,7 +19,7 @@ pub(super) enum Owner {
     Node(usize),
 }
 
-pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e Text<'p>> {
+pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e SourceScope<'p>> {
     match owner {
         Owner::Service(service) => Some(&env.services[*service].text),
         Owner::Kind(kind) => Some(&env.kinds[*kind].text),
@@ -30,7 +30,7 @@ pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e Text<'
 fn parameters<'p>(env: &Env<'p>, owner: &Owner) -> Parameters<'p> {
     match text(env, owner) {
         Some(text) => text.parameters.clone(),
-        None => env.page.parameters.iter().collect(),
+        None => env.decl.parameters.iter().collect(),
     }
 }
 
@@ -38,12 +38,12 @@ pub(super) fn constant_number(
     env: &mut Env<'_>,
     owner: &Owner,
     expr: &SpannedExpr,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<i32> {
     let parameters = parameters(env, owner);
     match constant::number(expr, &parameters, &mut env.used) {
-        Err(mistake) => {
-            mistake.report(report);
+        Err(error) => {
+            error.report(report);
             None
         }
         Ok(value) => match i32::try_from(value) {
@@ -63,7 +63,7 @@ pub(super) fn type_of(
     owner: &Owner,
     ty: &Spanned<TypeExpr>,
     name: &str,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<Type> {
     if report.has_exceeded_limit() {
         return None;
@@ -126,33 +126,37 @@ fn server(
     owner: &Owner,
     ty: &Spanned<TypeExpr>,
     service: Option<&ast::Name>,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<Type> {
     match (service, owner) {
         (Some(name), _) => known_service(env, name, report).map(Type::Server),
-        (None, Owner::Service(service)) => Some(Type::Server(number_of(*service))),
+        (None, Owner::Service(service)) => Some(Type::Server(to_id(*service))),
         (None, Owner::Kind(_) | Owner::Node(_)) => {
-            let mistake = report.error(&ty.span, "a server of which service?");
+            let error = report.error(&ty.span, "a server of which service?");
             if let Some(service) = env.services.first() {
-                mistake.help(format!("say it, as in `server of {}`", service.name));
+                error.help(format!("say it, as in `server of {}`", service.name));
             }
             None
         }
     }
 }
 
-pub(super) fn known_service(env: &Env<'_>, name: &ast::Name, report: &mut Report) -> Option<u8> {
+pub(super) fn known_service(
+    env: &Env<'_>,
+    name: &ast::Name,
+    report: &mut Diagnostics,
+) -> Option<u8> {
     let found = env.service(&name.node);
     if found.is_none() {
         let names: Vec<&str> = env.services.iter().map(|one| one.name).collect();
-        let mistake = report
+        let error = report
             .error(
                 &name.span,
                 format!("there is no service {}", quoted(&name.node)),
             )
             .nearest(&name.node, &names);
         if !names.is_empty() {
-            mistake.note(format!("there is {}", listed(&names, "and")));
+            error.note(format!("there is {}", listed(&names, "and")));
         }
     }
     found
@@ -164,7 +168,7 @@ fn at_most(
     ty: &Spanned<TypeExpr>,
     most: Option<&SpannedExpr>,
     what: &str,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<u8> {
     let Some(most) = most else {
         report
@@ -190,19 +194,19 @@ fn record(
     ty: &Spanned<TypeExpr>,
     word: &str,
     name: &str,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<Type> {
     let fields = text(env, owner).and_then(|text| text.records.get(word).copied());
     let Some(fields) = fields else {
-        let mistake = report.error(&ty.span, format!("there is no type {}", quoted(word)));
+        let error = report.error(&ty.span, format!("there is no type {}", quoted(word)));
         if let Some(meant) = syntax_hints::instead_of(word) {
-            mistake.help(meant);
+            error.help(meant);
             return None;
         }
         let known = [
             "yes/no", "client", "server", "id", "counter", "timer", "instant", "grant", "data",
         ];
-        mistake
+        error
             .note(format!("types are {}, numbers as `0..9`, choices as `waiting or done`, queues, sets and records", listed(known, "and")))
             .nearest(word, known);
         return None;
@@ -249,19 +253,19 @@ pub(super) fn domain(
     env: &mut Env<'_>,
     owner: &Owner,
     ty: &Spanned<TypeExpr>,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<Domain> {
     match type_of(env, owner, ty, "", report)? {
         Type::Client => Some(Domain::Client),
         Type::Server(service) => Some(Domain::Server(service)),
         Type::Number { low, high, .. } => Some(Domain::Number(low, high)),
-        Type::Choice { words, .. } => Some(Domain::Choice(number_of(words.len()))),
+        Type::Choice { words, .. } => Some(Domain::Choice(to_id(words.len()))),
         Type::YesNo => Some(Domain::YesNo),
         other => {
             report
                 .error(
                     &ty.span,
-                    format!("{} has no bounds to go over", in_words(&other)),
+                    format!("{} has no bounds to go over", type_name(&other)),
                 )
                 .note(BOUNDED);
             None
@@ -273,7 +277,7 @@ pub(super) fn member_type(
     env: &mut Env<'_>,
     owner: &Owner,
     ty: &Spanned<TypeExpr>,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<Type> {
     type_of(env, owner, ty, "", report)
 }
@@ -283,16 +287,16 @@ pub(super) fn initial_value(
     owner: &Owner,
     ty: &Type,
     expr: &SpannedExpr,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<Literal> {
     if let Type::Table(_, member) = ty {
         let value = initial_value(env, owner, member, expr, report)?;
         return Some(Literal::Each(Box::new(value)));
     }
-    let wrong = |report: &mut Report| {
+    let wrong = |report: &mut Diagnostics| {
         report
             .error(&expr.span, "this cannot be the value at the beginning")
-            .label(format!("{} is expected", in_words(ty)));
+            .label(format!("{} is expected", type_name(ty)));
         None
     };
     match (&expr.node, ty) {
@@ -307,7 +311,7 @@ pub(super) fn initial_value(
         (Expr::Name(word), Type::Choice { words, .. }) if words.contains(word) => words
             .iter()
             .position(|one| one == word)
-            .map(|position| Literal::Choice(number_of(position))),
+            .map(|position| Literal::Choice(to_id(position))),
         (_, Type::Number { low, high, .. }) => {
             let value = constant_number(env, owner, expr, report)?;
             if !(*low..=*high).contains(&value) {
@@ -327,11 +331,11 @@ pub(super) fn initial_value(
                 (Ok(Constant::Word(word)), Type::Choice { words, .. }) => words
                     .iter()
                     .position(|one| *one == word)
-                    .map(|position| Literal::Choice(number_of(position)))
+                    .map(|position| Literal::Choice(to_id(position)))
                     .or_else(|| wrong(report)),
                 (Ok(_), _) => wrong(report),
-                (Err(mistake), _) => {
-                    mistake.report(report);
+                (Err(error), _) => {
+                    error.report(report);
                     None
                 }
             }
@@ -341,19 +345,19 @@ pub(super) fn initial_value(
 }
 
 /// The widest nondeterministic choice.
-const MOST_VALUES: usize = 255;
+const MAX_CHOICES: usize = 255;
 
-fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Report) -> Option<Literal> {
-    match beginnings(env, ty) {
-        Some(1..=MOST_VALUES) => return Some(Literal::Any),
-        Some(0) => report.error(span, format!("there is not {}", in_words(ty))),
+fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Diagnostics) -> Option<Literal> {
+    match initial_value_count(env, ty) {
+        Some(1..=MAX_CHOICES) => return Some(Literal::Any),
+        Some(0) => report.error(span, format!("there is not {}", type_name(ty))),
         Some(values) => report
             .error(span, format!("any of {values} values is too much"))
-            .note(format!("{MOST_VALUES} are the most")),
+            .note(format!("{MAX_CHOICES} are the most")),
         None => report
             .error(
                 span,
-                format!("{} cannot begin with any value", in_words(ty)),
+                format!("{} cannot begin with any value", type_name(ty)),
             )
             .note(BOUNDED)
             .help("leave out `= any`, and let code choose"),
@@ -366,15 +370,15 @@ pub(super) fn named_data(
     env: &Env<'_>,
     owner: &Owner,
     expr: &SpannedExpr,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<DataId> {
     let own = match owner {
         Owner::Service(service) => Some(*service),
         Owner::Kind(_) | Owner::Node(_) => None,
     };
     let (service, field) = named_field(env, own, expr, report)?;
-    let source = env.page.services[service].source;
-    let items = env.page.sources.get(usize::from(source))?;
+    let source = env.decl.services[service].source;
+    let items = env.decl.sources.get(usize::from(source))?;
     // The variables of other services may not be declared yet.
     let mut position = env
         .data
@@ -390,9 +394,9 @@ pub(super) fn named_data(
                 continue;
             }
             if declared.name.node == field.node {
-                return Some(number_of(position));
+                return Some(to_id(position));
             }
-            let shape = env.shapes.get(&number_of(position))?;
+            let shape = env.shapes.get(&to_id(position))?;
             let servers = if shape.of_each_server {
                 usize::from(env.services[service].servers)
             } else {
@@ -402,12 +406,12 @@ pub(super) fn named_data(
         }
     }
     let names = env.data.iter().map(|data| data.name.as_str());
-    let mistake = report.error(
+    let error = report.error(
         &field.span,
         format!("{} is no `data` of that service", quoted(field.node)),
     );
     if !env.data.is_empty() {
-        mistake.note(format!("there is {}", listed(names, "and")));
+        error.note(format!("there is {}", listed(names, "and")));
     }
     None
 }
@@ -416,7 +420,7 @@ fn named_field<'e>(
     env: &Env<'_>,
     own: Option<usize>,
     expr: &'e SpannedExpr,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<(usize, Spanned<&'e str>)> {
     match &expr.node {
         Expr::Field(base, field) => {
@@ -446,10 +450,10 @@ fn named_field<'e>(
             None => {
                 let has = |service: &usize| env.fields(*service).any(|one| one.name == *field);
                 let service = (0..env.services.len()).find(has);
-                let mistake = report.error(&expr.span, "of which service?");
+                let error = report.error(&expr.span, "of which service?");
                 if let Some(service) = service {
                     let service = env.services[service].name;
-                    mistake.help(format!("say it: `{service}.{field}`"));
+                    error.help(format!("say it: `{service}.{field}`"));
                 }
                 None
             }
@@ -468,7 +472,7 @@ pub(super) fn named_lock(
     env: &Env<'_>,
     own: Option<usize>,
     expr: &SpannedExpr,
-    report: &mut Report,
+    report: &mut Diagnostics,
 ) -> Option<(LockId, usize)> {
     let (base, index) = match &expr.node {
         Expr::Index(base, index) => (base.as_ref(), Some(index)),
@@ -477,14 +481,14 @@ pub(super) fn named_lock(
     let (service, field) = named_field(env, own, base, report)?;
     let Some(first) = env.lock(service, field.node) else {
         let names: Vec<&str> = env.locks.iter().map(|lock| lock.name.as_str()).collect();
-        let mistake = report
+        let error = report
             .error(
                 &field.span,
                 format!("{} is no lock of that service", quoted(field.node)),
             )
             .nearest(field.node, &names);
         if !names.is_empty() {
-            mistake.note(format!("there is {}", listed(&names, "and")));
+            error.note(format!("there is {}", listed(&names, "and")));
         }
         return None;
     };
@@ -509,7 +513,7 @@ pub(super) fn named_lock(
     match index.node {
         Expr::Number(number) if (i64::from(*low)..=i64::from(*high)).contains(&number) => {
             let offset = usize::try_from(number - i64::from(*low)).unwrap_or(0);
-            Some((number_of(usize::from(first) + offset), 1))
+            Some((to_id(usize::from(first) + offset), 1))
         }
         _ => {
             let title = format!("a number from {low} to {high} has to stand here, and no variable");

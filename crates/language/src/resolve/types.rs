@@ -30,7 +30,7 @@ pub(super) fn number(low: i32, high: i32) -> Type {
 }
 
 /// Whether `source` is assignable to `target`, ignoring ranges.
-pub(super) fn fits(target: &Type, source: &Type) -> bool {
+pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
     match (target, source) {
         (Type::Number { .. }, Type::Number { .. })
         | (Type::YesNo, Type::YesNo)
@@ -43,17 +43,17 @@ pub(super) fn fits(target: &Type, source: &Type) -> bool {
         (Type::Choice { words, .. }, Type::Choice { words: others, .. }) => words == others,
         (Type::Server(one), Type::Server(other)) => one == other,
         (Type::Queue(one, _), Type::Queue(other, _)) | (Type::Set(one, _), Type::Set(other, _)) => {
-            fits(one, other)
+            is_assignable(one, other)
         }
         (Type::Record(fields), Type::Record(others)) => {
             fields.len() == others.len()
                 && fields
                     .iter()
                     .zip(others)
-                    .all(|((name, ty), (other, given))| name == other && fits(ty, given))
+                    .all(|((name, ty), (other, given))| name == other && is_assignable(ty, given))
         }
         (Type::Table(domain, one), Type::Table(other, given)) => {
-            domain == other && fits(one, given)
+            domain == other && is_assignable(one, given)
         }
         (Type::Copy(one), Type::Copy(other) | Type::Data(other))
         | (Type::Version(one), Type::Version(other)) => one == other,
@@ -126,7 +126,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
 }
 
 /// The type in words, with its article.
-pub(super) fn in_words(ty: &Type) -> String {
+pub(super) fn type_name(ty: &Type) -> String {
     match ty {
         Type::YesNo => "yes or no".to_string(),
         Type::Number { .. } => "a number".to_string(),
@@ -137,10 +137,10 @@ pub(super) fn in_words(ty: &Type) -> String {
         Type::Counter(_) => "a counter".to_string(),
         Type::Timer(_) => "a timer".to_string(),
         Type::Instant { .. } => "an instant".to_string(),
-        Type::Queue(member, _) => format!("a queue ({} each)", in_words(member)),
-        Type::Set(member, _) => format!("a set ({} each)", in_words(member)),
+        Type::Queue(member, _) => format!("a queue ({} each)", type_name(member)),
+        Type::Set(member, _) => format!("a set ({} each)", type_name(member)),
         Type::Record(_) => "a record".to_string(),
-        Type::Table(_, member) => format!("a table ({} each)", in_words(member)),
+        Type::Table(_, member) => format!("a table ({} each)", type_name(member)),
         Type::Grant(_) => "a grant".to_string(),
         Type::Data(_) => "data".to_string(),
         Type::Copy(_) => "a snapshot".to_string(),

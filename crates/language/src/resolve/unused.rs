@@ -3,16 +3,16 @@
 //! Assigning an undeclared name creates a local, so `onwer = nobody` would otherwise silently skip
 //! a release.
 
-use super::diagnostics::Report;
+use super::diagnostics::Diagnostics;
 use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
-use super::lower::{Found, Lower};
+use super::lower::{Lower, ResolvedPlace};
 use crate::ast::Span;
 use crate::document::wording::quoted;
 use crate::program::Type;
 
 impl Lower<'_, '_> {
     /// Records the first assignment of an implicit local.
-    pub(super) fn assigns(&mut self, name: &str, found: &Found, span: &Span) {
+    pub(super) fn assigns(&mut self, name: &str, found: &ResolvedPlace, span: &Span) {
         let Some(variable @ Variable::Local(..)) = &found.variable else {
             return;
         };
@@ -40,14 +40,14 @@ impl Lower<'_, '_> {
     }
 }
 
-pub(super) fn unread(env: &Env<'_>, report: &mut Report) {
+pub(super) fn unread(env: &Env<'_>, report: &mut Diagnostics) {
     for (variable, assigned) in &env.assigned {
         if !env.read.contains(variable) {
             unread_local(env, variable, assigned, report);
         }
     }
     for (source, variable, declared) in declared(env) {
-        if !env.read.contains(&variable) && !is_watched(declared) {
+        if !env.read.contains(&variable) && !is_monitored(declared) {
             report.source = Some(source);
             let title = format!("nothing reads {}", quoted(&declared.name));
             report
@@ -57,13 +57,13 @@ pub(super) fn unread(env: &Env<'_>, report: &mut Report) {
     }
 }
 
-fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report: &mut Report) {
+fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report: &mut Diagnostics) {
     let Variable::Local(code, name) = variable else {
         return;
     };
     report.source = Some(assigned.source);
     let title = format!("{} is assigned, and nothing reads it", quoted(name));
-    let mistake = report
+    let error = report
         .error(&assigned.span, title)
         .label("a name that nobody declares");
     let is_elsewhere = env.assigned.iter().any(|(other, known)| {
@@ -71,19 +71,19 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
             && matches!(other, Variable::Local(one, other) if one != code && other == name)
     });
     if let Some(near) = crate::document::wording::did_you_mean(name, &assigned.others) {
-        mistake.help(near);
+        error.help(near);
     } else if is_elsewhere {
-        mistake
+        error
             .note("without a declaration each operation and each thread has its own")
             .help(format!("declare {} under `state`", quoted(name)));
     } else if assigned.is_answer {
-        mistake.help(format!("leave out `{name} =`"));
+        error.help(format!("leave out `{name} =`"));
     } else {
-        mistake.help("leave it out, or look at it somewhere");
+        error.help("leave it out, or look at it somewhere");
     }
 }
 
 /// Whether property monitors read it.
-fn is_watched(variable: &VariableEnv) -> bool {
+fn is_monitored(variable: &VariableEnv) -> bool {
     matches!(innermost(&variable.ty), Type::Grant(_) | Type::Data(_))
 }

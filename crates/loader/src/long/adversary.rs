@@ -24,7 +24,7 @@ fn stays_down(key: &str) -> Option<bool> {
 
 /// Targets with their own rule, which global rules exclude.
 #[derive(Default)]
-struct Narrowed {
+struct Exceptions {
     pauses: Vec<String>,
     crashes: Vec<(bool, String)>,
 }
@@ -34,7 +34,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         return;
     };
     let entries = reader.entries(&field);
-    let (mut of_all, mut narrowed) = (None, Narrowed::default());
+    let (mut of_all, mut exceptions) = (None, Exceptions::default());
     let mut crashes = Vec::new();
     for entry in entries {
         let path = format!("adversary.{}", entry.key);
@@ -44,17 +44,17 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         } else if let Some(stays_down) = stays_down(&entry.key) {
             crashes.push((stays_down, entry, path));
         } else {
-            of_name(reader, entry, &path, &mut narrowed);
+            of_name(reader, entry, &path, &mut exceptions);
         }
     }
     for (stays_down, entry, path) in crashes {
-        let of = machines_but(reader, stays_down, &narrowed.crashes);
+        let of = machines_but(reader, stays_down, &exceptions.crashes);
         crash(reader, of, stays_down, entry, path);
     }
     if let Some(field) = of_all {
         for (mut rule, limits) in rules(reader, &field) {
-            if rule.of.is_empty() && !narrowed.pauses.is_empty() {
-                rule.of = all_but(reader, &narrowed.pauses);
+            if rule.of.is_empty() && !exceptions.pauses.is_empty() {
+                rule.of = all_but(reader, &exceptions.pauses);
                 if rule.of.is_empty() {
                     continue;
                 }
@@ -69,13 +69,13 @@ type Allowed = bool;
 
 fn push(reader: &mut Reader<'_>, rule: PauseDecl, allowed: Allowed) {
     if allowed {
-        reader.page.adversary.pauses.push(rule);
+        reader.decl.adversary.pauses.push(rule);
     }
 }
 
-fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, narrowed: &mut Narrowed) {
+fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, exceptions: &mut Exceptions) {
     let service = reader
-        .page
+        .decl
         .services
         .iter()
         .position(|service| service.name == entry.key);
@@ -95,10 +95,10 @@ fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, narrowed: &mut Na
         let node = &inner.node;
         if let Some(stays_down) = stays_down(&inner.key) {
             crash(reader, vec![entry.key.clone()], stays_down, inner, path);
-            narrowed.crashes.push((stays_down, entry.key.clone()));
+            exceptions.crashes.push((stays_down, entry.key.clone()));
         } else if inner.key == "pauses" && pausable {
             of_target(reader, &entry.key, &Field { path, node });
-            narrowed.pauses.push(entry.key.clone());
+            exceptions.pauses.push(entry.key.clone());
         } else if let (Some(service), false) = (service, inner.node.table().is_some()) {
             fault(reader, service, inner, path);
         } else {
@@ -115,7 +115,7 @@ fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Ent
     };
     if count != Some(0) && !of.is_empty() {
         let place = reader.place(&entry.key_place);
-        reader.page.adversary.crashes.push(CrashDecl {
+        reader.decl.adversary.crashes.push(CrashDecl {
             of,
             stays_down,
             count,
@@ -125,13 +125,17 @@ fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Ent
 }
 
 /// The services and clients without their own rule.
-fn machines_but(reader: &Reader<'_>, stays_down: bool, narrowed: &[(bool, String)]) -> Vec<String> {
-    let narrowed = narrowed.iter().filter(|(of, _)| *of == stays_down);
-    let narrowed: Vec<String> = narrowed.map(|(_, name)| name.clone()).collect();
-    let services = reader.page.services.iter();
+fn machines_but(
+    reader: &Reader<'_>,
+    stays_down: bool,
+    exceptions: &[(bool, String)],
+) -> Vec<String> {
+    let exceptions = exceptions.iter().filter(|(of, _)| *of == stays_down);
+    let exceptions: Vec<String> = exceptions.map(|(_, name)| name.clone()).collect();
+    let services = reader.decl.services.iter();
     let services = services.map(|service| service.name.clone());
-    let services = services.filter(|name| !narrowed.contains(name));
-    services.chain(all_but(reader, &narrowed)).collect()
+    let services = services.filter(|name| !exceptions.contains(name));
+    services.chain(all_but(reader, &exceptions)).collect()
 }
 
 /// `worker.heart.pauses = …`.
@@ -160,7 +164,7 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
     };
     if let Some(field) = reader.errors.take(fields.required("pauses")) {
         of_target(reader, &target, &field);
-        reader.page.adversary.apart.push(target);
+        reader.decl.adversary.apart.push(target);
     }
 }
 
@@ -175,9 +179,9 @@ fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
 
 /// `cell.evict = 1`.
 fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
-    let page = &reader.page.services[service];
-    let name = page.name.clone();
-    let code = &reader.page.sources[usize::from(page.source)].code;
+    let decl = &reader.decl.services[service];
+    let name = decl.name.clone();
+    let code = &reader.decl.sources[usize::from(decl.source)].code;
     let declared: Vec<&str> = program_text::declared_faults(code).collect();
     if !declared.contains(&entry.key.as_str()) {
         let title = format!("{} declares no fault {}", quoted(&name), quoted(&entry.key));
@@ -196,7 +200,7 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     let node = &entry.node;
     if let Some(budget) = reader.budget(&Field { path, node }) {
         let place = reader.place(&entry.key_place);
-        reader.page.adversary.faults.push(FaultDecl {
+        reader.decl.adversary.faults.push(FaultDecl {
             service: name,
             fault: entry.key.clone(),
             budget,
@@ -273,7 +277,7 @@ fn targets(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<String> {
         };
         let found = whole(reader, word);
         if found.is_empty() {
-            let error = nobody(reader, word, node);
+            let error = unknown_target(reader, word, node);
             reader.errors.push(error);
         }
         targets.extend(found);
@@ -292,7 +296,7 @@ fn whole(reader: &Reader<'_>, word: &str) -> Vec<String> {
             .any(|known| known == thread);
         return Vec::from_iter(known.then(|| word.to_string()));
     }
-    let kinds = reader.page.clients.iter().map(|client| &client.name);
+    let kinds = reader.decl.clients.iter().map(|client| &client.name);
     kinds
         .filter(|kind| threads_of(reader, kind).iter().any(|known| known == word))
         .map(|kind| format!("{kind}.{word}"))
@@ -300,13 +304,13 @@ fn whole(reader: &Reader<'_>, word: &str) -> Vec<String> {
 }
 
 fn threads_of(reader: &Reader<'_>, client: &str) -> Vec<String> {
-    let is_it = |page: &&fencepost_language::declaration::ClientDecl| {
-        page.name == client || page.copies.iter().any(|copy| copy.name == client)
+    let is_it = |decl: &&fencepost_language::declaration::ClientDecl| {
+        decl.name == client || decl.copies.iter().any(|copy| copy.name == client)
     };
-    let Some(page) = reader.page.clients.iter().find(is_it) else {
+    let Some(decl) = reader.decl.clients.iter().find(is_it) else {
         return Vec::new();
     };
-    let code = &reader.page.sources[usize::from(page.source)].code;
+    let code = &reader.decl.sources[usize::from(decl.source)].code;
     program_text::threads(code)
         .map(ToString::to_string)
         .collect()
@@ -318,12 +322,12 @@ fn is_pausable(reader: &Reader<'_>, name: &str) -> bool {
 }
 
 pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
-    let page = &reader.page;
-    let kinds = page.clients.iter().map(|client| client.name.as_str());
-    let copies = page.clients.iter().flat_map(|client| &client.copies);
+    let decl = &reader.decl;
+    let kinds = decl.clients.iter().map(|client| client.name.as_str());
+    let copies = decl.clients.iter().flat_map(|client| &client.copies);
     let copies = copies.map(|copy| copy.name.as_str());
-    let nodes = page.nodes.iter().map(|node| node.name.as_str());
-    let named = page.clients.iter().flat_map(|client| {
+    let nodes = decl.nodes.iter().map(|node| node.name.as_str());
+    let named = decl.clients.iter().flat_map(|client| {
         let copies = client.copies.iter();
         copies.filter_map(|copy| client.node_of(copy))
     });
@@ -331,9 +335,9 @@ pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
 }
 
 /// The clients without their own rule.
-fn all_but(reader: &Reader<'_>, narrowed: &[String]) -> Vec<String> {
-    let is_named = |name: &str| narrowed.iter().any(|known| known == name);
-    let clients = reader.page.clients.iter();
+fn all_but(reader: &Reader<'_>, exceptions: &[String]) -> Vec<String> {
+    let is_named = |name: &str| exceptions.iter().any(|known| known == name);
+    let clients = reader.decl.clients.iter();
     clients
         .filter(|client| !is_named(&client.name))
         .flat_map(|client| client.copies.iter().map(move |copy| (client, copy)))
@@ -343,7 +347,7 @@ fn all_but(reader: &Reader<'_>, narrowed: &[String]) -> Vec<String> {
         .collect()
 }
 
-fn nobody(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
+fn unknown_target(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
     let names = pausable(reader);
     let title = format!("there is nobody called {} to pause", quoted(word));
     let label = format!(
@@ -354,7 +358,7 @@ fn nobody(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
 }
 
 fn unknown(reader: &Reader<'_>, entry: &Entry) -> SpecError {
-    let services = reader.page.services.iter();
+    let services = reader.decl.services.iter();
     let services = services.map(|service| service.name.as_str());
     let names: Vec<&str> = ["pauses", "crash", "restart"]
         .into_iter()

@@ -20,7 +20,7 @@ pub(super) fn of(adversary: &AdversaryDecl) -> Vec<String> {
     all.chain(crashes).chain(partitions).chain(clocks).collect()
 }
 
-pub(super) fn under_way(service: &ServiceDecl) -> Option<String> {
+pub(super) fn in_flight(service: &ServiceDecl) -> Option<String> {
     let most = service.delay?.under_way?;
     let messages = counted(most, "message");
     Some(format!(
@@ -54,10 +54,10 @@ pub(super) fn partition(rule: &PartitionDecl) -> Vec<String> {
     count.into_iter().chain(length).collect()
 }
 
-pub(super) fn clocks(page: &ClockDecl) -> Vec<String> {
-    let of = page.of.as_ref().map(|of| format!(" of {of}"));
+pub(super) fn clocks(decl: &ClockDecl) -> Vec<String> {
+    let of = decl.of.as_ref().map(|of| format!(" of {of}"));
     let of = of.unwrap_or_default();
-    let offset = page.offset.as_ref().and_then(|(offset, _)| match offset {
+    let offset = decl.offset.as_ref().and_then(|(offset, _)| match offset {
         Offset::Any | Offset::Apart(0) => None,
         Offset::Apart(ticks) => Some(format!(
             "clocks{of} at most {} apart",
@@ -68,7 +68,7 @@ pub(super) fn clocks(page: &ClockDecl) -> Vec<String> {
             Some(format!("clocks{of} {} ticks ahead", all.join(" or ")))
         }
     });
-    let rate = page
+    let rate = decl
         .rate
         .as_ref()
         .filter(|(rates, _)| rates[..] != [Rate::TRUE]);
@@ -76,7 +76,7 @@ pub(super) fn clocks(page: &ClockDecl) -> Vec<String> {
         let rates: Vec<String> = rates.iter().map(ToString::to_string).collect();
         format!("clocks{of} that run at {}", rates.join(" or "))
     });
-    let jump = page.jump.as_ref().and_then(|(jump, _)| {
+    let jump = decl.jump.as_ref().and_then(|(jump, _)| {
         let far = counted(jump.ahead.max(jump.back), "tick");
         match jump.times {
             Some(0) => None,

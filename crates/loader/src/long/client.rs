@@ -1,7 +1,7 @@
 //! Reads `[client.NAME]`: a client kind and its uniquely named copies.
 
 use fencepost_language::declaration::{ClientDecl, CopyDecl, Parameter};
-use fencepost_language::document::client::{MOST_CLIENTS, client_name};
+use fencepost_language::document::client::{MAX_CLIENTS, client_name};
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::quoted;
@@ -21,10 +21,10 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     for entry in entries {
         read(reader, entry, &mut names);
     }
-    let clients = reader.page.clients.iter();
+    let clients = reader.decl.clients.iter();
     let count: usize = clients.map(|client| client.copies.len()).sum();
-    if count > MOST_CLIENTS {
-        let title = format!("a model has at most {MOST_CLIENTS} clients, not {count}");
+    if count > MAX_CLIENTS {
+        let title = format!("a model has at most {MAX_CLIENTS} clients, not {count}");
         reader
             .errors
             .push(SpecError::at(&field.node.place, title, "too many of them"));
@@ -38,23 +38,23 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
 fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
     let name = super::reader::name("a client", entry);
     let name = reader.errors.take(name);
-    let piece = program_text::piece(reader, &entry.node);
-    if piece.is_none() && entry.node.entry("use").is_some() {
+    let component = program_text::component(reader, &entry.node);
+    if component.is_none() && entry.node.entry("use").is_some() {
         reader.broken.any = true;
         return;
     }
     let path = format!("client.{}", entry.key);
-    let Some(fields) = reader.fields(&path, &entry.node, &keys::client(piece)) else {
+    let Some(fields) = reader.fields(&path, &entry.node, &keys::client(component)) else {
         reader.broken.any = true;
         return;
     };
     let source = program_text::code(reader, &fields);
-    let told = piece.map_or_else(Vec::new, |piece| {
-        parameter::of_piece(reader, &fields, piece)
+    let settings = component.map_or_else(Vec::new, |component| {
+        parameter::of_component(reader, &fields, component)
     });
     let mut copies = copies(reader, &fields, entry, names);
     for copy in &mut copies {
-        copy.parameters.extend(told.iter().cloned());
+        copy.parameters.extend(settings.iter().cloned());
     }
     let on = fields
         .optional("on")
@@ -64,7 +64,7 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
         .map(|field| field.choice(&[("any", true)]));
     let any_pace = reader.errors.take(pace.transpose()).flatten();
     if let (Some(name), Some(source)) = (name, source) {
-        reader.page.clients.push(ClientDecl {
+        reader.decl.clients.push(ClientDecl {
             name,
             copies,
             on,
@@ -104,7 +104,7 @@ fn copies(
             .collect(),
         _ => {
             let count = most_clients();
-            let number = reader.number(&field, 1..=count, &mut Vec::new());
+            let number = reader.number(&field, 1..=count);
             (0..number.unwrap_or(1))
                 .map(|_| plain(names.letter()))
                 .collect()
@@ -113,7 +113,7 @@ fn copies(
 }
 
 fn most_clients() -> u16 {
-    u16::try_from(MOST_CLIENTS).unwrap_or(u16::MAX)
+    u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX)
 }
 
 fn plain(name: String) -> CopyDecl {

@@ -21,7 +21,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let own: Vec<&Entry> = entries.iter().filter(is_own).collect();
     clocks(reader, None, &field, &own);
     for entry in entries.iter().filter(|entry| !is_own(entry)) {
-        let services = reader.page.services.iter();
+        let services = reader.decl.services.iter();
         let services = services.map(|service| service.name.as_str());
         let known: Vec<&str> = services.chain(pausable(reader)).collect();
         if !known.contains(&entry.key.as_str()) {
@@ -51,7 +51,7 @@ fn unknown(entry: &Entry, names: &[&str]) -> SpecError {
 }
 
 fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entries: &[&Entry]) {
-    let mut page = ClockDecl {
+    let mut decl = ClockDecl {
         of,
         offset: None,
         rate: None,
@@ -65,13 +65,13 @@ fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entrie
         };
         let place = reader.place(&entry.key_place);
         match entry.key.as_str() {
-            "offset" => page.offset = offset(reader, &field).map(|offset| (offset, place)),
-            "rate" => page.rate = rates(reader, &field).map(|rates| (rates, place)),
-            _ => page.jump = jump(reader, &field).map(|jump| (jump, place)),
+            "offset" => decl.offset = offset(reader, &field).map(|offset| (offset, place)),
+            "rate" => decl.rate = rates(reader, &field).map(|rates| (rates, place)),
+            _ => decl.jump = jump(reader, &field).map(|jump| (jump, place)),
         }
     }
-    if page.offset.is_some() || page.rate.is_some() || page.jump.is_some() {
-        reader.page.adversary.clocks.push(page);
+    if decl.offset.is_some() || decl.rate.is_some() || decl.jump.is_some() {
+        reader.decl.adversary.clocks.push(decl);
     }
 }
 
@@ -84,7 +84,7 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
             for node in list {
                 let path = field.path.clone();
                 let one = Field { path, node };
-                let value = reader.value(&one, &mut Vec::new())?;
+                let value = reader.value(&one)?;
                 let value = i16::try_from(value).ok();
                 let Some(value) = value.filter(|value| (-most..=most).contains(value)) else {
                     let allowed = format!("whole numbers from -{most} to {most}");
@@ -102,7 +102,7 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
             Some(Offset::OneOf(all))
         }
         _ => {
-            let number = reader.number(field, keys::CLOCK_TICKS, &mut Vec::new());
+            let number = reader.number(field, keys::CLOCK_TICKS);
             number.map(Offset::Apart)
         }
     }
@@ -122,7 +122,7 @@ fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
         }
     }
     let phases: u16 = rates.iter().map(|rate| rate.of).sum();
-    if rates.is_empty() || phases > MOST_PHASES {
+    if rates.is_empty() || phases > MAX_PHASES {
         let allowed = "a list of one rate or a few, such as `[\"7/8\", \"1\", \"9/8\"]`";
         reader.errors.push(field.must_be(allowed));
         return None;
@@ -131,7 +131,7 @@ fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
 }
 
 /// The initial phase is one nondeterministic choice, which has at most 255 options.
-const MOST_PHASES: u16 = 255;
+const MAX_PHASES: u16 = 255;
 
 /// `"9/8"`, `1`, `"speed/8"`: both sides may be parameters.
 fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
@@ -155,7 +155,7 @@ fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
             ..field.node.clone()
         };
         let path = field.path.clone();
-        let value = reader.value(&Field { path, node: &node }, &mut Vec::new())?;
+        let value = reader.value(&Field { path, node: &node })?;
         let value = u16::try_from(value).ok();
         let value = value.filter(|value| keys::RATE.contains(value));
         if value.is_none() {
@@ -182,7 +182,7 @@ fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {
     let fields = reader.fields(&field.path, field.node, keys::JUMP)?;
     let mut ticks = |key| match fields.optional(key) {
         None => Some(0),
-        Some(field) => reader.number(&field, keys::CLOCK_TICKS, &mut Vec::new()),
+        Some(field) => reader.number(&field, keys::CLOCK_TICKS),
     };
     let (ahead, back) = (ticks("ahead")?, ticks("back")?);
     if (ahead, back) == (0, 0)

@@ -15,15 +15,15 @@ use fencepost_language::program::Delay;
 use super::reader::Reader;
 use crate::keys;
 
-const DELAY: &str = keys::TRAVEL[0];
-const UNDER_WAY: &str = keys::TRAVEL[1];
-const REORDER: &str = keys::TRAVEL[2];
+const DELAY: &str = keys::DELIVERY[0];
+const IN_FLIGHT: &str = keys::DELIVERY[1];
+const REORDER: &str = keys::DELIVERY[2];
 
 pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
-    let all = 0..reader.page.services.len();
+    let all = 0..reader.decl.services.len();
     of_services(reader, entries, all, "network");
     for entry in entries {
-        let mut services = reader.page.services.iter();
+        let mut services = reader.decl.services.iter();
         let number = services.position(|service| service.name == entry.key);
         if let (Some(number), Value::Table(table)) = (number, &entry.node.value) {
             let path = format!("network.{}", entry.key);
@@ -33,11 +33,11 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
     let is_open = |delay: &Option<Delay>| {
         delay.is_some_and(|delay| delay.endless && delay.under_way.is_none())
     };
-    let mut services = reader.page.services.iter();
+    let mut services = reader.decl.services.iter();
     let open = services.find(|service| is_open(&service.delay));
     if let Some(name) = open.map(|service| service.name.clone()) {
-        let said = said_of(entries, &name).into_iter();
-        let errors = said.map(|entry| {
+        let given = delay_entry(entries, &name).into_iter();
+        let errors = given.map(|entry| {
             let title = "where messages take any time, there can be any number of them";
             let label = "how many are looked at?";
             let help =
@@ -49,7 +49,7 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
 }
 
 /// The `delay` entry that applies to a service.
-fn said_of<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
+fn delay_entry<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
     let delay = |entries: &'a [Entry]| entries.iter().find(|entry| entry.key == DELAY);
     let own = entries.iter().find(|entry| entry.key == service);
     let own = own.and_then(|entry| entry.node.table());
@@ -62,7 +62,7 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
     if let Some(entry) = named(DELAY)
         && let Some(delay) = delay(reader, entry, format!("{table}.{DELAY}"))
     {
-        for service in &mut reader.page.services[of.clone()] {
+        for service in &mut reader.decl.services[of.clone()] {
             // Keep the inherited settings.
             let before = service.delay;
             service.delay = delay.map(|delay| Delay {
@@ -72,13 +72,13 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
             });
         }
     }
-    if let Some(entry) = named(UNDER_WAY) {
-        let path = format!("{table}.{UNDER_WAY}");
+    if let Some(entry) = named(IN_FLIGHT) {
+        let path = format!("{table}.{IN_FLIGHT}");
         let node = &entry.node;
-        let most = reader.number(&Field { path, node }, keys::UNDER_WAY, &mut Vec::new());
+        let most = reader.number(&Field { path, node }, keys::IN_FLIGHT);
         // A placeholder avoids also reporting the invalid key as missing.
         let most = most.and_then(|most| u8::try_from(most).ok()).unwrap_or(1);
-        let services = reader.page.services[of.clone()].iter_mut();
+        let services = reader.decl.services[of.clone()].iter_mut();
         let delays = services.filter_map(|service| service.delay.as_mut());
         if delays.map(|delay| delay.under_way = Some(most)).count() == 0 {
             reader.errors.push(needs_delay(entry, table));
@@ -92,7 +92,7 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
         let Some(reorders) = reader.errors.take(field.flag()) else {
             return;
         };
-        let services = reader.page.services[of].iter_mut();
+        let services = reader.decl.services[of].iter_mut();
         let delays = services.filter_map(|service| service.delay.as_mut());
         let changed = delays.map(|delay| delay.reorders = reorders).count();
         if changed == 0 && reorders {
@@ -109,7 +109,7 @@ pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
 }
 
 /// The error for `[1, "any"]`.
-fn no_longest(most: &Node) -> SpecError {
+fn unbounded_range(most: &Node) -> SpecError {
     let title = "the longest time that a message takes is a number of ticks";
     SpecError::at(&most.place, title, "`any` is none").help([
         "write a number, as in `delay = [1, 8]`; or `delay = \"any\"` for a tick or however many, with \
@@ -142,13 +142,12 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
         }
     };
     if matches!(&most.value, Value::Text(word) if word == "any") {
-        reader.errors.push(no_longest(most));
+        reader.errors.push(unbounded_range(most));
         return None;
     }
     let mut ticks = |node| {
         let path = field.path.clone();
-        let mut own = Vec::new();
-        reader.number(&Field { path, node }, keys::DELAY, &mut own)
+        reader.number(&Field { path, node }, keys::DELAY)
     };
     let (least, most) = (ticks(least)?, ticks(most)?);
     if most < least {

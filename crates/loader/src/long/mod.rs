@@ -22,15 +22,15 @@ use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location};
 
-use super::code::{Parses, Source};
+use super::code::{ParseCache, Source};
 use super::keys;
 use crate::fencing::Fencing;
 use reader::{Broken, Reader};
 
 /// The resolver's input, with locations and descriptions for reports.
 #[derive(Debug)]
-pub(super) struct Read {
-    pub page: ModelDecl,
+pub(super) struct LongForm {
+    pub decl: ModelDecl,
     pub sources: Vec<Source>,
     /// Indexed by location key.
     pub places: Vec<Location>,
@@ -41,16 +41,16 @@ pub(super) struct Read {
     pub broken: Broken,
 }
 
-impl Read {
+impl LongForm {
     /// Whether a resolver error is independent of code that failed to load. Client errors may
     /// follow from broken services.
-    pub(super) fn stands_alone(&self, found: &LocatedDiagnostic) -> bool {
+    pub(super) fn is_independent(&self, found: &LocatedDiagnostic) -> bool {
         let Broken {
             any,
             services,
             sources,
         } = &self.broken;
-        let is_service = |source| self.page.services.iter().any(|one| one.source == source);
+        let is_service = |source| self.decl.services.iter().any(|one| one.source == source);
         !any || found
             .source
             .is_some_and(|source| !sources.contains(&source) && (!services || is_service(source)))
@@ -60,15 +60,15 @@ impl Read {
 pub(super) fn read(
     root: &Node,
     directory: Option<&Path>,
-    parses: &Parses,
+    parse_cache: &ParseCache,
     as_written: bool,
     errors: &mut Errors,
-) -> Read {
+) -> LongForm {
     let mut reader = Reader {
         errors,
-        parses,
+        parse_cache,
         directory: directory.map(Path::to_path_buf),
-        page: ModelDecl::default(),
+        decl: ModelDecl::default(),
         sources: Vec::new(),
         places: Vec::new(),
         rules: Vec::new(),
@@ -87,12 +87,12 @@ pub(super) fn read(
         network::read(&mut reader, &fields);
         clock::read(&mut reader, &fields);
     }
-    bounds.extend(bounds::of(&reader.page.adversary));
-    bounds.extend(reader.page.services.iter().filter_map(bounds::under_way));
-    Read {
+    bounds.extend(bounds::of(&reader.decl.adversary));
+    bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
+    LongForm {
         fencing: reader.fencing(),
-        line: summary::line(&reader.page),
-        page: reader.page,
+        line: summary::line(&reader.decl),
+        decl: reader.decl,
         sources: reader.sources,
         places: reader.places,
         bounds,

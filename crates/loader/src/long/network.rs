@@ -25,7 +25,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let entries = reader.entries(&field);
     delivery::read(reader, entries);
     let others = entries.iter();
-    for entry in others.filter(|entry| !keys::TRAVEL.contains(&entry.key.as_str())) {
+    for entry in others.filter(|entry| !keys::DELIVERY.contains(&entry.key.as_str())) {
         let path = format!("network.{}", entry.key);
         if let Some(what) = loss(&entry.key) {
             of_all(reader, entry, path, what);
@@ -44,13 +44,13 @@ fn loss(key: &str) -> Option<LossKind> {
 
 fn allowed<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let losses = LOSSES.iter().map(|(key, _)| *key);
-    let keys = keys::TRAVEL.into_iter().chain(losses);
+    let keys = keys::DELIVERY.into_iter().chain(losses);
     keys.chain(names).collect()
 }
 
 /// A global rule. Budgets are per service, so a finite one cannot span several.
 fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) {
-    let concerned = reader.page.services.iter();
+    let concerned = reader.decl.services.iter();
     let concerned =
         concerned.filter(|service| what != LossKind::Nothing || service.delay.is_some());
     let services: Vec<String> = concerned.map(|service| service.name.clone()).collect();
@@ -80,7 +80,7 @@ fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) 
 
 /// `[network.lock]`, `[network.lock.acquire]`.
 fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
-    let services = || reader.page.services.iter();
+    let services = || reader.decl.services.iter();
     let Some(service) = services().find(|service| service.name == entry.key) else {
         let names = services().map(|service| service.name.as_str());
         let allowed = allowed([partition::KEY].into_iter().chain(names));
@@ -91,7 +91,7 @@ fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
         reader.errors.push(error);
         return;
     };
-    let code = &reader.page.sources[usize::from(service.source)].code;
+    let code = &reader.decl.sources[usize::from(service.source)].code;
     let operations: Vec<String> = program_text::operations(code)
         .map(ToString::to_string)
         .collect();
@@ -101,7 +101,7 @@ fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
         node,
     }) {
         let path = format!("{path}.{}", inner.key);
-        if keys::TRAVEL.contains(&inner.key.as_str()) {
+        if keys::DELIVERY.contains(&inner.key.as_str()) {
             continue; // It was read before.
         }
         if inner.key == partition::KEY {
@@ -161,7 +161,7 @@ fn push(
     if budget == Some(0) {
         return;
     }
-    let mut services = reader.page.services.iter();
+    let mut services = reader.decl.services.iter();
     let travels = services.any(|one| one.name == service && one.delay.is_some());
     if what == LossKind::Nothing && !travels {
         let table = format!("network.{service}");
@@ -169,7 +169,7 @@ fn push(
         return;
     }
     let place = reader.place(&entry.key_place);
-    reader.page.adversary.losses.push(LossDecl {
+    reader.decl.adversary.losses.push(LossDecl {
         service,
         operation,
         what,

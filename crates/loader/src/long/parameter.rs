@@ -22,7 +22,7 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         };
         let parameter = read(reader, &field);
         if let Some(name) = reader.errors.take(name) {
-            reader.page.parameters.push(Parameter { name, ..parameter });
+            reader.decl.parameters.push(Parameter { name, ..parameter });
         }
     }
 }
@@ -114,7 +114,7 @@ pub(super) fn one_of(field: &Field<'_>, words: &[String]) -> Result<String, Spec
 pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Option<Parameter> {
     let place = reader.place(&field.node.place);
     let known = reader
-        .page
+        .decl
         .parameters
         .iter()
         .find(|known| known.name == name);
@@ -124,9 +124,7 @@ pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Opt
             let word = reader.errors.take(one_of(field, words));
             Constant::Word(word.or_else(|| words.first().cloned())?)
         }
-        (Value::Text(_), None) => {
-            Constant::Number(reader.value(field, &mut Vec::new()).unwrap_or(1))
-        }
+        (Value::Text(_), None) => Constant::Number(reader.value(field).unwrap_or(1)),
         _ => reader.errors.take(constant(field))?,
     };
     Some(Parameter {
@@ -138,12 +136,12 @@ pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Opt
     })
 }
 
-pub(super) fn of_piece(
+pub(super) fn of_component(
     reader: &mut Reader<'_>,
     fields: &Fields<'_>,
-    piece: &crate::library::Piece,
+    component: &crate::library::Component,
 ) -> Vec<Parameter> {
-    let wanted = piece.parameters.iter();
+    let wanted = component.parameters.iter();
     wanted
         .map(|wanted| {
             let Key { name, .. } = wanted.key;
@@ -154,7 +152,7 @@ pub(super) fn of_piece(
             let default = wanted.default.or(wanted.one_of.first().copied());
             let value = field
                 .as_ref()
-                .and_then(|field| told(reader, field, wanted.one_of))
+                .and_then(|field| component_argument(reader, field, wanted.one_of))
                 .unwrap_or_else(|| match default {
                     Some(word) => Constant::Word(word.to_string()),
                     None => Constant::Number(1),
@@ -174,14 +172,18 @@ pub(super) fn of_piece(
 }
 
 /// A component argument: an expression, an allowed word, or the name of a choice parameter.
-fn told(reader: &mut Reader<'_>, field: &Field<'_>, words: &[&str]) -> Option<Constant> {
+fn component_argument(
+    reader: &mut Reader<'_>,
+    field: &Field<'_>,
+    words: &[&str],
+) -> Option<Constant> {
     if words.is_empty() {
-        let number = reader.number(field, 0..=keys::LARGEST, &mut Vec::new())?;
+        let number = reader.number(field, 0..=keys::MAX_PARAMETER)?;
         return Some(Constant::Number(i64::from(number)));
     }
-    let said = field.node.text().unwrap_or_default();
-    let parameters = &mut reader.page.parameters;
-    let word = match parameters.iter_mut().find(|known| known.name == said) {
+    let given = field.node.text().unwrap_or_default();
+    let parameters = &mut reader.decl.parameters;
+    let word = match parameters.iter_mut().find(|known| known.name == given) {
         Some(Parameter {
             value: Constant::Word(word),
             used,
@@ -190,12 +192,12 @@ fn told(reader: &mut Reader<'_>, field: &Field<'_>, words: &[&str]) -> Option<Co
             *used = true;
             word.clone()
         }
-        _ => said.to_string(),
+        _ => given.to_string(),
     };
     let word = if word == "writes" { "on" } else { &word };
     let known = words.iter().find(|known| **known == word);
     if known.is_none() {
-        let help = did_you_mean(said, words).filter(|_| !said.is_empty());
+        let help = did_you_mean(given, words).filter(|_| !given.is_empty());
         let error = field.must_be(&listed(words, "or")).help(help);
         reader.errors.push(error);
     }

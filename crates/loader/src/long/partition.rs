@@ -24,7 +24,7 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
         _ => reader.budget(&field).map(|count| (Vec::new(), count, None)),
     };
     if let Some((between, count, length)) = rule.filter(|(_, count, _)| *count != Some(0)) {
-        reader.page.adversary.partition = Some(PartitionDecl {
+        reader.decl.adversary.partition = Some(PartitionDecl {
             between,
             count,
             length,
@@ -66,7 +66,7 @@ fn names(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<String>> {
         let path = field.path.clone();
         let word = Field { path, node }.text();
         let word = reader.errors.take(word)?;
-        let services = reader.page.services.iter();
+        let services = reader.decl.services.iter();
         let services = services.map(|service| service.name.as_str());
         let known: Vec<&str> = services.chain(pausable(reader)).collect();
         if !known.contains(&word) {

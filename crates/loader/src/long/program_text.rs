@@ -11,7 +11,7 @@ use fencepost_language::document::{SourceText, SpecError, read};
 use super::reader::Reader;
 use crate::code::Source;
 use crate::keys;
-use crate::library::{PIECES, Piece};
+use crate::library::{COMPONENTS, Component};
 
 pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("node") else {
@@ -26,28 +26,28 @@ pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         };
         let source = code(reader, &fields);
         if let (Some(name), Some(source)) = (name, source) {
-            reader.page.nodes.push(NodeDecl { name, source });
+            reader.decl.nodes.push(NodeDecl { name, source });
         }
     }
 }
 
 /// The component named by `use`, which determines the table's allowed keys.
-pub(super) fn piece(
+pub(super) fn component(
     reader: &mut Reader<'_>,
     node: &fencepost_language::document::node::Node,
-) -> Option<&'static Piece> {
+) -> Option<&'static Component> {
     let used = node.entry("use")?;
     let name = used.node.text().unwrap_or_default();
-    let piece = Piece::named(name);
-    if piece.is_none() {
-        let names = || PIECES.into_iter().map(|piece| piece.name);
+    let component = Component::named(name);
+    if component.is_none() {
+        let names = || COMPONENTS.into_iter().map(|component| component.name);
         let title = format!("the library has no {}", quoted(name));
         let label = format!("it has {}", listed(names(), "and"));
         reader
             .errors
             .push(SpecError::at(&used.node.place, title, label).help(did_you_mean(name, names())));
     }
-    piece
+    component
 }
 
 /// Returns the source index.
@@ -73,9 +73,9 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
         Some("code") => field
             .text()
             .and_then(|_| Source::of_string(&field.node.place)),
-        Some("file") => beside(reader.directory.as_deref(), field),
-        _ => match field.node.text().and_then(Piece::named) {
-            Some(piece) => Ok(Source::whole(&piece.text())),
+        Some("file") => read_relative(reader.directory.as_deref(), field),
+        _ => match field.node.text().and_then(Component::named) {
+            Some(component) => Ok(Source::whole(&component.text())),
             // Already reported.
             None => {
                 reader.broken.any = true;
@@ -85,24 +85,27 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
     };
     let source = reader.errors.take(source);
     reader.broken.any |= source.is_none();
-    source.map(|source| number(reader, source))
+    source.map(|source| intern(reader, source))
 }
 
 /// Interns and parses a source.
-fn number(reader: &mut Reader<'_>, source: Source) -> u16 {
+fn intern(reader: &mut Reader<'_>, source: Source) -> u16 {
     if let Some(known) = reader.sources.iter().position(|known| *known == source) {
         return u16::try_from(known).unwrap_or(u16::MAX);
     }
-    let parsed = reader.parses.parse(source.code());
-    let mistakes = parsed.mistakes.iter().map(|found| source.mistake(found));
-    reader.errors.extend(mistakes);
-    reader.page.sources.push(SourceCode {
+    let parsed = reader.parse_cache.parse(source.code());
+    let errors = parsed
+        .errors
+        .iter()
+        .map(|found| source.to_spec_error(found));
+    reader.errors.extend(errors);
+    reader.decl.sources.push(SourceCode {
         text: source.code().to_string(),
         code: parsed.code.clone(),
     });
     reader.sources.push(source);
     let number = u16::try_from(reader.sources.len() - 1).unwrap_or(u16::MAX);
-    if !parsed.mistakes.is_empty() {
+    if !parsed.errors.is_empty() {
         reader.broken.any = true;
         reader.broken.sources.push(number);
     }
@@ -110,7 +113,7 @@ fn number(reader: &mut Reader<'_>, source: Source) -> u16 {
 }
 
 /// Reads a file relative to the model.
-fn beside(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecError> {
+fn read_relative(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecError> {
     let name = field.text()?;
     let Some(directory) = directory else {
         return Err(field
@@ -129,7 +132,7 @@ fn beside(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecErr
 }
 
 /// Whether servers grant a lock independently, so that a quorum is required.
-pub(super) fn promises_by_server(code: &Code) -> bool {
+pub(super) fn grants_per_server(code: &Code) -> bool {
     use fencepost_language::ast::StateKind::Shared;
     code.items.iter().any(|item| match &item.node {
         Item::State { kind, fields } if *kind != Shared => fields

@@ -11,16 +11,16 @@ use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
 
-use crate::code::{Parses, Source};
+use crate::code::{ParseCache, Source};
 use crate::fencing::Fencing;
 use crate::{evaluate, keys};
 
 pub(super) struct Reader<'a> {
     pub(super) errors: &'a mut Errors,
-    pub(super) parses: &'a Parses,
+    pub(super) parse_cache: &'a ParseCache,
     /// The base directory of included files.
     pub(super) directory: Option<PathBuf>,
-    pub(super) page: ModelDecl,
+    pub(super) decl: ModelDecl,
     pub(super) sources: Vec<Source>,
     pub(super) places: Vec<Location>,
     /// The fencing rules of the library components in use.
@@ -74,13 +74,8 @@ impl Reader<'_> {
         self.errors.take(budget)
     }
 
-    pub(super) fn number(
-        &mut self,
-        field: &Field<'_>,
-        range: RangeInclusive<u16>,
-        own: &mut Vec<Parameter>,
-    ) -> Option<u16> {
-        let value = self.value(field, own)?;
+    pub(super) fn number(&mut self, field: &Field<'_>, range: RangeInclusive<u16>) -> Option<u16> {
+        let value = self.value(field)?;
         let number = u16::try_from(value).ok().filter(|n| range.contains(n));
         if number.is_none() {
             let allowed = format!("a whole number from {} to {}", range.start(), range.end());
@@ -94,24 +89,18 @@ impl Reader<'_> {
     }
 
     /// Evaluates a number or expression.
-    pub(super) fn value(&mut self, field: &Field<'_>, own: &mut Vec<Parameter>) -> Option<i64> {
+    pub(super) fn value(&mut self, field: &Field<'_>) -> Option<i64> {
         match &field.node.value {
             Value::Whole(number) => Some(*number),
-            Value::Text(text) => {
-                let count = own.len();
-                own.append(&mut self.page.parameters);
-                let value = evaluate::number(text, own);
-                self.page.parameters = own.split_off(count);
-                match value {
-                    Ok(value) => Some(value),
-                    Err(why) => {
-                        let title = format!("{} has no value", quoted(&field.path));
-                        let error = SpecError::at(&field.node.place, title, why.what);
-                        self.errors.push(error.help(why.help));
-                        None
-                    }
+            Value::Text(text) => match evaluate::number(text, &mut self.decl.parameters) {
+                Ok(value) => Some(value),
+                Err(why) => {
+                    let title = format!("{} has no value", quoted(&field.path));
+                    let error = SpecError::at(&field.node.place, title, why.what);
+                    self.errors.push(error.help(why.help));
+                    None
                 }
-            }
+            },
             _ => {
                 self.errors
                     .push(field.must_be("a whole number, or a parameter in quotes"));
@@ -129,7 +118,7 @@ impl Reader<'_> {
     /// The `fencing` parameter, or else the rule of the only component that has one.
     pub(super) fn fencing(&self) -> Option<Fencing> {
         let named = |parameter: &&Parameter| parameter.name == "fencing";
-        match self.page.parameters.iter().find(named) {
+        match self.decl.parameters.iter().find(named) {
             Some(parameter) => rule(parameter),
             None => match self.rules[..] {
                 [rule] => Some(rule),
@@ -160,13 +149,14 @@ pub(super) fn name(what: &str, entry: &Entry) -> Result<String, SpecError> {
 }
 
 pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String, SpecError> {
-    let starts_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
-    let goes_on_well = name
+    let valid_start = name.starts_with(|c: char| c.is_ascii_alphabetic());
+    let valid_chars = name
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
-    let ends_well = !name.ends_with('-') && !name.contains("--");
+    let valid_hyphens = !name.ends_with('-') && !name.contains("--");
     let reserved = keys::RESERVED.contains(&name);
-    if starts_well && goes_on_well && ends_well && !reserved && name.len() <= keys::LONGEST_NAME {
+    if valid_start && valid_chars && valid_hyphens && !reserved && name.len() <= keys::MAX_NAME_LEN
+    {
         return Ok(name.to_string());
     }
     let title = format!("{} cannot be the name of {what}", quoted(name));
@@ -176,7 +166,7 @@ pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String
     } else {
         error.note(format!(
             "a name begins with a letter and has at most {} letters, digits, `_` and single hyphens",
-            keys::LONGEST_NAME
+            keys::MAX_NAME_LEN
         ))
     })
 }

@@ -10,7 +10,7 @@ use fencepost_language::document::wording::quoted;
 use super::reader::Reader;
 use super::{parameter, program_text};
 use crate::keys;
-use crate::library::Piece;
+use crate::library::Component;
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("service")) else {
@@ -18,12 +18,12 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         return;
     };
     let entries = reader.entries(&field);
-    if let Some(entry) = entries.get(keys::MOST_SERVICES) {
-        let title = format!("a model has at most {} services", keys::MOST_SERVICES);
+    if let Some(entry) = entries.get(keys::MAX_SERVICES) {
+        let title = format!("a model has at most {} services", keys::MAX_SERVICES);
         let error = SpecError::at(&entry.key_place, title, "one too many");
         reader.errors.push(error);
     }
-    for entry in entries.iter().take(keys::MOST_SERVICES) {
+    for entry in entries.iter().take(keys::MAX_SERVICES) {
         read(reader, entry);
     }
 }
@@ -31,20 +31,20 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
 fn read(reader: &mut Reader<'_>, entry: &Entry) {
     let name = super::reader::name("a service", entry);
     let name = reader.errors.take(name);
-    let piece = program_text::piece(reader, &entry.node);
-    if piece.is_none() && entry.node.entry("use").is_some() {
+    let component = program_text::component(reader, &entry.node);
+    if component.is_none() && entry.node.entry("use").is_some() {
         reader.broken.any = true;
         return;
     }
     let path = format!("service.{}", entry.key);
-    let Some(fields) = reader.fields(&path, &entry.node, &keys::service(piece)) else {
+    let Some(fields) = reader.fields(&path, &entry.node, &keys::service(component)) else {
         reader.broken.any = true;
         return;
     };
     let source = program_text::code(reader, &fields);
-    let parameters = piece.map_or_else(Vec::new, |piece| {
-        let parameters = parameter::of_piece(reader, &fields, piece);
-        reader.rules.extend(rule(piece, &parameters));
+    let parameters = component.map_or_else(Vec::new, |component| {
+        let parameters = parameter::of_component(reader, &fields, component);
+        reader.rules.extend(rule(component, &parameters));
         parameters
     });
     let servers = servers(reader, &fields);
@@ -52,13 +52,13 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
         .optional("quorum")
         .and_then(|field| quorum(reader, &field, servers));
     if let (Some(name), Some(source)) = (name, source) {
-        quorum_is_said(reader, &fields, source, servers);
-        reader.page.services.push(ServiceDecl {
+        require_quorum(reader, &fields, source, servers);
+        reader.decl.services.push(ServiceDecl {
             name,
             servers,
             quorum,
             source,
-            lenient: piece.is_some(),
+            lenient: component.is_some(),
             parameters,
             delay: None,
         });
@@ -66,17 +66,17 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
 }
 
 fn rule(
-    piece: &Piece,
+    component: &Component,
     parameters: &[fencepost_language::declaration::Parameter],
 ) -> Option<crate::fencing::Fencing> {
-    let said = parameters.iter().find(|known| known.name == "fencing");
-    said.and_then(super::reader::rule).or(piece.fencing)
+    let given = parameters.iter().find(|known| known.name == "fencing");
+    given.and_then(super::reader::rule).or(component.fencing)
 }
 
 fn servers(reader: &mut Reader<'_>, fields: &Fields<'_>) -> u8 {
     let number = fields
         .optional("servers")
-        .and_then(|field| reader.number(&field, range::SERVERS, &mut Vec::new()));
+        .and_then(|field| reader.number(&field, range::SERVERS));
     number
         .and_then(|number| u8::try_from(number).ok())
         .unwrap_or(1)
@@ -87,7 +87,7 @@ fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8>
     if field.node.text() == Some("majority") {
         return None;
     }
-    let number = reader.number(field, range::SERVERS, &mut Vec::new())?;
+    let number = reader.number(field, range::SERVERS)?;
     let quorum = u8::try_from(number).ok()?;
     if quorum > servers {
         let title = format!("{} is {quorum}, of {servers}", quoted(&field.path));
@@ -98,9 +98,9 @@ fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8>
 }
 
 /// The quorum of independent servers affects every verdict, so it has no default.
-fn quorum_is_said(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, servers: u8) {
-    let code = &reader.page.sources[usize::from(source)].code;
-    let promises = program_text::promises_by_server(code);
+fn require_quorum(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, servers: u8) {
+    let code = &reader.decl.sources[usize::from(source)].code;
+    let promises = program_text::grants_per_server(code);
     if servers > 1 && promises && fields.optional("quorum").is_none() {
         let error = fields
             .missing("quorum")

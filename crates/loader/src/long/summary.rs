@@ -9,16 +9,16 @@ use fencepost_language::program::Delay;
 
 use super::bounds;
 
-pub(super) fn line(page: &ModelDecl) -> String {
-    let parameters: Vec<String> = page
+pub(super) fn line(decl: &ModelDecl) -> String {
+    let parameters: Vec<String> = decl
         .parameters
         .iter()
         .map(|known| format!("{} {}", known.name, constant(&known.value)))
         .collect();
-    let adversary = &page.adversary;
+    let adversary = &decl.adversary;
     let parts = [
-        each("service", "services", page.services.iter().map(service)),
-        each("client", "clients", page.clients.iter().map(client)),
+        each("service", "services", decl.services.iter().map(service)),
+        each("client", "clients", decl.clients.iter().map(client)),
         parameters.join(", "),
         pauses(adversary),
         all(adversary.faults.iter().filter_map(fault)),
@@ -26,8 +26,8 @@ pub(super) fn line(page: &ModelDecl) -> String {
         all(adversary.crashes.iter().map(crash)),
         all(adversary.partition.iter().flat_map(partition)),
         all(adversary.clocks.iter().flat_map(bounds::clocks)),
-        network(&page.services),
-        all(page.services.iter().filter_map(bounds::under_way)),
+        network(&decl.services),
+        all(decl.services.iter().filter_map(bounds::in_flight)),
     ];
     let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
     parts.join("; ")
@@ -36,16 +36,16 @@ pub(super) fn line(page: &ModelDecl) -> String {
 fn network(services: &[ServiceDecl]) -> String {
     let first = services.first().and_then(|service| service.delay);
     if services.iter().all(|service| service.delay == first) {
-        return first.map_or("instant network".to_string(), travels);
+        return first.map_or("instant network".to_string(), describe_delay);
     }
     let each = services.iter().map(|service| match service.delay {
         None => format!("{} is reached at once", service.name),
-        Some(delay) => format!("{} to and from {}", travels(delay), service.name),
+        Some(delay) => format!("{} to and from {}", describe_delay(delay), service.name),
     });
     all(each)
 }
 
-fn travels(delay: Delay) -> String {
+fn describe_delay(delay: Delay) -> String {
     let overtake = if delay.reorders {
         " overtake one another and"
     } else {
@@ -81,7 +81,7 @@ fn constant(value: &Constant) -> String {
 }
 
 fn service(service: &ServiceDecl) -> String {
-    let told: Vec<String> = service
+    let settings: Vec<String> = service
         .parameters
         .iter()
         .map(|known| format!("{} {}", known.name, constant(&known.value)))
@@ -91,7 +91,7 @@ fn service(service: &ServiceDecl) -> String {
         (servers, Some(quorum)) => Some(format!("{servers} servers, quorum {quorum}")),
         (servers, None) => Some(format!("{servers} servers")),
     };
-    let parts: Vec<String> = servers.into_iter().chain(told).collect();
+    let parts: Vec<String> = servers.into_iter().chain(settings).collect();
     in_parentheses(&service.name, &parts)
 }
 
@@ -149,12 +149,12 @@ fn crash(rule: &CrashDecl) -> String {
 }
 
 fn partition(rule: &PartitionDecl) -> Vec<String> {
-    let told = bounds::partition(rule);
+    let settings = bounds::partition(rule);
     match rule.count {
-        Some(_) => told,
+        Some(_) => settings,
         None => ["any number of partitions".to_string()]
             .into_iter()
-            .chain(told)
+            .chain(settings)
             .collect(),
     }
 }

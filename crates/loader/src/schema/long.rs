@@ -1,6 +1,6 @@
 //! The JSON Schema of the long form. It cannot check name references or code.
 
-use fencepost_language::document::client::MOST_CLIENTS;
+use fencepost_language::document::client::MAX_CLIENTS;
 use fencepost_language::document::keys::{VARIANT, range};
 use serde_json::{Value, json};
 
@@ -9,7 +9,7 @@ use super::parts::{
     one_of, table, words,
 };
 use crate::keys;
-use crate::library::{PIECES, Piece, Wanted};
+use crate::library::{COMPONENTS, Component, ComponentParameter};
 
 pub(super) fn model() -> Value {
     table(&keys::model(), &["name", "service", "client"], of_model)
@@ -80,37 +80,41 @@ fn of_choice(key: &str) -> Value {
 }
 
 /// A number, or an expression in a string.
-fn worked_out(range: &std::ops::RangeInclusive<u16>) -> Value {
+fn number_or_expression(range: &std::ops::RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [number(range), words()] })
 }
 
 fn service() -> Value {
     let plain = table(&keys::service(None), &[], of_service);
-    let with = |piece: &&Piece| {
-        let required: Vec<&str> = piece.parameters.iter().filter_map(must_be_told).collect();
-        let keys = keys::service(Some(piece));
+    let with = |component: &&Component| {
+        let required: Vec<&str> = component
+            .parameters
+            .iter()
+            .filter_map(required_key)
+            .collect();
+        let keys = keys::service(Some(component));
         let mut schema = table(&keys, &[&["use"], &required[..]].concat(), of_service);
-        schema["properties"]["use"] = json!({ "const": piece.name });
+        schema["properties"]["use"] = json!({ "const": component.name });
         schema
     };
-    let pieces = PIECES.iter().map(with);
+    let components = COMPONENTS.iter().map(with);
     let without = json!({ "not": { "required": ["use"] } });
     let plain = json!({ "allOf": [plain, without] });
-    json!({ "anyOf": std::iter::once(plain).chain(pieces).collect::<Vec<_>>() })
+    json!({ "anyOf": std::iter::once(plain).chain(components).collect::<Vec<_>>() })
 }
 
-fn must_be_told(wanted: &Wanted) -> Option<&'static str> {
+fn required_key(wanted: &ComponentParameter) -> Option<&'static str> {
     wanted.default.is_none().then_some(wanted.key.name)
 }
 
 fn of_service(key: &str) -> Value {
     match key {
         "servers" => described(
-            worked_out(&range::SERVERS),
+            number_or_expression(&range::SERVERS),
             "How many servers it has; one if nothing is said.",
         ),
         "quorum" => described(
-            worked_out(&range::SERVERS),
+            number_or_expression(&range::SERVERS),
             "How many servers make a holder: `majority`, a number, or an expression.",
         ),
         _ => of_code(key),
@@ -138,10 +142,10 @@ fn copies() -> Value {
         "required": ["name"],
         "additionalProperties": { "type": ["integer", "boolean", "string"] },
     });
-    let most = u16::try_from(MOST_CLIENTS).unwrap_or(u16::MAX);
+    let most = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
     json!({ "anyOf": [
-        worked_out(&(1..=most)),
-        list(json!({ "anyOf": [name, with_parameters] }), MOST_CLIENTS),
+        number_or_expression(&(1..=most)),
+        list(json!({ "anyOf": [name, with_parameters] }), MAX_CLIENTS),
     ] })
 }
 
@@ -150,10 +154,13 @@ fn of_code(key: &str) -> Value {
         "code" => described(words(), "What it does, between `'''` and `'''`."),
         "file" => described(words(), "A file with the code, beside this one."),
         "use" => described(
-            one_of(PIECES.map(|piece| piece.name)),
+            one_of(COMPONENTS.map(|component| component.name)),
             "A piece of the library.",
         ),
-        "ttl" => described(worked_out(&(0..=keys::LARGEST)), "The length of a lease."),
+        "ttl" => described(
+            number_or_expression(&(0..=keys::MAX_PARAMETER)),
+            "The length of a lease.",
+        ),
         "expiry" => described(words(), "`clock` (default) or `never`."),
         "fencing" => described(words(), "The rule by which it refuses writes."),
         _ => Value::Bool(true),
@@ -174,7 +181,7 @@ fn of_clock(key: &str) -> Value {
     match key {
         "offset" => described(
             json!({ "anyOf": [
-                worked_out(&keys::CLOCK_TICKS),
+                number_or_expression(&keys::CLOCK_TICKS),
                 { "type": "array", "items": { "type": ["integer", "string"] }, "minItems": 1 },
             ] }),
             "How many ticks clocks are apart at most; a list of what each may be ahead of true time; or \
@@ -195,11 +202,11 @@ fn of_clock(key: &str) -> Value {
 fn of_jump(key: &str) -> Value {
     match key {
         "ahead" => described(
-            worked_out(&keys::CLOCK_TICKS),
+            number_or_expression(&keys::CLOCK_TICKS),
             "By how many ticks at most ahead.",
         ),
         "back" => described(
-            worked_out(&keys::CLOCK_TICKS),
+            number_or_expression(&keys::CLOCK_TICKS),
             "By how many ticks at most back.",
         ),
         "times" => described(bound(&keys::JUMPS), "How often in all."),
@@ -275,9 +282,9 @@ mod tests {
         type Of = fn(&str) -> Value;
         let [model, service, client] = [
             keys::model(),
-            PIECES
+            COMPONENTS
                 .iter()
-                .flat_map(|piece| keys::service(Some(piece)))
+                .flat_map(|component| keys::service(Some(component)))
                 .collect(),
             keys::client(None),
         ];

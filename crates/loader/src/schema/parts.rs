@@ -82,5 +82,5 @@ pub(super) fn kebab_case() -> Value {
 }
 
 pub(super) fn client_name() -> String {
-    format!("^[A-Za-z][A-Za-z0-9_-]{{0,{}}}$", client::LONGEST_NAME - 1)
+    format!("^[A-Za-z][A-Za-z0-9_-]{{0,{}}}$", client::MAX_NAME_LEN - 1)
 }

@@ -1,6 +1,6 @@
 //! The JSON Schema of the short form.
 
-use fencepost_language::document::client::MOST_CLIENTS;
+use fencepost_language::document::client::MAX_CLIENTS;
 use fencepost_language::document::keys::{self, Key, names, range};
 use serde_json::{Map, Value, json};
 
@@ -35,7 +35,7 @@ fn of_model(key: &str) -> Value {
         "client" => described(
             list(
                 table(keys::CLIENT, &["name", "program"], of_client),
-                MOST_CLIENTS,
+                MAX_CLIENTS,
             ),
             "Who wants the lock, and what it does with it.",
         ),
@@ -121,7 +121,7 @@ fn program_schema() -> Value {
         "items": [{ "const": first }],
         "additionalItems": one_of(others.filter(|name| *name != first)),
         "minItems": 1,
-        "maxItems": program::LONGEST_PROGRAM,
+        "maxItems": program::MAX_STEPS,
     })
 }
 

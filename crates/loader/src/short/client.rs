@@ -115,28 +115,28 @@ impl Code<'_> {
     }
 
     fn work(&mut self) {
-        for place in 1..self.client.program.len() {
-            let lines = self.step(place);
+        for index in 1..self.client.program.len() {
+            let lines = self.step(index);
             self.all(&lines);
         }
     }
 
-    fn step(&self, place: usize) -> Vec<String> {
-        let step = self.client.program[place];
-        let label = self.label(place);
+    fn step(&self, index: usize) -> Vec<String> {
+        let step = self.client.program[index];
+        let label = self.label(index);
         let asks = step == Step::Write && self.short.fencing == Fencing::Ask;
         let mut lines = Vec::new();
         if asks {
             let ask = steps::lines("ask");
             let label = label.replacen("write", "ask", 1);
             let ask = steps::relabelled(&ask, "ask", &label, self.width());
-            lines.extend(steps::giving_up(&ask, &self.way_out(place)));
+            lines.extend(steps::giving_up(&ask, &self.on_lost_lock(index)));
         }
-        let written = steps::lines(self.heading(place));
+        let written = steps::lines(self.heading(index));
         let written = steps::relabelled(&written, step.name(), &label, self.width());
-        lines.extend(self.asked_or_not(place, &written));
+        lines.extend(self.with_needed_check(index, &written));
         if step == Step::Release
-            && place + 1 == self.client.program.len()
+            && index + 1 == self.client.program.len()
             && self.drops_in_release()
         {
             return dropping(&lines, &label);
@@ -145,10 +145,10 @@ impl Code<'_> {
     }
 
     /// Omits the test of a step's reply when it cannot affect control flow.
-    fn asked_or_not(&self, place: usize, lines: &[String]) -> Vec<String> {
-        let goes_on_anyway = self.same_either_way(place) || !self.is_refused(place);
-        let checked = steps::giving_up(lines, &self.way_out(place));
-        match (steps::unasked(lines), self.refusal_condition(place)) {
+    fn with_needed_check(&self, index: usize, lines: &[String]) -> Vec<String> {
+        let goes_on_anyway = self.same_either_way(index) || !self.is_refused(index);
+        let checked = steps::giving_up(lines, &self.on_lost_lock(index));
+        match (steps::unchecked_step(lines), self.refusal_condition(index)) {
             (Some(unchecked), _) if goes_on_anyway => unchecked,
             (Some(unchecked), Some(condition)) => {
                 steps::conditional(condition, &checked, &unchecked)
@@ -159,10 +159,10 @@ impl Code<'_> {
 
     /// The values of the `fencing` parameter under which the store can refuse this step, as code. The
     /// client has to be right for all of them, because the expanded model lets users set the parameter.
-    fn refusal_condition(&self, place: usize) -> Option<&'static str> {
+    fn refusal_condition(&self, index: usize) -> Option<&'static str> {
         let fencing = self.short.fencing;
         let has_parameter = fencing == Fencing::Off || fencing.compares_tokens();
-        match self.client.program[place] {
+        match self.client.program[index] {
             Step::Read if has_parameter => Some("fencing is reads"),
             Step::Write | Step::Seal if has_parameter => Some("fencing is not off"),
             _ => None,
@@ -170,9 +170,9 @@ impl Code<'_> {
     }
 
     /// The step's section in `steps.lock`.
-    fn heading(&self, place: usize) -> &'static str {
-        let step = self.client.program[place];
-        let writes_later = self.client.program[place..].contains(&Step::Write);
+    fn heading(&self, index: usize) -> &'static str {
+        let step = self.client.program[index];
+        let writes_later = self.client.program[index..].contains(&Step::Write);
         match (step, self.short.fencing) {
             (Step::Read, Fencing::Cas) if writes_later => "read a version",
             (Step::Read, Fencing::Cas | Fencing::Owner | Fencing::Ask) => "read in one store",
@@ -185,9 +185,9 @@ impl Code<'_> {
     }
 
     /// Whether the step can be refused.
-    fn is_refused(&self, place: usize) -> bool {
-        match self.client.program[place] {
-            Step::Read | Step::Seal => self.refusal_condition(place).is_some(),
+    fn is_refused(&self, index: usize) -> bool {
+        match self.client.program[index] {
+            Step::Read | Step::Seal => self.refusal_condition(index).is_some(),
             // With `ask`, the refusal comes in the preceding step.
             Step::Write => self.short.fencing != Fencing::Ask,
             Step::Check | Step::CheckDeadline => true,
@@ -196,37 +196,37 @@ impl Code<'_> {
     }
 
     /// The statement executed when this step finds the lock lost.
-    fn way_out(&self, place: usize) -> String {
-        match self.next_release(place) {
+    fn on_lost_lock(&self, index: usize) -> String {
+        match self.next_release(index) {
             Some(release) => format!("go to {}", self.label(release)),
             None => "break".into(),
         }
     }
 
-    fn next_release(&self, place: usize) -> Option<usize> {
-        let later = place + 1..self.client.program.len();
+    fn next_release(&self, index: usize) -> Option<usize> {
+        let later = index + 1..self.client.program.len();
         later
             .into_iter()
             .find(|later| self.client.program[*later] == Step::Release)
     }
 
     /// Whether success and failure continue at the same step.
-    fn same_either_way(&self, place: usize) -> bool {
-        let next = place + 1;
-        next == self.client.program.len() || self.next_release(place) == Some(next)
+    fn same_either_way(&self, index: usize) -> bool {
+        let next = index + 1;
+        next == self.client.program.len() || self.next_release(index) == Some(next)
     }
 
     fn can_end_early(&self) -> bool {
         let steps = self.client.program.len();
-        let gives_up = (1..steps).any(|place| self.breaks(place));
+        let gives_up = (1..steps).any(|index| self.breaks(index));
         gives_up || (self.client.attempts.is_some() && steps > 1)
     }
 
-    fn breaks(&self, place: usize) -> bool {
-        let asks = self.client.program[place] == Step::Write && self.short.fencing == Fencing::Ask;
-        let looks = self.client.program[place] == Step::CheckDeadline;
-        let must_ask = asks || looks || (self.is_refused(place) && !self.same_either_way(place));
-        must_ask && self.next_release(place).is_none()
+    fn breaks(&self, index: usize) -> bool {
+        let asks = self.client.program[index] == Step::Write && self.short.fencing == Fencing::Ask;
+        let looks = self.client.program[index] == Step::CheckDeadline;
+        let must_ask = asks || looks || (self.is_refused(index) && !self.same_either_way(index));
+        must_ask && self.next_release(index).is_none()
     }
 
     fn drops_in_release(&self) -> bool {
@@ -235,14 +235,14 @@ impl Code<'_> {
 
     /// The longest label, excluding `acquire`, which is in its own loop.
     fn width(&self) -> usize {
-        let labels = (1..self.client.program.len()).map(|place| self.label(place).len());
+        let labels = (1..self.client.program.len()).map(|index| self.label(index).len());
         labels.max().unwrap_or(0)
     }
 
     /// The label of a step: its name, and its number if it is not the first of that name.
-    fn label(&self, place: usize) -> String {
-        let step = self.client.program[place];
-        let before = self.client.program[..place].iter();
+    fn label(&self, index: usize) -> String {
+        let step = self.client.program[index];
+        let before = self.client.program[..index].iter();
         match before.filter(|other| **other == step).count() {
             0 => step.name().to_string(),
             before => format!("{}-{}", step.name(), before + 1),

@@ -5,7 +5,7 @@ use fencepost_language::document::node::{Node, Value};
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
 use super::{bounds, client};
-use crate::library::Wanted;
+use crate::library::ComponentParameter;
 
 struct Kind<'a> {
     name: String,
@@ -111,9 +111,11 @@ impl File {
 
     fn parameters(&mut self, short: &Short, services: &[Service]) {
         self.table("parameter");
-        let wanted = services.iter().flat_map(|service| service.piece.parameters);
+        let wanted = services
+            .iter()
+            .flat_map(|service| service.component.parameters);
         for wanted in wanted {
-            let Wanted { key, one_of, .. } = wanted;
+            let ComponentParameter { key, one_of, .. } = wanted;
             let name = key.name;
             if one_of.is_empty() {
                 self.line(&format!("{name:7} = {}", short.lock.ttl));
@@ -213,7 +215,7 @@ mod tests {
     use crate::fencing::Fencing;
 
     #[test]
-    fn every_rule_has_a_piece_whose_words_name_it() {
+    fn every_fencing_rule_has_a_component() {
         let text = fencepost_test_support::catalogue::text("study-guide");
         let text = fencepost_language::document::SourceText::file("study-guide", text);
         let root = fencepost_language::document::toml::parse(&text).unwrap();
@@ -224,10 +226,13 @@ mod tests {
                 ..guide.clone()
             };
             let store = service::of(&short).pop().unwrap();
-            let named = store.piece.parameters.iter().any(|wanted| {
+            let named = store.component.parameters.iter().any(|wanted| {
                 wanted.one_of.contains(&fencing.name()) && wanted.key.name == "fencing"
             });
-            assert!(named || store.piece.fencing == Some(fencing), "{fencing:?}");
+            assert!(
+                named || store.component.fencing == Some(fencing),
+                "{fencing:?}"
+            );
         }
     }
 }

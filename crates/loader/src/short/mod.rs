@@ -25,7 +25,7 @@ use fencepost_language::document::node::{Node, Value};
 use fencepost_language::program::Bound;
 
 /// Any of these keys identifies the long form.
-const OF_THE_LONG_FORM: [&str; 5] = ["parameter", "service", "node", "network", "clock"];
+const LONG_FORM_KEYS: [&str; 5] = ["parameter", "service", "node", "network", "clock"];
 
 pub(super) fn is_long(root: &Node) -> bool {
     let names_clients = root
@@ -34,7 +34,7 @@ pub(super) fn is_long(root: &Node) -> bool {
     let is_short = ["lock", "resource"]
         .iter()
         .any(|key| root.entry(key).is_some());
-    let is_long = OF_THE_LONG_FORM.iter().any(|key| root.entry(key).is_some());
+    let is_long = LONG_FORM_KEYS.iter().any(|key| root.entry(key).is_some());
     is_long || (names_clients && !is_short)
 }
 

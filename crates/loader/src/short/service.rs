@@ -2,24 +2,24 @@
 
 use super::shape::Short;
 use crate::fencing::Fencing;
-use crate::library::{ASKING_STORE, LOCK, LOCK_AND_STORE, Piece, STORE, VERSIONED_STORE};
+use crate::library::{ASKING_STORE, Component, LOCK, LOCK_AND_STORE, STORE, VERSIONED_STORE};
 
 pub(super) struct Service {
     pub name: &'static str,
     pub servers: u8,
-    pub piece: &'static Piece,
+    pub component: &'static Component,
 }
 
 pub(super) fn of(short: &Short) -> Vec<Service> {
-    let store = |piece| Service {
+    let store = |component| Service {
         name: "store",
         servers: 1,
-        piece,
+        component,
     };
     let lock = Service {
         name: "lock",
         servers: short.lock.servers,
-        piece: LOCK,
+        component: LOCK,
     };
     match short.fencing {
         Fencing::Off | Fencing::On | Fencing::Reads | Fencing::Strict => vec![lock, store(STORE)],
@@ -36,7 +36,7 @@ impl Service {
             let call = format!("{}.{operation}", self.name);
             clients.iter().any(|code| calls(code, &call))
         };
-        let blocks = self.piece.code.split("\n\n");
+        let blocks = self.component.code.split("\n\n");
         let kept: Vec<&str> = blocks
             .filter(|block| operation(block).is_none_or(is_called))
             .map(|block| block.trim_end_matches('\n'))

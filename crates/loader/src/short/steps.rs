@@ -43,7 +43,7 @@ pub(super) fn giving_up(lines: &[String], instead: &str) -> Vec<String> {
 }
 
 /// The step without the test of its reply; `None` if it does more than call.
-pub(super) fn unasked(lines: &[String]) -> Option<Vec<String>> {
+pub(super) fn unchecked_step(lines: &[String]) -> Option<Vec<String>> {
     let first = lines.first()?;
     if !lines.iter().any(|line| line.trim() == GIVE_UP) {
         return Some(lines.to_vec());
@@ -76,24 +76,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_can_be_renamed_and_does_what_it_is_told() {
+    fn step_templates_can_be_adapted() {
         let read = lines("read");
         assert_eq!(read, ["read: if not store.read(token)", "        give-up"]);
         let second = relabelled(&read, "read", "read-2", 7);
         assert_eq!(second[0], "read-2:  if not store.read(token)");
         assert_eq!(giving_up(&second, "break")[1], "           break");
-        assert_eq!(unasked(&read), Some(vec!["read: store.read(token)".into()]));
+        assert_eq!(
+            unchecked_step(&read),
+            Some(vec!["read: store.read(token)".into()])
+        );
     }
 
     #[test]
-    fn what_asks_cannot_be_left_unasked() {
-        assert_eq!(unasked(&lines("ask")), None);
-        assert_eq!(unasked(&lines("check-deadline")), None);
-        let version = unasked(&lines("write over a version"));
+    fn essential_checks_cannot_be_removed() {
+        assert_eq!(unchecked_step(&lines("ask")), None);
+        assert_eq!(unchecked_step(&lines("check-deadline")), None);
+        let version = unchecked_step(&lines("write over a version"));
         assert_eq!(
             version,
             Some(vec!["write: seen = store.write(seen)".into()])
         );
-        assert_eq!(unasked(&lines("release")), Some(lines("release")));
+        assert_eq!(unchecked_step(&lines("release")), Some(lines("release")));
     }
 }

@@ -5,8 +5,8 @@ use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal, Type};
 use crate::resolve::declare::head;
 use crate::resolve::emit::Mark;
-use crate::resolve::lower::{Bound, Context, Labels, Loop, Lower};
-use crate::resolve::number::number_of;
+use crate::resolve::lower::{Binding, Context, Labels, Loop, Lower};
+use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 
 impl Lower<'_, '_> {
@@ -129,12 +129,12 @@ impl Lower<'_, '_> {
         }
         let end = self.emit.mark();
         for _ in 0..count {
-            if !self.has_room(&head(span)) {
+            if !self.count_expansion(&head(span)) {
                 return;
             }
             let next = self.emit.mark();
             self.loops.push(Loop { end, next });
-            self.own_labels(|lower| lower.block(body));
+            self.in_label_scope(|lower| lower.block(body));
             self.loops.pop();
             self.emit.place(next);
         }
@@ -145,7 +145,7 @@ impl Lower<'_, '_> {
     }
 
     /// Runs `make` in a new label scope.
-    pub(super) fn own_labels(&mut self, make: impl FnOnce(&mut Self)) {
+    pub(super) fn in_label_scope(&mut self, make: impl FnOnce(&mut Self)) {
         let outer = self.label_scope;
         self.labels.push(Labels {
             outer: Some(outer),
@@ -208,20 +208,20 @@ impl Lower<'_, '_> {
         let end = self.emit.mark();
         for index in 0..count {
             let value = match &member {
-                Type::Client => Literal::Client(number_of(index)),
-                Type::Server(_) => Literal::Server(number_of(index)),
-                Type::Choice { .. } => Literal::Choice(number_of(index)),
+                Type::Client => Literal::Client(to_id(index)),
+                Type::Server(_) => Literal::Server(to_id(index)),
+                Type::Choice { .. } => Literal::Choice(to_id(index)),
                 Type::YesNo => Literal::YesNo(index == 1),
                 _ => Literal::Number(low + i32::try_from(index).unwrap_or(0)),
             };
-            if !self.has_room(&head(span)) {
+            if !self.count_expansion(&head(span)) {
                 return;
             }
             let next = self.emit.mark();
             self.scope
-                .push((name.node.clone(), Bound::Constant(value, member.clone())));
+                .push((name.node.clone(), Binding::Constant(value, member.clone())));
             self.loops.push(Loop { end, next });
-            self.own_labels(|lower| lower.block(body));
+            self.in_label_scope(|lower| lower.block(body));
             self.loops.pop();
             self.scope.pop();
             self.emit.place(next);
@@ -242,8 +242,8 @@ impl Lower<'_, '_> {
         };
         let is_queue = matches!(place.ty, Type::Queue(..));
         let ty = place.ty.clone();
-        let copy = self.hidden(&format!("members for {}", name.node), Some(ty.clone()));
-        let local = self.hidden(&name.node, Some(member.clone()));
+        let copy = self.temporary(&format!("members for {}", name.node), Some(ty.clone()));
+        let local = self.temporary(&name.node, Some(member.clone()));
         let copy = self.local_place(copy, ty);
         let one = self.local_place(local, member);
         let (next, end) = (self.emit.mark(), self.emit.mark());
@@ -266,7 +266,7 @@ impl Lower<'_, '_> {
         self.emit.line(Instruction::Set(one.clone(), chosen), &head);
         self.emit
             .line(Instruction::Remove(copy, Expr::Load(one)), &head);
-        self.scope.push((name.node.clone(), Bound::Local(local)));
+        self.scope.push((name.node.clone(), Binding::Local(local)));
         self.loops.push(Loop { end, next });
         self.block(body);
         self.loops.pop();

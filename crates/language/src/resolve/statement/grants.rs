@@ -3,13 +3,13 @@
 use crate::ast::{Expr as Ast, Span, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal, LockId, Ticks, Type};
 use crate::resolve::env::Variable;
-use crate::resolve::lower::{Found, Lower};
-use crate::resolve::types::{Ty, in_words};
+use crate::resolve::lower::{Lower, ResolvedPlace};
+use crate::resolve::types::{Ty, type_name};
 
 impl Lower<'_, '_> {
     pub(super) fn set_grant(
         &mut self,
-        found: Found,
+        found: ResolvedPlace,
         lock: LockId,
         value: &SpannedExpr,
         span: &Span,
@@ -70,11 +70,11 @@ impl Lower<'_, '_> {
             return;
         };
         let to = self.expected(to, &Type::Client);
-        let length = match length.map(|length| self.some_ticks(length)) {
+        let length = match length.map(|length| self.lease_length(length)) {
             Some(None) => return,
             other => other.flatten(),
         };
-        let ahead = match promised.map(|promised| self.some_ticks(promised)) {
+        let ahead = match promised.map(|promised| self.lease_length(promised)) {
             Some(None) => return,
             other => other.flatten(),
         };
@@ -103,7 +103,7 @@ impl Lower<'_, '_> {
     }
 
     /// A lease length. Zero is rejected, because it would make proofs vacuous.
-    pub(super) fn some_ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
+    pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.ticks(expr)?;
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
             self.report
@@ -114,12 +114,12 @@ impl Lower<'_, '_> {
         Some(ticks)
     }
 
-    pub(super) fn grant_field(&mut self, target: &SpannedExpr) -> Option<(Found, LockId)> {
+    pub(super) fn grant_field(&mut self, target: &SpannedExpr) -> Option<(ResolvedPlace, LockId)> {
         let found = self.target(target)?;
         match found.ty {
             Ty::Is(Type::Grant(lock)) => Some((found, lock)),
             Ty::Is(ref ty) => {
-                let words = in_words(ty);
+                let words = type_name(ty);
                 self.report
                     .error(&target.span, format!("this is {words}, not a grant"))
                     .note("only a lock is set for a time; a timer is started: `start t for 3`");

@@ -4,9 +4,9 @@ use crate::ast::{self, Expr as Ast, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Instruction, LockId, Snapshot, Type};
 use crate::resolve::lower::Lower;
-use crate::resolve::number::number_of;
+use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
-use crate::resolve::types::{Ty, in_words};
+use crate::resolve::types::{Ty, type_name};
 
 impl Lower<'_, '_> {
     pub(super) fn own_lock(
@@ -41,12 +41,12 @@ impl Lower<'_, '_> {
             return None;
         };
         if let Ast::Name(name) = &named.node
-            && self.meaning(name).is_some()
+            && self.lookup(name).is_some()
         {
             let title = format!("{} is no lock", quoted(name));
-            let mistake = self.report.error(&named.span, title);
+            let error = self.report.error(&named.span, title);
             if what == "hold" {
-                mistake.help(format!(
+                error.help(format!(
                     "write `hold with {name}`: this is the token it shows"
                 ));
             }
@@ -82,13 +82,13 @@ impl Lower<'_, '_> {
             Some((token, typed)) => match &typed.ty {
                 Ty::Is(Type::Counter(_)) => {
                     if let (Some(lock), Ty::Is(ty)) = (lock, &typed.ty) {
-                        self.shown(lock, &ty.clone());
+                        self.unify_tokens(lock, &ty.clone());
                     }
                     Some(typed.expr)
                 }
                 Ty::Unknown => return,
                 other => {
-                    let words = other.known().map_or("none".to_string(), in_words);
+                    let words = other.known().map_or("none".to_string(), type_name);
                     self.report.error(
                         &token.span,
                         format!("this is {words}, and a token is a counter"),
@@ -108,12 +108,12 @@ impl Lower<'_, '_> {
     }
 
     /// Unifies the counter classes of all tokens of a lock.
-    pub(super) fn shown(&mut self, lock: LockId, ty: &Type) {
+    pub(super) fn unify_tokens(&mut self, lock: LockId, ty: &Type) {
         if self.dead {
             return;
         }
         match self.env.tokens.get(&lock).cloned() {
-            Some(known) => self.compared(&known, ty),
+            Some(known) => self.unify_counters(&known, ty),
             None => {
                 self.env.tokens.insert(lock, ty.clone());
                 self.env.changed = true;
@@ -127,7 +127,7 @@ impl Lower<'_, '_> {
         }
         if let Ast::Field(base, _) = &what.node
             && let Ast::Name(service) = &base.node
-            && self.meaning(service).is_none()
+            && self.lookup(service).is_none()
         {
             let owner = self.context.owner();
             let Some(data) = type_exprs::named_data(self.env, &owner, what, self.report) else {
@@ -156,11 +156,11 @@ impl Lower<'_, '_> {
             }
             Ty::Unknown => {}
             other => {
-                let words = other.known().map_or("none".to_string(), in_words);
+                let words = other.known().map_or("none".to_string(), type_name);
                 let title = format!("this is {words}, not a snapshot");
-                let mistake = self.report.error(&what.span, title);
+                let error = self.report.error(&what.span, title);
                 if let Some(data) = self.env.data.first() {
-                    mistake.help(format!("`serve {}` shows the last read", data.name));
+                    error.help(format!("`serve {}` shows the last read", data.name));
                 }
             }
         }
@@ -177,6 +177,6 @@ impl Lower<'_, '_> {
             self.env.effects.len() - 1
         });
         self.emit
-            .line(Instruction::Effect(number_of(number), job), span);
+            .line(Instruction::Effect(to_id(number), job), span);
     }
 }

@@ -3,10 +3,10 @@
 use crate::ast::{self, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Instruction, Ticks, Type};
-use crate::resolve::env::NoticeEnv;
+use crate::resolve::env::NotificationEnv;
 use crate::resolve::lower::Lower;
-use crate::resolve::number::number_of;
-use crate::resolve::types::{Ty, fits, in_words};
+use crate::resolve::number::to_id;
+use crate::resolve::types::{Ty, is_assignable, type_name};
 
 impl Lower<'_, '_> {
     pub(super) fn notify(
@@ -28,7 +28,7 @@ impl Lower<'_, '_> {
             Some(None) => return,
         };
         let ty = value.as_ref().map(|(_, typed)| typed.ty.clone());
-        let number = self.told(notice, ty, span);
+        let number = self.declare_notification(notice, ty, span);
         if let Some(client) = client {
             let line = Instruction::Notify {
                 client: client.expr,
@@ -40,32 +40,37 @@ impl Lower<'_, '_> {
         }
     }
 
-    pub(super) fn told(&mut self, notice: &ast::Name, value: Option<Ty>, span: &Span) -> u8 {
+    pub(super) fn declare_notification(
+        &mut self,
+        notice: &ast::Name,
+        value: Option<Ty>,
+        span: &Span,
+    ) -> u8 {
         let known = self
             .env
             .notices
             .iter()
             .position(|one| one.name == notice.node);
         let Some(known) = known else {
-            self.env.notices.push(NoticeEnv {
+            self.env.notices.push(NotificationEnv {
                 name: notice.node.clone(),
                 value: value.and_then(|ty| ty.known().cloned()),
             });
             self.env.changed = true;
-            return number_of(self.env.notices.len() - 1);
+            return to_id(self.env.notices.len() - 1);
         };
         let before = self.env.notices[known].value.clone();
         let after = match (&before, value) {
             (None, Some(Ty::Is(ty))) => Some(ty),
-            (Some(known), Some(Ty::Is(given))) if fits(known, &given) => {
+            (Some(known), Some(Ty::Is(given))) if is_assignable(known, &given) => {
                 Some(self.env.counters.merged(known, &given, false))
             }
             (Some(known), Some(Ty::Is(given))) => {
                 let title = format!(
                     "the notice {} brings {} here, and {} elsewhere",
                     quoted(&notice.node),
-                    in_words(&given),
-                    in_words(known)
+                    type_name(&given),
+                    type_name(known)
                 );
                 self.report.error(span, title);
                 before.clone()
@@ -77,10 +82,10 @@ impl Lower<'_, '_> {
             self.env.changed = true;
         }
         self.env.changed |= std::mem::take(&mut self.env.counters.changed);
-        number_of(known)
+        to_id(known)
     }
 
-    pub(in crate::resolve) fn heard(&mut self, notice: &ast::Name) -> Option<u8> {
+    pub(in crate::resolve) fn lookup_notification(&mut self, notice: &ast::Name) -> Option<u8> {
         let names: Vec<String> = self
             .env
             .notices
@@ -90,17 +95,17 @@ impl Lower<'_, '_> {
         let found = names.iter().position(|one| *one == notice.node);
         if found.is_none() {
             let title = format!("nobody is told of {}", quoted(&notice.node));
-            let mistake = self
+            let error = self
                 .report
                 .error(&notice.span, title)
                 .nearest(&notice.node, &names);
             if names.is_empty() {
-                mistake.help(format!("a service tells: `notify c of {}`", notice.node));
+                error.help(format!("a service tells: `notify c of {}`", notice.node));
             } else {
-                mistake.note(format!("there is {}", listed(&names, "and")));
+                error.note(format!("there is {}", listed(&names, "and")));
             }
         }
-        found.map(number_of)
+        found.map(to_id)
     }
 
     pub(super) fn await_notice(
@@ -113,7 +118,7 @@ impl Lower<'_, '_> {
         if !self.in_thread("await", span) {
             return;
         }
-        let number = self.heard(notice);
+        let number = self.lookup_notification(notice);
         let within = match within.map(|within| self.ticks(within)) {
             Some(None) => return,
             other => other.flatten().map(|(ticks, _)| ticks),
@@ -128,17 +133,17 @@ impl Lower<'_, '_> {
                     number.and_then(|number| self.env.notices[usize::from(number)].value.clone());
                 let ty = value.map_or(Type::YesNo, |ty| crate::resolve::types::optional(&ty));
                 if let Ty::Is(known) = &found.ty
-                    && !fits(known, &ty)
+                    && !is_assignable(known, &ty)
                 {
                     let title = format!(
                         "the notice brings {}, not {}",
-                        in_words(&ty),
-                        in_words(known)
+                        type_name(&ty),
+                        type_name(known)
                     );
                     self.report.error(&target.span, title);
                     return;
                 }
-                self.learn(&found, &Ty::Is(ty));
+                self.infer(&found, &Ty::Is(ty));
                 self.takes_answer(&found.variable);
                 Some(found.place)
             }

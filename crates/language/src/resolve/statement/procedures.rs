@@ -5,7 +5,7 @@ use crate::document::wording::{counted, quoted};
 use crate::limits;
 use crate::program::{Expr, Instruction};
 use crate::resolve::declare::arguments;
-use crate::resolve::lower::{Bound, Labels, Lower};
+use crate::resolve::lower::{Binding, Labels, Lower};
 use crate::resolve::types::Ty;
 
 impl Lower<'_, '_> {
@@ -27,10 +27,10 @@ impl Lower<'_, '_> {
                 .iter()
                 .find(|one| one.ends_with(&format!(".{}", name.node)));
             let same = same.cloned();
-            let mistake = self.report.error(&name.span, title);
+            let error = self.report.error(&name.span, title);
             match same {
-                Some(same) => mistake.help(format!("did you mean {}?", quoted(&same))),
-                None => mistake.nearest(&name.node, &known),
+                Some(same) => error.help(format!("did you mean {}?", quoted(&same))),
+                None => error.nearest(&name.node, &known),
             };
             return;
         };
@@ -45,7 +45,7 @@ impl Lower<'_, '_> {
                 .help("use `loop` or `repeat`");
             return;
         }
-        if !self.has_room(span) {
+        if !self.count_expansion(span) {
             return;
         }
         if procedure.params.len() != args.len() {
@@ -83,7 +83,7 @@ impl Lower<'_, '_> {
     }
 
     /// Counts one expansion against the limits; nested inlining can grow exponentially.
-    pub(super) fn has_room(&mut self, span: &Span) -> bool {
+    pub(super) fn count_expansion(&mut self, span: &Span) -> bool {
         self.copies += 1;
         self.report.within(limits::EXPANSIONS, self.copies, span)
             && self
@@ -120,16 +120,16 @@ impl Lower<'_, '_> {
                 return false;
             };
             if let Ty::Is(given) = &typed.ty {
-                self.compared(&param.ty, &given.clone());
+                self.unify_counters(&param.ty, &given.clone());
             }
             let bound = match &typed.expr {
-                Expr::Value(value) => Bound::Constant(value.clone(), param.ty.clone()),
+                Expr::Value(value) => Binding::Constant(value.clone(), param.ty.clone()),
                 _ => {
                     let ty = typed.ty.known().cloned().unwrap_or(param.ty.clone());
-                    let local = self.hidden(&param.name, Some(ty.clone()));
+                    let local = self.temporary(&param.name, Some(ty.clone()));
                     let place = self.local_place(local, ty);
                     self.emit.line(Instruction::Set(place, typed.expr), span);
-                    Bound::Local(local)
+                    Binding::Local(local)
                 }
             };
             self.scope.push((param.name.clone(), bound));

@@ -3,7 +3,7 @@
 use crate::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
 use crate::program::{Instruction, Type};
 use crate::resolve::lower::{Context, Lower};
-use crate::resolve::types::{Ty, fits, in_words};
+use crate::resolve::types::{Ty, is_assignable, type_name};
 
 impl Lower<'_, '_> {
     pub(super) fn guarded(&mut self, guard: &Guard, line: Instruction, what: &str, span: &Span) {
@@ -93,14 +93,14 @@ impl Lower<'_, '_> {
                 let mut merged = Vec::new();
                 for (known, given) in known.iter().zip(&types) {
                     merged.push(match given {
-                        Ty::Is(given) if fits(known, given) => {
+                        Ty::Is(given) if is_assignable(known, given) => {
                             self.env.counters.merged(known, given, false)
                         }
                         Ty::Is(given) => {
                             let title = format!(
                                 "the operation answers with {} here, and with {} elsewhere",
-                                in_words(given),
-                                in_words(known)
+                                type_name(given),
+                                type_name(known)
                             );
                             self.report.error(span, title);
                             known.clone()
@@ -116,7 +116,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    pub(super) fn done(&mut self, expr: &SpannedExpr, span: &Span) {
+    pub(super) fn call_statement(&mut self, expr: &SpannedExpr, span: &Span) {
         match &expr.node {
             Ast::Name(name) => {
                 let name = Spanned {

@@ -60,7 +60,7 @@ impl Lower<'_, '_> {
         let saved = self
             .no_calls
             .replace("no call can stand in this condition: it is looked at all the time");
-        let condition = self.looked_at(condition);
+        let condition = self.guard_condition(condition);
         self.no_calls = saved;
         self.emit.line(Instruction::WaitUntil(condition), span);
     }

@@ -1,6 +1,6 @@
 //! Reads the short form's `[[client]]` tables.
 
-use fencepost_language::document::client::{MOST_CLIENTS, client_name, tables};
+use fencepost_language::document::client::{MAX_CLIENTS, client_name, tables};
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::{self, range};
 use fencepost_language::document::{Errors, SpecError};
@@ -13,8 +13,8 @@ pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Cli
     if nodes.is_empty() {
         errors.push(field.must_be("a list of at least one client"));
     }
-    if let Some(node) = nodes.get(MOST_CLIENTS) {
-        let title = format!("a model has at most {MOST_CLIENTS} clients");
+    if let Some(node) = nodes.get(MAX_CLIENTS) {
+        let title = format!("a model has at most {MAX_CLIENTS} clients");
         errors.push(SpecError::at(&node.place, title, "one too many"));
     }
     let mut names: Vec<&str> = Vec::new();

@@ -7,7 +7,7 @@ use fencepost_language::document::{Location, SpecError};
 use crate::short::shape::{ClientSetup, Expiry, Reach, Short, Step};
 
 /// With more servers there are too many subsets to try each of them in every attempt.
-const MOST_SERVERS_FOR_SUBSETS: u8 = 6;
+const MAX_SERVERS_FOR_SUBSETS: u8 = 6;
 
 /// Reports the first conflict at the value set last: an override is more likely to be wrong than
 /// the file.
@@ -39,11 +39,11 @@ fn contradiction(title: &str, first: Side<'_>, second: Side<'_>) -> SpecError {
 }
 
 fn few_servers(root: &Node, short: &Short) -> Result<(), SpecError> {
-    if short.lock.servers <= MOST_SERVERS_FOR_SUBSETS {
+    if short.lock.servers <= MAX_SERVERS_FOR_SUBSETS {
         return Ok(());
     }
     let title = format!(
-        "`lock.reach` can be `any` with at most {MOST_SERVERS_FOR_SUBSETS} servers, not {}",
+        "`lock.reach` can be `any` with at most {MAX_SERVERS_FOR_SUBSETS} servers, not {}",
         short.lock.servers
     );
     Err(contradiction(

@@ -32,7 +32,7 @@ fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
     let fields = errors.fields("", "the model file", root, &allowed)?;
     let is_model = allowed.iter().any(|key| fields.entry(key.name).is_some());
     if !is_model && !errors.is_empty() {
-        return None; // Of a file that is something else nothing is missing.
+        return None; // Not a model file, so do not list missing keys.
     }
     let name = fields.required("name");
     errors.take(name.and_then(|name| name.kebab_case().map(drop)));

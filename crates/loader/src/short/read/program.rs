@@ -7,12 +7,12 @@ use fencepost_language::document::{Errors, SpecError};
 
 use crate::short::shape::Step;
 
-pub(crate) const LONGEST_PROGRAM: usize = 32;
+pub(crate) const MAX_STEPS: usize = 32;
 
 pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> {
     let nodes = errors.take(field.list("steps"))?;
-    if let Some(node) = nodes.get(LONGEST_PROGRAM) {
-        let title = format!("a program has at most {LONGEST_PROGRAM} steps");
+    if let Some(node) = nodes.get(MAX_STEPS) {
+        let title = format!("a program has at most {MAX_STEPS} steps");
         errors.push(SpecError::at(&node.place, title, "one too many"));
         return None;
     }
@@ -26,7 +26,7 @@ pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> 
         errors.push(first_is_no_acquire(nodes.first().unwrap_or(field.node)));
     }
     for (position, node) in nodes.iter().enumerate().skip(1) {
-        errors.take(makes_sense(&steps[..position], steps[position], node));
+        errors.take(check_order(&steps[..position], steps[position], node));
     }
     Some(steps)
 }
@@ -52,7 +52,7 @@ fn first_is_no_acquire(node: &Node) -> SpecError {
     .note("every other step is taken under a lease, and there is none before `acquire`")
 }
 
-fn makes_sense(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError> {
+fn check_order(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError> {
     match step {
         Step::Acquire => Err(SpecError::at(
             &node.place,
