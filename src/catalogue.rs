@@ -1,12 +1,11 @@
-//! The catalogue: the model files of `models/`, `models/study/` and `models/cases/`, compiled in.
+//! The built-in models: the files of `models/`, `models/study/` and `models/cases/`, embedded at compile time.
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 use fencepost_loader::origin::BUILT_IN;
 
-/// Every entry, by the directory that it lies in, in the order in which to read them: the systems that people
-/// run, questions about the lock of the study guide, and what went wrong in real life.
+/// All entries by directory, in reading order: real systems, study-guide questions, real incidents.
 macro_rules! catalogue {
     ($with:ident) => {
         $with! {
@@ -98,33 +97,32 @@ macro_rules! paths {
 
 const ENTRIES: &[(&str, &str)] = catalogue!(texts);
 
-/// Where each of them lies in the repository.
 const PATHS: &[&str] = catalogue!(paths);
 
-/// The name and the text of every model in the catalogue, in the order in which to read them.
+/// The name and source text of every built-in model, in reading order.
 #[must_use]
 pub fn entries() -> &'static [(&'static str, &'static str)] {
     ENTRIES
 }
 
-/// The model of this name, or `None` if the catalogue has none.
+/// Looks up a built-in model by name.
 #[must_use]
 pub fn get(name: &str) -> Option<ModelFile> {
     let (name, text) = ENTRIES.iter().find(|(known, _)| *known == name)?;
     parse(name, text).ok()
 }
 
-/// Every model of the catalogue, read, in the order in which to read them.
+/// Every built-in model, parsed, in reading order.
 #[must_use]
 pub fn models() -> Vec<ModelFile> {
     let models = ENTRIES.iter().map(|(name, text)| parse(name, text));
     models.filter_map(Result::ok).collect()
 }
 
-/// The text of the model of this name.
+/// The source text of a built-in model.
 ///
 /// # Errors
-/// If the catalogue has none.
+/// If the name is unknown.
 pub fn text(name: &str) -> Result<&'static str, SpecError> {
     let entry = ENTRIES.iter().find(|(known, _)| *known == name);
     entry.map(|(_, text)| *text).ok_or_else(|| no_entry(name))
@@ -137,7 +135,7 @@ fn no_entry(name: &str) -> SpecError {
         .help(did_you_mean(name, names()))
 }
 
-/// Parses an entry. That none has a mistake is tested.
+/// Tests ensure that every entry parses.
 pub(super) fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
     let at = ENTRIES.iter().position(|(known, _)| *known == name);
     let path = at.map_or(name, |at| PATHS[at]);

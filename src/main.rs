@@ -1,8 +1,8 @@
-//! The command line of Fencepost.
+//! Entry point of the `fencepost` binary.
 
 mod cli;
 
-/// The default allocator of many systems takes turns between threads, and is slower alone as well.
+/// Many system allocators contend between threads, and are slower on one thread too.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,4 +1,4 @@
-//! What a person means by MODEL: a file, a directory of files, or a name of the catalogue.
+//! Resolves a MODEL argument to a file, a directory of files or a built-in model.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -10,12 +10,11 @@ use fencepost_loader::ModelFile;
 
 use super::catalogue;
 
-/// The models that an argument of the command line stands for: the file, or the `.toml` files of the
-/// directory in the order of their names, or the entry of the catalogue. What is on disk comes first.
+/// Loads a model file, a directory's `.toml` files in name order, or a built-in model. Paths take precedence.
 ///
 /// # Errors
-/// If there is nothing of this name, if it cannot be read, if a directory has no `.toml` file
-/// directly in it, or if one of the files has mistakes: those of the first that has.
+/// If nothing matches, a file is unreadable or the directory has no `.toml` file. If files are invalid,
+/// returns the errors of the first.
 pub fn resolve(argument: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
     let path = Path::new(argument);
     match fs::metadata(path) {

@@ -1,7 +1,8 @@
-//! One check: from model files to verdicts, and to the exit code.
+//! The check pipeline: from model files to verdicts and an exit code.
 //!
-//! [`plan`] says which worlds are checked and what decides each of them; [`Run::of`] explores one
-//! world and holds what was found against that.
+//! [`plan`] expands a model file into [`Job`]s, one per configuration (a variant plus overrides).
+//! [`Run::of`] searches one job, has the oracle confirm its counterexamples, and applies the job's
+//! [`PassCriterion`] to each verdict.
 
 mod plan;
 mod remedy;
@@ -20,64 +21,64 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_trace::Trace;
 
-/// A world that was explored, and what became of each property.
+/// The result of checking one [`Job`].
 #[derive(Debug)]
 pub struct Run {
-    /// What was asked for.
+    /// The job that was checked.
     pub job: Job,
-    /// What the search found.
+    /// The raw search result.
     pub outcome: Outcome,
-    /// A row for each property asked, in the order of reports; none if the model makes a mistake.
+    /// One row per checked property, in report order. Empty after a model error.
     pub rows: Vec<Row>,
-    /// The mistake of the model that ended the search: then nothing is known of its properties.
+    /// The model error that aborted the search, if any.
     pub mistake: Option<RuntimeError>,
 }
 
-/// One property in one world.
+/// The result for one property.
 #[derive(Debug)]
 pub struct Row {
     /// The property.
     pub property: Property,
-    /// What is known of it.
+    /// The verdict of the search.
     pub verdict: Verdict,
-    /// What that means for the check.
+    /// The verdict's effect on the check.
     pub standing: Status,
 }
 
-/// What a verdict means for the check.
+/// How a verdict affects the result of the check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// It is as it should be.
+    /// The property holds, or the verdict is the expected one.
     Good,
-    /// A property is violated that decides the check.
+    /// A required property is violated.
     Violated,
-    /// A violation beyond what the fencing rule promises: shown, but it does not decide.
+    /// A violation outside the fencing rule's guarantees: reported, but not a failure.
     Finding,
     /// A note, or a [warning](Run::is_warning): reported, but not a failure.
     Note,
-    /// A limit stopped the search before it knew.
+    /// The search reached no verdict.
     Unknown,
-    /// The model file expects another verdict, at this place.
+    /// The model file expects a different verdict.
     Unexpected(Expected),
-    /// The model file says nothing about this property, though it can be checked.
+    /// The property applies, but the variant has no expectation for it.
     NoExpectation,
 }
 
-/// How a check ended: the exit code of `check`.
+/// The overall result of a check, ordered by severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Conclusion {
-    /// Every deciding property holds, or every expectation is met.
+    /// Every required property holds, or every expectation is met.
     Holds,
     /// A limit stopped a search before a verdict.
     Unknown,
-    /// A deciding property is violated, an expectation is not met, or [nothing was checked](Run::empty_check).
+    /// A required property is violated, an expectation is not met, or [nothing was checked](Run::empty_check).
     Fails,
-    /// A model makes a mistake.
+    /// A model has a runtime error.
     Mistaken,
 }
 
 impl Conclusion {
-    /// The exit code that stands for it.
+    /// The process exit code.
     #[must_use]
     pub fn exit_code(self) -> u8 {
         match self {
@@ -90,10 +91,10 @@ impl Conclusion {
 }
 
 impl Run {
-    /// Explores the model of a job.
+    /// Searches the job's model.
     ///
     /// # Errors
-    /// If the model makes a mistake, or the checker has a defect.
+    /// On a model error or an internal error.
     pub fn of(mut job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
         let asked: PropertySet = job.asked.iter().copied().collect();
         let (outcome, program) =
@@ -130,7 +131,7 @@ impl Run {
         })
     }
 
-    /// The run of a job whose model makes a mistake on the way.
+    /// A run that was aborted by a model error.
     #[must_use]
     pub fn mistaken(job: Job, mistake: RuntimeError) -> Run {
         Run {
@@ -141,8 +142,7 @@ impl Run {
         }
     }
 
-    /// The rows, each with its position, in the order in which people want to see what was found: notes
-    /// come last.
+    /// The rows with their indices, notes last.
     pub fn rows_by_weight(&self) -> impl Iterator<Item = (usize, &Row)> {
         let is_note = |(_, row): &(usize, &Row)| row.standing == Status::Note;
         let rows = || self.rows.iter().enumerate();
@@ -151,21 +151,21 @@ impl Run {
             .chain(rows().filter(is_note))
     }
 
-    /// What is known of a property; `None` if it was not asked.
+    /// The verdict on a property, or `None` if it was not checked.
     #[must_use]
     pub fn verdict(&self, property: Property) -> Option<&Verdict> {
         let row = self.rows.iter().find(|row| row.property == property)?;
         Some(&row.verdict)
     }
 
-    /// The cheapest path that violates the property, or shows it if it is a note; `None` if none does.
+    /// The replayed counterexample to a property (for a note, the example), if there is one.
     #[must_use]
     pub fn counterexample(&self, property: Property) -> Option<Trace> {
         let found = self.verdict(property)?.counterexample()?;
         Some(self.trace(found))
     }
 
-    /// A path that was found, replayed.
+    /// Replays a counterexample of this run.
     #[must_use]
     pub fn trace(&self, found: &Counterexample) -> Trace {
         let asked = self.job.asked.iter().copied().collect();
@@ -211,7 +211,7 @@ impl Run {
         }
     }
 
-    /// How this run ended.
+    /// The overall result of this run.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         if self.mistake.is_some() {
@@ -269,7 +269,6 @@ impl Status {
 }
 
 impl PassCriterion {
-    /// What this verdict on the model means under this judge.
     fn standing(&self, model: &Model, property: Property, verdict: &Verdict) -> Status {
         match self {
             PassCriterion::Expectations(expected) => as_expected(expected, property, verdict),
@@ -291,7 +290,7 @@ fn as_expected(
     verdict: &Verdict,
 ) -> Status {
     match (expected.get(&property), verdict) {
-        // Nobody can expect what a limit did not let the search find out.
+        // An unknown verdict neither meets nor contradicts an expected one.
         (_, Verdict::Unknown(_)) => Status::Unknown,
         (None, _) => Status::NoExpectation,
         (Some(expected), _) if expected.verdict.word() == verdict.word() => Status::Good,

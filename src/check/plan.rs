@@ -1,4 +1,4 @@
-//! Which worlds a check explores, and what decides each of them.
+//! Expands a model file and command-line options into jobs: configuration, properties and pass criterion.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,62 +7,59 @@ use fencepost_language::document::{Override, SpecError};
 use fencepost_loader::{Expected, Model, ModelFile, Settings};
 use fencepost_semantics::property::{Property, PropertySet};
 
-/// One world to explore.
+/// One configuration of a model, ready to check.
 #[derive(Clone, Debug)]
 pub struct Job {
     /// The name of the model.
     pub name: String,
-    /// What the model calls itself in one line.
+    /// The model's one-line summary.
     pub summary: String,
     /// Where the model was read from.
     pub origin: String,
-    /// The word that names the model on the command line.
+    /// The command-line argument that selects the model.
     pub argument: String,
     /// The variant, if one was chosen.
     pub variant: Option<String>,
-    /// The line at which the model file begins to describe this world, from 1: that of the variant, or
-    /// the first.
+    /// The 1-based line of the variant in the model file, or 1 without a variant.
     pub line: usize,
-    /// The column of its first character in that line, from 1.
+    /// The 1-based column in that line.
     pub column: usize,
-    /// What was set on the command line, in order.
+    /// Command-line overrides, in order.
     pub overrides: Vec<Override>,
-    /// What is set in the model, if it is held against expectations: other variants are compared with it.
+    /// The variant's settings, for comparing variants. Empty unless expectations are checked.
     pub settings: Settings,
-    /// The model that results.
+    /// The model with the variant and overrides applied.
     pub model: Model,
-    /// The properties asked of it.
+    /// The properties to check.
     pub asked: Vec<Property>,
-    /// Whether the properties were asked for by name.
+    /// Whether the properties were selected by name.
     pub asked_by_name: bool,
-    /// What decides the check.
+    /// The condition for passing.
     pub judge: PassCriterion,
 }
 
-/// What decides whether a check succeeds.
+/// The condition under which a check passes.
 #[derive(Clone, Debug)]
 pub enum PassCriterion {
-    /// The verdicts that the model file expects.
+    /// Every verdict matches the model file's expectation.
     Expectations(BTreeMap<Property, Expected>),
-    /// The properties themselves: none of these may be violated.
+    /// No required property is violated.
     Properties {
-        /// Those that were asked for by name, or else those that the fencing rule promises.
+        /// The required properties: those selected by name, otherwise the fencing rule's guarantees.
         deciding: PropertySet,
     },
 }
 
-/// What is wrong with a plan.
+/// Why jobs could not be planned.
 #[derive(Debug)]
 pub enum PlanError {
-    /// A model file or an override is wrong: the mistakes, at least one.
+    /// One or more errors in the model file or overrides.
     Spec(Vec<SpecError>),
-    /// A property was asked for by name that says nothing about this world.
+    /// A property selected by name does not apply to the model.
     Vacuous {
-        /// The model.
         model: String,
-        /// The property.
         property: Property,
-        /// Why nothing could violate it.
+        /// Why the property cannot be violated.
         reason: String,
     },
 }
@@ -80,7 +77,7 @@ impl From<Vec<SpecError>> for PlanError {
 }
 
 impl PlanError {
-    /// The message, in colour if wanted.
+    /// Renders the error, optionally in colour.
     #[must_use]
     pub fn render(&self, color: bool) -> String {
         match self {
@@ -90,7 +87,7 @@ impl PlanError {
     }
 }
 
-/// Mistakes below one another.
+/// Renders errors, separated by blank lines.
 #[must_use]
 pub fn rendered(errors: &[SpecError], color: bool) -> String {
     let errors: Vec<_> = errors.iter().map(|error| error.render(color)).collect();
@@ -117,16 +114,14 @@ impl fmt::Display for PlanError {
 
 impl std::error::Error for PlanError {}
 
-/// The worlds to explore for one model file.
+/// Plans the jobs for one model file.
 ///
-/// Every variant is held against its expectations. If a variant is chosen, something is overridden, or
-/// the file has no variants, only that one world is checked, and the properties decide.
-///
-/// Properties asked for by name are looked for in every variant in which they say something.
+/// By default, every variant is checked against its expectations. With a variant or overrides, or if the
+/// file has no variants, there is one job, as in [`one_world`]. Properties selected by name are checked
+/// in every variant to which they apply.
 ///
 /// # Errors
-/// If an override does not fit the model, the variant does not exist, or a property that was asked for
-/// by name says nothing about any of the worlds.
+/// If an override is invalid, the variant does not exist, or a selected property applies nowhere.
 pub fn plan(
     file: &ModelFile,
     variant: Option<&str>,
@@ -145,7 +140,7 @@ pub fn plan(
     .expected_worlds()
 }
 
-/// One world of a model file, in which the properties decide.
+/// Plans a single configuration, which passes if no required property is violated.
 ///
 /// # Errors
 /// As [`plan`].
@@ -168,7 +163,7 @@ struct Request<'a> {
     file: &'a ModelFile,
     overrides: &'a [Override],
     by_name: &'a [Property],
-    /// Whether a single world was asked for; a property that says nothing about it is then a mistake.
+    /// In a single configuration, every selected property must apply.
     one_world: bool,
 }
 
@@ -210,8 +205,7 @@ impl Request<'_> {
         }
     }
 
-    /// The properties asked for by name, or all that say something about this model. Those that say
-    /// nothing are an error if they were all that was asked for.
+    /// The applicable properties, restricted to the selected ones if there are any.
     fn asked_of(&self, model: &Model) -> Result<Vec<Property>, PlanError> {
         let says_something = |property: &Property| model.not_asked(*property).is_none();
         let wanted = if self.by_name.is_empty() {

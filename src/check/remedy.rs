@@ -1,4 +1,4 @@
-//! What closes a violation: it is computed from the other variants of the model, not written down.
+//! Derives fixes for a violation from variants that differ in exactly one setting, faults excluded.
 
 use fencepost_loader::{Change, ExpectedVerdict, Settings, Variant};
 use fencepost_search::Verdict;
@@ -6,21 +6,21 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use super::Run;
 
-/// A setting that closes a violation.
+/// A setting that fixes a violation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Remedy {
-    /// What held before, and is violated then.
+    /// Properties that hold before the change and are violated after it.
     pub price: Vec<Property>,
-    /// What has to be changed.
+    /// The setting to change.
     pub change: Change,
 }
 
-/// A variant, and what is known of it.
+/// A variant's settings and verdicts.
 #[derive(Clone, Debug)]
 pub struct VariantVerdicts<'a> {
-    /// What it sets.
+    /// The variant's settings.
     pub settings: &'a Settings,
-    /// The properties that say something about it; nothing could violate the others.
+    /// The applicable properties; the others cannot be violated.
     pub asked: PropertySet,
     /// The properties that hold in it.
     pub holds: PropertySet,
@@ -29,7 +29,7 @@ pub struct VariantVerdicts<'a> {
 }
 
 impl<'a> VariantVerdicts<'a> {
-    /// What a search has found.
+    /// Takes the verdicts from a finished run.
     #[must_use]
     pub fn found(run: &'a Run) -> VariantVerdicts<'a> {
         let rows = || run.rows.iter();
@@ -46,7 +46,7 @@ impl<'a> VariantVerdicts<'a> {
         }
     }
 
-    /// What a model file expects, which a check holds to be true.
+    /// Takes the verdicts from the variant's expectations.
     #[must_use]
     pub fn expected(variant: &Variant, settings: &'a Settings) -> VariantVerdicts<'a> {
         let of = |wanted: &[ExpectedVerdict]| {
@@ -62,8 +62,8 @@ impl<'a> VariantVerdicts<'a> {
         }
     }
 
-    /// The settings that close a violation: each leads to a variant that is checked, in which the same can go
-    /// wrong and the property holds. Those that cost something are told only if all do.
+    /// Single-setting changes that lead to a variant with the same faults and without the violation.
+    /// Only changes that break the fewest other properties are returned.
     #[must_use]
     pub fn remedies(&self, property: Property, others: &[VariantVerdicts]) -> Vec<Remedy> {
         let is_closed = |other: &&VariantVerdicts| {
@@ -86,7 +86,6 @@ impl<'a> VariantVerdicts<'a> {
         ways
     }
 
-    /// What holds here, and is violated there.
     fn lost_in(&self, other: &VariantVerdicts) -> Vec<Property> {
         let lost = self.holds.iter();
         lost.filter(|it| other.violated.contains(*it)).collect()

@@ -1,4 +1,4 @@
-//! A mistake that a model makes while it runs: what it is, where it stands, and how it comes to that.
+//! Replays a failed search in the interpreter to report a model error with its source location and path.
 
 use fencepost_language::document::SpecError;
 use fencepost_loader::Model;
@@ -7,17 +7,17 @@ use fencepost_semantics::interpreter::{Event, ModelError, Product, StoppedTime};
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::{Trace, describe_event};
 
-/// A mistake that shows only on the way: a bound that is left, an order on `none`, …
+/// A model error found during the search, such as a value out of range or an ordering on `none`.
 #[derive(Clone, Debug)]
 pub struct RuntimeError {
-    /// What is wrong, shown where it stands.
+    /// The diagnostic, with its source location.
     pub error: SpecError,
-    /// The cheapest path that leads there: an event each, the last one with the mistake.
+    /// The cheapest path to the error, one line per event. The last event fails.
     pub path: Vec<String>,
 }
 
 impl RuntimeError {
-    /// The mistake of a model that ended a search; `None` if that was something else.
+    /// Explains a search failure, or returns `None` if the model did not cause it.
     #[must_use]
     pub fn of(failure: &Failure, model: &Model) -> Option<RuntimeError> {
         if failure.cause != Cause::Model {
@@ -47,7 +47,7 @@ impl RuntimeError {
         Some(RuntimeError { error, path })
     }
 
-    /// The mistake in its place, and the path below it.
+    /// Renders the diagnostic, followed by the path.
     #[must_use]
     pub fn render(&self, color: bool) -> String {
         let path = self.path.iter().map(|event| format!("\n    {event}"));
@@ -86,7 +86,6 @@ fn follow(checked: &Product, choices: &[usize]) -> End {
         .map_or(End::Unexplained, End::Stopped)
 }
 
-/// One line for each event of a path.
 fn describe(checked: &Product, choices: &[usize]) -> Vec<String> {
     let trace = Trace::of_choices(checked, choices, None);
     (0..trace.steps.len())
@@ -106,7 +105,6 @@ fn shown(found: &ModelError, model: &Model) -> SpecError {
     error.help(found.way_out)
 }
 
-/// Whose event it is that does not come to its end.
 fn attempted(model: &Model, event: &Event) -> String {
     let program = &model.program;
     let who = match event {
@@ -153,7 +151,6 @@ mod tests {
     use fencepost_search::{Limits, Reference};
     use fencepost_semantics::property::Property;
 
-    /// Whoever has more clients than before is told which queue has no room for them.
     #[test]
     fn a_queue_that_is_full_is_named() {
         let text = "name = \"full\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\

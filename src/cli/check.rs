@@ -1,4 +1,4 @@
-//! `check`: explore every schedule and say which promises hold.
+//! `fencepost check`: plans jobs, searches them in turn and writes the reports.
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
@@ -15,12 +15,11 @@ use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
 use super::{Outcome, Stop};
 
-/// Explore every schedule and say which promises hold
+/// Check a model's properties over all schedules
 ///
-/// Without --fencing, --set or --variant, every variant of the models named is held against the
-/// verdicts its file expects. With one of them, only that one world is checked, and the properties
-/// decide: the exit code is 1 if one is violated that the fencing rule promises, or, with --property,
-/// one that was asked for.
+/// By default, checks every variant against the verdicts that its file expects. With --fencing, --set or
+/// --variant, checks that one configuration and exits with 1 if a required property is violated: one
+/// that the fencing rule guarantees, or one selected with --property.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study guide's world without fencing
@@ -34,14 +33,14 @@ use super::{Outcome, Stop};
   fencepost check --fencing on --report report/
   fencepost check --fencing on --property lost-update --trace-format mermaid")]
 pub(super) struct Check {
-    /// Model files, directories of them, or names of the catalogue [default: study-guide]
+    /// Model files, directories or built-in model names [default: study-guide]
     #[arg(value_name = "MODEL")]
     models: Vec<String>,
 
     #[command(flatten)]
     world: WorldArgs,
 
-    /// Ask for this property only (repeatable); then it decides, whatever the rule promises
+    /// Check only this property, and require it under any fencing rule (repeatable)
     #[arg(long, value_name = "NAME", value_parser = properties())]
     property: Vec<String>,
 

@@ -1,4 +1,4 @@
-//! `completions`: what a shell needs to complete commands.
+//! `fencepost completions`: generates shell completion scripts.
 
 use clap::{Args, Command};
 use clap_complete::Shell;
@@ -6,22 +6,21 @@ use clap_complete::Shell;
 use super::output::emit;
 use super::{Outcome, Stop};
 
-/// Print the completions for a shell
+/// Print a shell completion script
 ///
-/// Where they belong depends on the shell; the examples are the usual places.
+/// The examples show where each shell usually looks for it.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost completions bash > ~/.local/share/bash-completion/completions/fencepost
   fencepost completions zsh  > ~/.zfunc/_fencepost
   fencepost completions fish > ~/.config/fish/completions/fencepost.fish")]
 pub(super) struct Completions {
-    /// The shell
+    /// Target shell
     #[arg(value_name = "SHELL", value_enum)]
     shell: Shell,
 }
 
 impl Completions {
-    /// Prints what completes the commands of this program.
     pub(super) fn run(&self, mut command: Command) -> Outcome {
         let name = command.get_name().to_string();
         let mut script = Vec::new();

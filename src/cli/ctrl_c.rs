@@ -1,27 +1,24 @@
-//! Ctrl-C: the first one ends what is computed, with what is known by then; the second ends the program.
+//! Ctrl-C handling: the first signal stops the current work and keeps partial results; the second exits.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use super::output::complain;
 
-/// The exit code of a program that was ended by Ctrl-C, as shells count.
+/// 128 + SIGINT, by shell convention.
 const INTERRUPTED: i32 = 130;
 
-/// What Ctrl-C ends.
 struct Running {
     stop: Arc<AtomicBool>,
     note: Option<&'static str>,
     was_pressed: bool,
 }
 
-/// What Ctrl-C ends now: what began last.
 static RUNNING: Mutex<Option<Running>> = Mutex::new(None);
-/// Whether the handler is there already. A process can have only one.
+/// A process can install only one handler.
 static IS_HANDLED: AtomicBool = AtomicBool::new(false);
 
-/// From now on Ctrl-C sets `stop` and says the note, and a second one ends the program. Others may set
-/// `stop` as well.
+/// Makes the next Ctrl-C set `stop` and print `note`. Replaces any earlier registration.
 pub(super) fn sets(stop: Arc<AtomicBool>, note: Option<&'static str>) {
     if let Ok(mut running) = RUNNING.lock() {
         *running = Some(Running {
@@ -31,7 +28,7 @@ pub(super) fn sets(stop: Arc<AtomicBool>, note: Option<&'static str>) {
         });
     }
     if !IS_HANDLED.swap(true, Ordering::Relaxed) {
-        // Without the handler Ctrl-C ends the program at once, which is what it does everywhere else.
+        // If this fails, Ctrl-C keeps its default effect of ending the process.
         let _ = ctrlc::set_handler(pressed);
     }
 }
@@ -46,7 +43,6 @@ fn pressed() {
                 complain(note);
             }
         }
-        // A second Ctrl-C means it.
         _ => std::process::exit(INTERRUPTED),
     }
 }

@@ -1,4 +1,4 @@
-//! Mistakes in models and in what is asked of them, as the end of a verb.
+//! Converts model and planning errors into rendered command errors.
 
 use fencepost::check::{PlanError, rendered};
 use fencepost::report::sanitise::Sanitised;

@@ -1,4 +1,4 @@
-//! `explore`: walk through a world in a browser.
+//! `fencepost explore`: checks a model, then serves the Explorer and the timeline page.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -21,32 +21,33 @@ use super::output::{complain, emit};
 use super::search_args::SearchArgs;
 use super::{Outcome, Stop, ctrl_c};
 
-/// Walk through a world in a browser
+/// Browse a model's states and counterexamples
 ///
-/// Checks the model, then serves stateright's Explorer and a timeline page, and prints links to each counterexample. Runs until Ctrl-C.
+/// Checks the model, then serves stateright's Explorer and a timeline page, and prints links to each
+/// counterexample. Runs until Ctrl-C.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explore --fencing off
   fencepost explore --fencing on --open
   fencepost explore no-expiry --addr 127.0.0.1:8080")]
 pub(super) struct Explore {
-    /// A model file, or the name of one of the catalogue
+    /// Model file or built-in model name
     #[arg(value_name = "MODEL", default_value = fencepost_loader::DEFAULT_MODEL)]
     model: String,
 
     #[command(flatten)]
     world: WorldArgs,
 
-    /// Ask for this property only (repeatable)
+    /// Check only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = properties())]
     property: Vec<String>,
 
     #[command(flatten)]
     search: SearchArgs,
 
-    /// Where to listen, as NAME:PORT; port 0 takes any that is free
+    /// Listen address, as NAME:PORT; port 0 picks a free port
     ///
-    /// The page answers to this name, to `localhost`, and to the number of the address, and to no other.
+    /// The server accepts only requests addressed to this name, its IP address or `localhost`.
     #[arg(long, value_name = "ADDRESS", default_value_t = default_address().into())]
     addr: Address,
 
@@ -66,7 +67,7 @@ impl Explore {
             return Ok(0);
         };
         if run.outcome.cut_off == Some(Limit::Interrupted) {
-            // Whoever stops it while it searches wants no server.
+            // After Ctrl-C, report partial results and do not serve.
             let look = human::ReportOptions::plain(invocation());
             emit(&human::report(std::slice::from_ref(&run), &look))?;
             return Ok(Conclusion::Unknown.exit_code());
@@ -87,12 +88,12 @@ impl Explore {
                 "note: {addr} can be reached from other machines; anybody there can read this model"
             ));
         }
-        // The search is over: from now on Ctrl-C ends the server.
+        // From here on, Ctrl-C stops the server.
         let stop = Arc::new(AtomicBool::new(false));
         ctrl_c::sets(Arc::clone(&stop), None);
         let mut look = human::ReportOptions::plain(invocation());
         look.invocation.explorer = addr;
-        // Nothing is lost if nobody reads this: the server runs on.
+        // Keep serving even if standard output is closed.
         let _ = emit(&human::exploring(&run, &look));
         if self.open {
             open_page(addr);
@@ -126,8 +127,7 @@ fn enter_empty_directory() -> Result<TempDir, Stop> {
         })
 }
 
-/// Opens the start page. It does not matter if that fails: the address has been said. In a thread of its
-/// own, because some browsers let the caller wait.
+/// Uses a thread because some browsers block the caller. Failure is not fatal: the URL is already printed.
 fn open_page(addr: SocketAddr) {
     std::thread::spawn(move || {
         if let Err(error) = open::that(explore::start(addr)) {

@@ -1,4 +1,4 @@
-//! `export`: a model for another tool.
+//! `fencepost export`: writes a model as Promela.
 
 use std::path::{Path, PathBuf};
 
@@ -25,22 +25,22 @@ use super::{Outcome, Stop, write};
 
 The head of the text says how to run it, and what its counts mean.")]
 pub(super) struct Export {
-    /// A model of the catalogue, or a model file
+    /// Model file or built-in model name
     #[arg(value_name = "MODEL", default_value = DEFAULT_MODEL)]
     model: String,
 
     #[command(flatten)]
     world: WorldArgs,
 
-    /// Ask only this property; may be repeated [default: every one that a transition can violate]
+    /// Export only this property (repeatable) [default: all safety properties]
     #[arg(long, value_name = "NAME", value_parser = names())]
     property: Vec<String>,
 
-    /// The language to write
+    /// Output format
     #[arg(long, value_name = "FORMAT", value_enum)]
     format: Format,
 
-    /// Write it into this file [default: standard output]
+    /// Output file [default: standard output]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }
@@ -99,7 +99,6 @@ impl Export {
     }
 }
 
-/// Whether the text can go there, and would not replace the model.
 fn check_file(out: &Path, model: &Path) -> Result<(), Stop> {
     if place(out) == place(model) {
         return Err(Stop::WrongInput(format!(

@@ -1,4 +1,4 @@
-//! `fmt`: lay out the code of model files.
+//! `fencepost fmt`: formats model code in place, as a filter, or as a check.
 
 use std::path::{Path, PathBuf};
 
@@ -12,21 +12,17 @@ use super::errors::{all_wrong, wrong};
 use super::output::emit;
 use super::{Outcome, Stop, write};
 
-/// The path that stands for standard input and output.
 const STANDARD: &str = "-";
 
-/// The exit code of --check if a file is laid out otherwise than it should be.
 const WOULD_CHANGE: u8 = 1;
 
-/// Lay out the code of model files
+/// Format the code in model files
 ///
-/// Writes code anew with blocks indented by two spaces, the statements behind labels in one column, one
-/// space around operators and behind commas, comments at the ends of lines in one column, and at most one
-/// blank line between others. What the code says stays the same, and so does every comment.
+/// Indents blocks by two spaces, aligns labelled statements and trailing comments, puts one space around
+/// operators and after commas, and collapses repeated blank lines. Meaning and comments are preserved.
 ///
-/// In a model file only `code` that stands in ''' or """ over several lines is touched; everything else of
-/// it, and the whole of a model in the short form, stays as it is. A file that cannot be parsed is left
-/// alone.
+/// In a model file, only `code` in multi-line strings (''' or """) changes. Short-form models and files
+/// with syntax errors are left unchanged.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost fmt my-lock.toml            write it anew, if it has to be
@@ -37,12 +33,12 @@ const WOULD_CHANGE: u8 = 1;
 Exit codes: 0 everything is laid out as it should be, or has been now; 1 with --check, something is \
                   not; 2 a file cannot be read, parsed or written.")]
 pub(super) struct Fmt {
-    /// Model files (.toml), files with code (.lock), directories of them, or `-` for standard input
-    /// [default: the current directory]
+    /// Model files (.toml), code files (.lock), directories, or `-` for standard input [default: the
+    /// current directory]
     #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
 
-    /// Change nothing; tell which files would change, each with the first line that would
+    /// Write nothing; list the files that would change, with the first difference in each
     #[arg(long)]
     check: bool,
 }
@@ -77,7 +73,6 @@ impl Fmt {
         }
     }
 
-    /// The files that are meant, each once.
     fn files(&self) -> Result<Vec<PathBuf>, Stop> {
         let here = [PathBuf::from(".")];
         let paths = match &self.paths[..] {
@@ -98,7 +93,6 @@ impl Fmt {
         Ok(files)
     }
 
-    /// From standard input to standard output.
     fn standard(&self) -> Outcome {
         if self.paths.len() > 1 {
             let message = "error: `-` stands for standard input, and no other path beside it";
@@ -116,8 +110,7 @@ impl Fmt {
     }
 }
 
-/// The text for standard output, which an editor puts in the place of the old one: it is shown as it is, or
-/// not at all.
+/// An editor replaces its buffer with this output, so fail if sanitising would alter it.
 fn unchanged(text: &str) -> Result<Sanitised, Stop> {
     let shown = Sanitised::plain(text);
     if shown.as_str() == text {
@@ -131,7 +124,6 @@ fn unchanged(text: &str) -> Result<Sanitised, Stop> {
     )))
 }
 
-/// All files, and what is wrong with those that cannot be laid out.
 fn all(files: &[PathBuf]) -> (Vec<(&Path, Formatted)>, Vec<SpecError>) {
     let mut texts = Vec::new();
     let mut mistakes = Vec::new();
@@ -144,7 +136,6 @@ fn all(files: &[PathBuf]) -> (Vec<(&Path, Formatted)>, Vec<SpecError>) {
     (texts, mistakes)
 }
 
-/// Writes the files anew and names them.
 fn replace(texts: &[(&Path, Formatted)]) -> Result<(), Stop> {
     let new = texts
         .iter()
@@ -155,7 +146,6 @@ fn replace(texts: &[(&Path, Formatted)]) -> Result<(), Stop> {
         .try_for_each(|(_, text)| emit(&format!("{} is written anew\n", text.origin)))
 }
 
-/// Says where a text would change first.
 fn tell(text: &Formatted) -> Result<(), Stop> {
     let Some(difference) = text.difference() else {
         return Ok(());

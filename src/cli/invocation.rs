@@ -1,10 +1,9 @@
-//! How the user has called the program, for the commands that reports propose.
+//! Detects how the program was started, so that suggested commands can be pasted.
 
 use std::net::SocketAddr;
 
 use fencepost::report::Invocation;
 
-/// Where `explore` listens unless told otherwise.
 pub(super) fn default_address() -> SocketAddr {
     SocketAddr::from(([127, 0, 0, 1], 3000))
 }
@@ -16,7 +15,7 @@ pub(super) fn invocation() -> Invocation {
     }
 }
 
-/// `cargo run` sets the variables of the package; then the binary is not where a shell would find it.
+/// Under `cargo run` the binary is usually not on the `PATH`.
 fn program() -> String {
     let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").is_some();
     if by_cargo {

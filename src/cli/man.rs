@@ -1,4 +1,4 @@
-//! `man`: the manual pages.
+//! `fencepost man`: generates man pages from the command-line definitions.
 
 use std::path::PathBuf;
 
@@ -8,24 +8,23 @@ use clap_mangen::Man;
 use super::output::emit;
 use super::{Outcome, Stop, write};
 
-/// Print a page of the manual, or write all of them into a directory
+/// Print a man page, or write all of them to a directory
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost man | man -l -              read the page of fencepost
   fencepost man check | man -l -        read the page of a verb
   fencepost man --dir ~/.local/share/man/man1")]
 pub(super) struct Manual {
-    /// The verb whose page to print; without it, the page of fencepost
+    /// Command whose page to print [default: the main page]
     #[arg(value_name = "VERB", conflicts_with = "dir")]
     verb: Option<String>,
 
-    /// Write the pages of fencepost and of every verb into this directory
+    /// Write all pages to this directory
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
 }
 
 impl Manual {
-    /// Prints or writes pages about this program.
     pub(super) fn run(&self, program: Command) -> Outcome {
         let pages = pages(program);
         if let Some(directory) = &self.dir {
@@ -41,7 +40,6 @@ impl Manual {
     }
 }
 
-/// The page of the program and one of each verb, by name.
 fn pages(mut program: Command) -> Vec<(String, Man)> {
     program.build();
     let verbs: Vec<Command> = program.get_subcommands().cloned().collect();
@@ -50,7 +48,6 @@ fn pages(mut program: Command) -> Vec<(String, Man)> {
         .map(|command| {
             let name = command.get_display_name().unwrap_or(command.get_name());
             let name = name.to_string();
-            // Every page belongs to the same program.
             let source = concat!("fencepost ", env!("CARGO_PKG_VERSION"));
             (
                 name.clone(),

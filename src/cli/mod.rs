@@ -1,4 +1,4 @@
-//! The command line: what can be said, one file a verb, and how a command ends.
+//! The command line: parses arguments, runs a subcommand (one module each) and maps errors to exit codes.
 
 mod check;
 mod completions;
@@ -71,7 +71,7 @@ enum Verb {
     Manual(man::Manual),
 }
 
-/// Reads the command line. A mistake about an option of a verb ends with the usage of that verb.
+/// An error in a subcommand's options shows the usage of that subcommand.
 fn read() -> Result<Cli, clap::Error> {
     let mut command = Cli::command();
     let matches = command.try_get_matches_from_mut(std::env::args_os())?;
@@ -84,7 +84,6 @@ fn read() -> Result<Cli, clap::Error> {
     })
 }
 
-/// Reads the command line, does what it says, and answers with the exit code.
 pub(crate) fn main() -> ExitCode {
     output::silence_panics();
     let verb = match read() {

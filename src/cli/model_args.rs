@@ -1,4 +1,4 @@
-//! The arguments that choose a world, shared by the verbs.
+//! Shared options that select a model configuration: `--variant`, `--fencing` and `--set`.
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
@@ -7,33 +7,30 @@ use fencepost_loader::{Fencing, ModelFile, Override};
 use super::Stop;
 use super::errors::{all_wrong, wrong};
 
-/// The key that stands for `--fencing`; a model in its long form has a parameter for it.
+/// The key that `--fencing` sets. Long-form models map it to a parameter.
 const FENCING: &str = "resource.fencing";
 
-/// What is changed in a model.
 #[derive(Args)]
 pub(super) struct Changes {
-    /// Take the world with this fencing rule at the resource
+    /// Fencing rule of the resource
     ///
     /// off: accept everything. on (or writes): refuse a write whose token is below the highest seen.
     /// reads: reads carry the token too. strict: refuse an equal token as well. cas: compare versions
-    /// instead. owner: check the lock in the same step as the write. ask: ask the lock service, then
-    /// write.
+    /// instead. owner: check the lock atomically with the write. ask: ask the lock service, then write.
     #[arg(long, value_name = "RULE", value_parser = rules())]
     fencing: Option<String>,
 
-    /// Set a parameter or a key of the model, such as ttl=20, lock.servers=3 or client.A.rounds=2
+    /// Override a model parameter or key, such as ttl=20, lock.servers=3 or client.A.rounds=2
     #[arg(long, value_name = "KEY=VALUE")]
     set: Vec<String>,
 }
 
-/// A variant of a model, and what is changed in it.
 #[derive(Args)]
 pub(super) struct WorldArgs {
     #[command(flatten)]
     changes: Changes,
 
-    /// Take this variant of the model
+    /// Model variant to use
     #[arg(long, value_name = "NAME")]
     pub(super) variant: Option<String>,
 }
@@ -48,15 +45,13 @@ fn rules() -> PossibleValuesParser {
 }
 
 impl WorldArgs {
-    /// As [`Changes::overrides`].
     pub(super) fn overrides(&self) -> Result<Vec<Override>, Stop> {
         self.changes.overrides()
     }
 }
 
 impl Changes {
-    /// What is set on the command line: the fencing rule, then the keys in their order. To set a key
-    /// twice is a mistake.
+    /// `--fencing` first, then each `--set` in order. Setting a key twice is an error.
     pub(super) fn overrides(&self) -> Result<Vec<Override>, Stop> {
         let fencing = self
             .fencing
@@ -76,7 +71,6 @@ impl Changes {
     }
 }
 
-/// A key that is set more than once.
 fn twice(overrides: &[Override]) -> Option<String> {
     let key = |set: &Override| {
         set.argument()
@@ -91,7 +85,6 @@ fn twice(overrides: &[Override]) -> Option<String> {
     Some(repeated.clone())
 }
 
-/// The one model that an argument stands for, where a verb takes no more.
 pub(super) fn one_model(verb: &str, argument: &str) -> Result<ModelFile, Stop> {
     let files = fencepost::resolve(argument).map_err(all_wrong)?;
     match <[ModelFile; 1]>::try_from(files) {

@@ -1,4 +1,4 @@
-//! `models`: what the catalogue has.
+//! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
 
 use clap::{Args, ValueEnum};
 use fencepost::catalogue;
@@ -15,8 +15,8 @@ use super::{Outcome, Stop};
 
 /// List the built-in models, or show one of them
 ///
-/// Without NAME, every model of the catalogue with its variants and the verdicts expected of them. With
-/// NAME, the text of that model file: a beginning for one of your own.
+/// Without NAME, lists the models with their variants and expected verdicts. With NAME, prints that
+/// model's source, which you can copy as a starting point.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
@@ -25,33 +25,33 @@ use super::{Outcome, Stop};
   fencepost models --format json
   fencepost models --format markdown > models/README.md")]
 pub(super) struct Models {
-    /// A model of the catalogue
+    /// Built-in model name
     #[arg(value_name = "NAME")]
     name: Option<String>,
 
-    /// Show the long form that a short one stands for: a whole model file
+    /// Expand a short-form model into a complete long-form file
     #[arg(long, requires = "name", conflicts_with_all = ["format", "slots"])]
     expanded: bool,
 
-    /// Show what the compiler makes of it: slots, and what each group of transitions reads and writes
+    /// Show the compiled state slots and each transition group's read and write sets
     #[arg(long, requires = "name", conflicts_with = "format")]
     slots: bool,
 
     #[command(flatten)]
     world: WorldArgs,
 
-    /// How to tell it [default: human; with NAME, the text of the model file]
+    /// Output format [default: human; with NAME, the model's source]
     #[arg(long, value_name = "FORMAT", value_enum)]
     format: Option<Format>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
-    /// For a person
+    /// Plain text
     Human,
-    /// For a program; the shape is documented and versioned
+    /// JSON in a documented, versioned format
     Json,
-    /// A page of tables, with every verdict
+    /// Markdown tables with every verdict
     Markdown,
 }
 
@@ -74,7 +74,6 @@ impl Models {
 }
 
 impl Models {
-    /// The long form of a model, or its slots.
     fn made_of(&self, name: &str) -> Result<String, Stop> {
         let file = one_model("models", name)?;
         let variant = self.world.variant.as_deref();

@@ -1,4 +1,4 @@
-//! `new`: a model file to begin with.
+//! `fencepost new`: creates a model file from the template. Never overwrites a file.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -9,16 +9,15 @@ use fencepost_loader::template;
 use super::output::emit;
 use super::{Outcome, Stop};
 
-/// Write a model file to begin with
+/// Create a model file from a template
 ///
-/// A small lock and a small store, with comments that say what each line is for. It passes its own check;
-/// change it until it is yours.
+/// The template is a small, commented model of a lock and a store. It passes `check` as generated.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost new my-lock                writes my-lock.toml
   fencepost check my-lock.toml")]
 pub(super) struct New {
-    /// The name of the model: lower-case letters, digits and single hyphens
+    /// Model name: lower-case letters, digits and single hyphens
     #[arg(value_name = "NAME", value_parser = name)]
     name: String,
 }

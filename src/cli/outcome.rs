@@ -1,19 +1,17 @@
-//! How a verb ends.
+//! The result and error types of subcommands.
 
 use fencepost::report::sanitise::Sanitised;
 
-/// The exit code of a wrong command line or model file.
 pub(super) const WRONG_INPUT: u8 = 2;
 
-/// How a verb ends early.
 pub(super) enum Stop {
-    /// The command line or a model file is wrong; the message is complete.
+    /// Invalid arguments or model file. Holds the complete message.
     WrongInput(String),
-    /// The same with its colours.
+    /// Invalid input, already rendered and possibly coloured.
     Mistake(Sanitised),
-    /// Fencepost itself went wrong; the message is complete.
+    /// An internal error. Holds the complete message.
     Defect(String),
 }
 
-/// The exit code of a verb, or why it ended early.
+/// The exit code, or the error that ended the command.
 pub(super) type Outcome = Result<u8, Stop>;

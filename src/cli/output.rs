@@ -1,5 +1,6 @@
-//! The one way out for text: it takes only what the door has let through, and knows about colour, broken
-//! pipes and panics.
+//! Writes to standard output and standard error, handling colour, broken pipes and panics.
+//!
+//! All text passes through [`Sanitised`]; a clippy rule forbids opening these streams elsewhere.
 
 #![allow(clippy::disallowed_methods, reason = "this is where text goes out")]
 
@@ -13,22 +14,19 @@ use fencepost::report::sanitise::Sanitised;
 
 use super::outcome::{Stop, WRONG_INPUT};
 
-/// Whether the terminal wants colour. `NO_COLOR` and `CLICOLOR` are respected.
+/// Respects `NO_COLOR` and `CLICOLOR`.
 pub(super) fn wants_color() -> bool {
     AutoStream::choice(&std::io::stdout()) != ColorChoice::Never
 }
 
-/// The same for what is said on standard error.
 pub(super) fn wants_color_in_errors() -> bool {
     AutoStream::choice(&std::io::stderr()) != ColorChoice::Never
 }
 
-/// Whether somebody looks on while a search runs.
 pub(super) fn is_watched() -> bool {
     std::io::stderr().is_terminal()
 }
 
-/// A report that looks so, with its colours if it wants them.
 pub(super) fn painted(look: &ReportOptions, told: impl Fn(&ReportOptions) -> String) -> Sanitised {
     let with = |color| ReportOptions {
         color,
@@ -37,13 +35,11 @@ pub(super) fn painted(look: &ReportOptions, told: impl Fn(&ReportOptions) -> Str
     Sanitised::painted(look.color, |color| told(&with(color)))
 }
 
-/// Writes to standard output. A reader that has gone away is no error: the verdict stays what it is,
-/// and so does the exit code.
+/// Writes to standard output. A broken pipe is ignored so that the exit code still reflects the verdict.
 pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), Stop> {
     write(text.into().as_str().as_bytes())
 }
 
-/// The same for what is no text, which is nothing for a terminal.
 pub(super) fn emit_picture(bytes: &[u8]) -> Result<(), Stop> {
     if std::io::stdout().is_terminal() {
         return Err(Stop::WrongInput(
@@ -64,20 +60,20 @@ fn write(bytes: &[u8]) -> Result<(), Stop> {
     }
 }
 
-/// Writes a complete message to standard error. If nobody can read it, nothing is left to be done.
+/// Write errors are ignored: there is nowhere left to report them.
 pub(super) fn complain(message: impl Into<Sanitised>) {
     let mut err = anstream::stderr().lock();
     let _ = writeln!(err, "{}", message.into().as_str().trim_end());
 }
 
-/// Says what clap has to say, which is the help or a mistake on the command line, and answers with the exit code.
+/// Prints clap's help or usage error and returns the exit code.
 pub(super) fn refuse(said: &clap::Error) -> ExitCode {
     let text = said.render();
     let color = match said.use_stderr() {
         true => wants_color_in_errors(),
         false => wants_color(),
     };
-    // clap repeats arguments as they are, and leaves out what looks like a colour if there is to be none.
+    // clap echoes arguments verbatim but strips escapes from its plain text, where `painted` looks for them.
     let escapes = std::env::args_os().any(|it| it.to_string_lossy().contains('\u{1b}'));
     let shown = Sanitised::painted(color && !escapes, |color| match color {
         true => text.ansi().to_string(),
@@ -92,10 +88,9 @@ pub(super) fn refuse(said: &clap::Error) -> ExitCode {
     ExitCode::from(u8::try_from(said.exit_code()).unwrap_or(WRONG_INPUT))
 }
 
-/// Where the last panic happened, and what it said.
 static LAST_PANIC: Mutex<Option<String>> = Mutex::new(None);
 
-/// Keeps panics from printing: they are caught and told as errors.
+/// Records panics instead of printing them; `main` reports them as internal errors.
 pub(super) fn silence_panics() {
     std::panic::set_hook(Box::new(|info| {
         if let Ok(mut last) = LAST_PANIC.lock() {
@@ -104,7 +99,6 @@ pub(super) fn silence_panics() {
     }));
 }
 
-/// The message about a panic that nobody had reckoned with.
 pub(super) fn defect() -> String {
     let last = LAST_PANIC.lock().ok().and_then(|mut last| last.take());
     format!(

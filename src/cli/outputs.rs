@@ -1,4 +1,4 @@
-//! `--format` and `--out`: which reports, and where each of them goes.
+//! `--format` and `--out`: pairs each report format with its destination and writes the reports.
 
 use std::path::{Path, PathBuf};
 
@@ -12,20 +12,18 @@ use fencepost::report::{github, human, json, junit};
 use super::output::{emit, painted};
 use super::{Stop, write};
 
-/// A form of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
-    /// For a person
+    /// Plain text
     Human,
-    /// For a program; the shape is documented and versioned
+    /// JSON in a documented, versioned format
     Json,
-    /// For the test tab of a CI system: a suite for each model, a case for each property
+    /// JUnit XML: one suite per model, one test case per property
     Junit,
-    /// Annotations of GitHub Actions, at the lines of the model files
+    /// GitHub Actions annotations on the model files
     Github,
 }
 
-/// One report, and where it goes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Output {
     format: Format,
@@ -33,14 +31,14 @@ struct Output {
     file: Option<PathBuf>,
 }
 
-/// The reports that were asked for, in order; without any, the one for a person.
+/// The requested reports, in order. Defaults to the text report on standard output.
 #[derive(Clone, Debug)]
 pub(super) struct Outputs(Vec<Output>);
 
 const FORMAT: &str = "format";
 const OUT: &str = "out";
 
-/// By hand rather than derived, because the place of `--out` on the command line has a meaning.
+/// Not derived, because each `--out` belongs to the preceding `--format`.
 impl Args for Outputs {
     fn augment_args(command: Command) -> Command {
         command.arg(format()).arg(out())
@@ -102,7 +100,6 @@ impl FromArgMatches for Outputs {
     }
 }
 
-/// The values of an option, each with its place on the command line.
 fn placed<T: Clone + Send + Sync + 'static>(
     matches: &ArgMatches,
     option: &str,
@@ -140,7 +137,7 @@ impl Outputs {
         }
     }
 
-    /// These reports without the one that a person reads on standard output, which something else takes.
+    /// Drops the text report from standard output, to make way for a counterexample.
     pub(super) fn off_screen(&self) -> Result<Outputs, Stop> {
         let others = self.0.iter().filter(|output| output.file.is_some());
         let on_screen = self.0.iter().filter(|output| output.file.is_none());
@@ -157,7 +154,6 @@ impl Outputs {
         }
     }
 
-    /// Whether a person reads along on standard output.
     pub(super) fn tell_on_screen(&self) -> bool {
         self.on_screen(Format::Human)
     }
@@ -166,8 +162,7 @@ impl Outputs {
         self.0.contains(&Output { format, file: None })
     }
 
-    /// Finds out before a search, which may take long, whether the files can be written, each without
-    /// undoing another or a model that is checked.
+    /// Checks, before a long search, that each file is writable and is neither a model nor another report.
     pub(super) fn check_files(&self, jobs: &[Job]) -> Result<(), Stop> {
         let mut taken: Vec<_> = jobs
             .iter()
@@ -188,8 +183,8 @@ impl Outputs {
         Ok(())
     }
 
-    /// Writes every report but the one that a person has read along on standard output. The files come
-    /// first, so that they are there even if nobody reads standard output any more.
+    /// Writes files first, so that they exist even if standard output is closed. The text report on
+    /// standard output has been streamed already and only needs its summary.
     pub(super) fn write(
         &self,
         runs: &[Run],
@@ -215,7 +210,6 @@ impl Outputs {
     }
 }
 
-/// The whole report in this form.
 fn report(
     format: Format,
     runs: &[Run],
@@ -241,7 +235,6 @@ fn report(
     }
 }
 
-/// The word for a value on the command line.
 pub(super) fn name(value: impl ValueEnum) -> String {
     let value = value.to_possible_value();
     value.map_or_else(String::new, |value| value.get_name().to_string())

@@ -1,4 +1,4 @@
-//! How far a search is, on a terminal.
+//! The search progress line, shown on standard error if that is a terminal.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -10,19 +10,16 @@ use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
 use super::output::is_watched;
 
-/// A search that is over sooner shows nothing.
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
-/// How often what is shown is renewed.
 const RENEWED_EVERY: Duration = Duration::from_millis(200);
 
-/// Shows how far the search is until it is dropped. Nothing is shown where nobody looks on.
+/// Shows progress until dropped.
 pub(super) struct Progress {
     is_over: Arc<AtomicBool>,
     shown: Option<JoinHandle<()>>,
 }
 
 impl Progress {
-    /// Watches a search with these limits.
     pub(super) fn show(limits: &Limits) -> Progress {
         let is_over = Arc::new(AtomicBool::new(false));
         let watch = limits.watch.clone().filter(|_| is_watched());
@@ -79,7 +76,7 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
     )
 }
 
-/// What this process has in memory, in MiB, where the system says so.
+/// Resident memory in MiB, where `/proc` provides it.
 fn memory() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status

@@ -1,4 +1,4 @@
-//! `run`: execute one written schedule and say what it violates.
+//! `fencepost run`: executes one schedule file and reports its violations.
 
 use clap::Args;
 use fencepost::check::Conclusion;
@@ -11,11 +11,11 @@ use super::invocation::invocation;
 use super::model_args::Changes;
 use super::output::{emit, painted, wants_color};
 
-/// Execute one written schedule and say what it violates
+/// Execute one schedule and report its violations
 ///
-/// A schedule says who does what at which tick. It is executed as a path of its model; what the model
-/// does not allow is a mistake. The exit code is 1 if the run violates a property that the fencing
-/// rule promises. That a run violates nothing proves nothing about other runs: see `check`.
+/// A schedule lists who acts at which tick. It runs as a path of its model; a step that the model does
+/// not allow is an error. Exits with 1 if the run violates a property that the fencing rule guarantees.
+/// A clean run proves nothing about other schedules: use `check` for that.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost run study-guide              a built-in schedule

@@ -1,4 +1,4 @@
-//! `schema`: the JSON Schema of model files.
+//! `fencepost schema`: prints the JSON Schema of model files.
 
 use clap::Args;
 use fencepost_loader::schema;
@@ -6,10 +6,10 @@ use fencepost_loader::schema;
 use super::output::emit;
 use super::{Outcome, Stop};
 
-/// Print the JSON Schema of model files, with which editors complete and check them
+/// Print the JSON Schema of model files, for editor completion and validation
 ///
-/// For the editors that use Taplo (Even Better TOML), begin a model file with the line
-/// `#:schema ./fencepost.schema.json`.
+/// In editors that use Taplo (Even Better TOML), start a model file with the line `#:schema
+/// ./fencepost.schema.json`.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost schema > fencepost.schema.json")]

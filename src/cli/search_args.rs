@@ -1,4 +1,6 @@
-//! The arguments that say how the space is searched, shared by the verbs.
+//! Shared search options (engine, threads, limits, cluster) and the search session built from them.
+//!
+//! Limits apply to the whole command, not to each search.
 
 use std::cell::Cell;
 use std::num::NonZero;
@@ -27,65 +29,61 @@ use super::{Outcome, Stop, ctrl_c};
 #[derive(Args)]
 #[command(next_help_heading = "How to search")]
 pub(super) struct SearchArgs {
-    /// How the space is walked; the verdicts are the same
+    /// Search engine; all give the same verdicts
     #[arg(long, value_name = "ENGINE", value_enum, default_value_t = Kind::Fast)]
     engine: Kind,
 
-    /// How many threads search, 1 to 128 [default: one for each core; the plain engine has one]
+    /// Number of search threads, 1 to 128 [default: one per core; 1 for the plain engine]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=128))]
     threads: Option<u8>,
 
-    /// Explore every state for itself, also where it differs from another only by the names of servers
-    /// or of clients that run the same program
+    /// Disable state-space reductions, including symmetry reduction over servers and identical clients
     #[arg(long)]
     no_reductions: bool,
 
-    /// Stop once more than this many distinct states were found, in all worlds together; what is open then
-    /// is unknown
+    /// Stop once more than N distinct states are found, summed over all searches; undecided properties are unknown
     #[arg(long, value_name = "N", value_parser = at_least_one)]
     max_states: Option<u64>,
 
-    /// Stop before the program has more than this in memory, in MiB; only the way to a counterexample far
-    /// away may take more, up to 50 bytes for each state on the way
+    /// Memory limit in MiB; reconstructing a deep counterexample may exceed it by up to 50 bytes per visited state
     #[arg(long, value_name = "MIB", value_parser = at_least_one)]
     max_memory: Option<u64>,
 
-    /// Stop after so many seconds, whatever is searched by then
+    /// Time limit for the whole command, in seconds
     #[arg(long, value_name = "SECONDS", value_parser = at_least_one)]
     timeout: Option<u64>,
 
-    /// Search together with other processes: a file with one host:port a line, the same for all (see
-    /// docs/cluster.md)
+    /// Search on a cluster: a file with one host:port per line, identical for all processes (see docs/cluster.md)
     #[arg(long, value_name = "FILE", requires = "process")]
     hosts: Option<PathBuf>,
 
-    /// Which of the hosts this process is, from 0; process 0 has the report
+    /// Index of this process in --hosts, from 0; process 0 writes the report
     #[arg(long, value_name = "I", requires = "hosts")]
     process: Option<usize>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum Kind {
-    /// Packed states, many threads or processes; states that differ only in names are explored once
+    /// Parallel search over compressed states, with symmetry reduction
     Fast,
-    /// A plain breadth-first search that stores whole states
+    /// Sequential breadth-first search over uncompressed states
     Plain,
-    /// stateright's breadth-first search; its counterexamples are not the cheapest
+    /// stateright's breadth-first search; counterexamples may not be the cheapest
     Stateright,
 }
 
-/// What was asked for, with the other processes met, if there are any.
+/// The searches of one command, with its cluster connection if there is one.
 pub(super) struct Search<'a> {
     args: &'a SearchArgs,
-    /// Those of the whole command. Ctrl-C, here or in another process, makes all unknown that is left.
+    /// Ctrl-C, in any process of a cluster, makes all remaining verdicts unknown.
     limits: Limits,
-    /// How many states were found in the worlds that are done.
+    /// States counted by finished searches.
     found: Cell<usize>,
     team: Option<ClusterSession>,
 }
 
 impl Search<'_> {
-    /// Explores the world of a job. `None` if another process of the cluster reports.
+    /// Returns `None` if another process of the cluster writes the report.
     pub(super) fn explored(&self, job: Job) -> Result<Option<Run>, Stop> {
         let model = job.model.clone();
         let told = |failure: Failure| told(&failure, &model);
@@ -93,7 +91,7 @@ impl Search<'_> {
         let _progress = Progress::show(&limits);
         match &self.team {
             Some(team) if !team.reports() => {
-                // Takes part in every walk of the process that reports.
+                // Join every search that the reporting process runs.
                 let asked = job.asked.iter().copied().collect();
                 fencepost_search::explore(self, &model, asked, &limits).map_err(told)?;
                 Ok(None)
@@ -106,15 +104,13 @@ impl Search<'_> {
         }
     }
 
-    /// The limits of the command, and what was taken of them.
     pub(super) fn left(&self) -> Limits {
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
         limits
     }
 
-    /// As [`Search::explored`], but that the mistake of a model is what its run has found: other worlds
-    /// can still be searched. Processes of a cluster end together.
+    /// Records a model error in the run, so that later jobs still run. A cluster aborts instead.
     pub(super) fn reported(&self, job: Job) -> Result<Option<Run>, Stop> {
         if self.team.is_some() {
             return self.explored(job);
@@ -134,12 +130,11 @@ impl Search<'_> {
         }
     }
 
-    /// Whether this process leaves the report to another.
     pub(super) fn is_helper(&self) -> bool {
         self.team.as_ref().is_some_and(|team| !team.reports())
     }
 
-    /// Tells the other processes how it ended, and answers with the exit code.
+    /// Sends the exit code to the other processes and returns it.
     pub(super) fn tell(self, exit_code: u8) -> Outcome {
         let Some(team) = self.team else {
             return Ok(exit_code);
@@ -147,7 +142,6 @@ impl Search<'_> {
         team.finish(Some(exit_code)).map_err(unreached)
     }
 
-    /// Waits for the process that reports to end, and answers with its exit code.
     pub(super) fn wait_for_report(self) -> Outcome {
         let Some(team) = self.team else {
             return Ok(Conclusion::Holds.exit_code());
@@ -161,18 +155,14 @@ impl Search<'_> {
     }
 }
 
-/// How many small searches are done side by side.
+/// Settings for a sweep: `threads` single-threaded searches at a time, under shared limits.
 pub(super) struct Cells {
-    /// How each is done.
     pub(super) engine: Box<dyn Engine + Sync>,
-    /// When to stop: the time is that of all together.
     pub(super) limits: Limits,
-    /// How many are done at once.
     pub(super) threads: NonZero<usize>,
 }
 
 impl SearchArgs {
-    /// Makes ready to search.
     pub(super) fn search(&self) -> Result<Search<'_>, Stop> {
         self.refuse_what_the_engine_cannot()?;
         let cluster = self.cluster()?;
@@ -190,14 +180,11 @@ impl SearchArgs {
         })
     }
 
-    /// Makes ready for a search that no other process takes part in.
     pub(super) fn alone(&self, verb: &str) -> Result<Search<'_>, Stop> {
         self.refuse_hosts(verb)?;
         self.search()
     }
 
-    /// Makes ready for many small searches side by side: each has one thread, and the limits are for all of
-    /// them together.
     pub(super) fn cells(&self, verb: &str, stop: &Arc<AtomicBool>) -> Result<Cells, Stop> {
         self.refuse_hosts(verb)?;
         self.refuse_what_the_engine_cannot()?;
@@ -221,8 +208,8 @@ impl SearchArgs {
         )))
     }
 
-    /// The other engines are cross-checks: they search alone and keep no account of their memory, the
-    /// plain one has one thread, and stateright's does not count its states before it ends.
+    /// The other engines are cross-checks: they have no cluster mode or memory accounting, the plain one
+    /// is sequential, and stateright counts its states only at the end.
     fn refuse_what_the_engine_cannot(&self) -> Result<(), Stop> {
         let is = |engine| self.engine == engine;
         let has_threads = self.threads.is_some_and(|threads| threads > 1);
@@ -281,7 +268,6 @@ impl SearchArgs {
         }
     }
 
-    /// The engine of one process alone, with so many threads.
     fn engine(&self, threads: usize) -> Box<dyn Engine + Sync> {
         match self.engine {
             Kind::Plain => Box::new(Reference),
@@ -331,7 +317,6 @@ impl Engine for Search<'_> {
     }
 }
 
-/// A number for a limit.
 pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     match text.parse() {
         Ok(0) => Err("it has to be at least 1; leave it out for no limit".to_string()),
@@ -340,12 +325,10 @@ pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     }
 }
 
-/// A wrong list of hosts is wrong input; all else is nobody's mistake on the command line.
 pub(super) fn told(failure: &Failure, model: &Model) -> Stop {
     stop(failure.cause, human::failure(failure, model))
 }
 
-/// The same where no world is searched yet, or any more.
 fn unreached(failure: Failure) -> Stop {
     stop(failure.cause, format!("error: {failure}"))
 }

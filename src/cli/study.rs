@@ -1,4 +1,4 @@
-//! `study`: the study guide, computed.
+//! `fencepost study`: prints the computed sections of the study guide.
 
 use clap::Args;
 use fencepost::check::Conclusion;
@@ -13,10 +13,10 @@ use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{Outcome, Stop};
 
-/// Walk through the study guide: each of its claims computed, and what a search adds
+/// Reproduce the study guide's claims and extend them by exhaustive search
 ///
-/// The runs of the guide are written schedules, executed as paths of the model that `check` searches.
-/// Without SECTION all of them are told in order.
+/// The guide's runs are schedules, executed in the same model that `check` searches. Without SECTION,
+/// prints all sections in order.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost study          the whole guide
@@ -79,7 +79,6 @@ impl Study {
     }
 }
 
-/// Whether no section after this one can be told either.
 fn is_for_all(untold: &StudyError) -> bool {
     matches!(
         untold,

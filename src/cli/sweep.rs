@@ -1,4 +1,4 @@
-//! `sweep`: the verdicts for every value of one or two numbers of a model.
+//! `fencepost sweep`: checks a grid of parameter values and writes it as text, images or tables.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -19,15 +19,15 @@ use super::search_args::{self, Cells, SearchArgs};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
 use super::{Outcome, Stop};
 
-/// Explore every schedule for every value of one or two numbers of a model
+/// Check a model for every value of one or two numeric parameters
 ///
-/// KEY=FROM..TO takes every whole number from FROM to TO, both included; KEY=FROM..TO..STEP takes every
-/// STEPth. The first axis runs across, the second up. A key is that of a number of the model: a parameter
-/// by its name, lock.servers, adversary.pauses.length or pause for short. In a model in the short form:
-/// lock.ttl and the like, or ttl, servers, pause, pauses, B.arrives, rounds, attempts.
+/// KEY=FROM..TO covers the integers from FROM to TO inclusive; KEY=FROM..TO..STEP sets a step. The first
+/// axis is horizontal, the second vertical. KEY is a parameter name or a numeric key such as
+/// lock.servers or adversary.pauses.length (pause for short). Short-form models take keys such as
+/// lock.ttl, and the aliases ttl, servers, pause, pauses, B.arrives, rounds and attempts.
 ///
-/// A sweep is a measurement, not a judgement: it succeeds whatever it finds, once every cell is known.
-/// With --formula it fails if the formula is wrong about a cell.
+/// Violations do not fail a sweep: it succeeds once every cell has a verdict. With --formula, it fails
+/// if the formula is wrong in any cell.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost sweep pause=1..40 ttl=1..40
@@ -42,38 +42,38 @@ wrong; 2 the command line or a model file is wrong; 3 some cells are unknown, be
 Ctrl-C came first. What is known by then is still shown and written. A second Ctrl-C ends at once
 and writes nothing.")]
 pub(super) struct Sweep {
-    /// One or two axes, then a model file or the name of one of the catalogue [default:
-    /// pause-against-lease]
+    /// One or two axes, then a model file or built-in model name [default: pause-against-lease]
     #[arg(value_name = "KEY=FROM..TO[..STEP] | MODEL", required = true)]
     words: Vec<String>,
 
     #[command(flatten)]
     world: WorldArgs,
 
-    /// Ask for this property only (repeatable)
+    /// Check only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = properties())]
     property: Vec<String>,
 
-    /// Compare a formula with every cell and list those where it is wrong, such as 'pause > max(12, ttl)'
+    /// List the cells that contradict a formula, such as 'pause > max(12, ttl)'
     ///
-    /// It says where stale-overwrite is violated, or, with --property, one of those. Whole numbers, names
-    /// of axes, + - * / min max, comparisons, and or not, parentheses.
+    /// The formula predicts where stale-overwrite is violated or, with --property, where any selected
+    /// property is. It may use integers, axis names, + - * / min max, comparisons, and or not, and
+    /// parentheses.
     #[arg(long, value_name = "FORMULA")]
     formula: Option<String>,
 
-    /// Draw the grid into this file, as SVG
+    /// Write the grid as SVG
     #[arg(long, value_name = "FILE")]
     svg: Option<String>,
 
-    /// Draw the grid into this file, as PNG
+    /// Write the grid as PNG
     #[arg(long, value_name = "FILE")]
     png: Option<String>,
 
-    /// Write the cells as a table into this file; - for standard output instead of the grid
+    /// Write the cells as CSV; `-` prints them instead of the grid
     #[arg(long, value_name = "FILE")]
     csv: Option<String>,
 
-    /// Write everything as JSON into this file; - for standard output instead of the grid
+    /// Write the full result as JSON; `-` prints it instead of the grid
     #[arg(long, value_name = "FILE")]
     json: Option<String>,
 
@@ -81,10 +81,8 @@ pub(super) struct Sweep {
     search: SearchArgs,
 }
 
-/// How one of the files is made.
 type Form = fn(&SweepReport) -> Result<Content, String>;
 
-/// What is in one of the files.
 enum Content {
     Text(Sanitised),
     Pixels(Vec<u8>),
@@ -174,7 +172,7 @@ impl Sweep {
             .map_err(wrong)
     }
 
-    /// Where to write what. Whether it can be written shows before anything is computed.
+    /// Checks that the destinations are writable before any cell is computed.
     fn targets(&self) -> Result<Vec<(Target, Form)>, Stop> {
         let forms: [(&Option<String>, Form); 4] = [
             (&self.svg, |measured| {
@@ -227,7 +225,6 @@ impl Sweep {
     }
 }
 
-/// What ended the sweep, and in which cell.
 fn failed(wrong: &CellFailure) -> Stop {
     let in_cell = |message: String| format!("in the cell {}:\n\n{message}", wrong.cell);
     match search_args::told(&wrong.failure, &wrong.model) {

@@ -1,4 +1,4 @@
-//! How far a long computation is, on a terminal; and Ctrl-C, which ends it early.
+//! The progress bar and Ctrl-C handling of a sweep.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -8,24 +8,21 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use super::ctrl_c;
 
-/// What is said when Ctrl-C ends a sweep.
 const STOPPING: &str = "note: stopping; the cells that are done are told";
 
-/// How often the bar is renewed: one cell may take long.
+/// Redrawn on a timer, because one cell can take long.
 const RENEWED_EVERY: Duration = Duration::from_millis(200);
 
-/// From now on Ctrl-C sets this, and a second one ends the program.
 pub(super) fn stopped_by_ctrl_c() -> Arc<AtomicBool> {
     let stop = Arc::default();
     ctrl_c::sets(Arc::clone(&stop), Some(STOPPING));
     stop
 }
 
-/// A bar on standard error. It is invisible unless that is a terminal.
+/// Drawn on standard error, if that is a terminal.
 pub(super) struct Progress(ProgressBar);
 
 impl Progress {
-    /// A bar over so many cells.
     pub(super) fn of(cells: usize) -> Progress {
         let bar = ProgressBar::new(cells as u64);
         let template =
@@ -37,12 +34,10 @@ impl Progress {
         Progress(bar)
     }
 
-    /// One more cell is done.
     pub(super) fn step(&self) {
         self.0.inc(1);
     }
 
-    /// Takes the bar away.
     pub(super) fn finish(&self) {
         self.0.finish_and_clear();
     }

@@ -1,4 +1,4 @@
-//! The arguments that write counterexamples and reports to files.
+//! `--trace-format`, `--trace-out` and `--report`: validates destinations and writes counterexamples.
 
 use std::path::{Path, PathBuf};
 
@@ -12,37 +12,35 @@ use super::Stop;
 use super::output::{complain, emit};
 use super::write;
 
-/// What stands for standard output.
 const STANDARD_OUTPUT: &str = "-";
 
 #[derive(Args)]
 #[command(next_help_heading = "Counterexamples in other forms")]
 pub(super) struct TraceArgs {
-    /// Write counterexamples in this form
+    /// Counterexample format
     ///
-    /// timeline: the table of the report. svg: a picture. html: one page with all verdicts and
-    /// counterexamples, to step through; it needs nothing but a browser. mermaid: a sequence diagram.
-    /// itf: the Informal Trace Format of Apalache and Quint. json: every step and the state after it.
-    /// Without --trace-out it goes to standard output, in the place of the report.
+    /// timeline: the report's text table. svg: an image. html: a self-contained interactive page with
+    /// all verdicts and counterexamples. mermaid: a sequence diagram. itf: the Informal Trace Format of
+    /// Apalache and Quint. json: every step and the resulting state. Without --trace-out, it replaces
+    /// the report on standard output.
     #[arg(long, value_name = "FORM", value_parser = forms())]
     trace_format: Option<String>,
 
-    /// Write counterexamples to this file; `-` is standard output, in the place of the report
+    /// Write counterexamples to this file; `-` prints them instead of the report
     ///
-    /// The form follows from the extension (.txt, .svg, .html, .mmd, .itf.json, .json) unless
-    /// --trace-format says which. A page has all counterexamples. Of the other forms a file has one:
-    /// with a single --property in a single world it is FILE itself, otherwise every counterexample
-    /// gets a file of its own, with the property (and, of several worlds, the model and the variant)
-    /// before the extension: cex.svg becomes cex-lost-update.svg. The example of a note, such as
-    /// unlocked-write, counts as one. Without any, no file is written but a page.
+    /// The extension (.txt, .svg, .html, .mmd, .itf.json, .json) selects the format unless
+    /// --trace-format is given. HTML holds all counterexamples; other formats hold one per file. With
+    /// one --property and one configuration, that file is FILE. Otherwise the property (and, for several
+    /// configurations, the model and variant) is added to the name: cex.svg becomes cex-lost-update.svg.
+    /// Examples of notes such as unlocked-write are written too. If there is no counterexample, only
+    /// HTML is written.
     #[arg(long, value_name = "FILE")]
     trace_out: Option<String>,
 
-    /// Write everything into this directory: a page, report.json, and every counterexample in every
-    /// form
+    /// Write an HTML page, report.json and every counterexample in every format to this directory
     ///
-    /// The directory is made if it is missing. One that has files in it must be that of an earlier
-    /// report; files of the same name are replaced.
+    /// The directory is created if needed. It must be empty or hold an earlier report; files with the
+    /// same names are replaced.
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
 }
@@ -51,7 +49,7 @@ fn forms() -> PossibleValuesParser {
     PossibleValuesParser::new(TraceFormat::ALL.iter().map(|form| form.name()))
 }
 
-/// Where counterexamples go, checked before a search that may take long.
+/// Output destinations, validated before the search starts.
 pub(super) struct Destinations {
     trace: Option<(TraceFormat, Target)>,
     report: Option<PathBuf>,
@@ -59,12 +57,12 @@ pub(super) struct Destinations {
 
 enum Target {
     StandardOutput,
-    /// The file, and whether it is meant for one counterexample as it is.
+    /// The path, and whether to use it without a per-counterexample suffix.
     File(PathBuf, bool),
 }
 
 impl TraceArgs {
-    /// What was asked for. `is_one` says that there can be only one counterexample.
+    /// `is_one` means that there can be at most one counterexample.
     pub(super) fn destinations(&self, is_one: bool) -> Result<Destinations, Stop> {
         let trace = match (self.trace_out.as_deref(), self.form()?) {
             (None, None) => None,
@@ -97,12 +95,10 @@ impl TraceArgs {
 }
 
 impl Destinations {
-    /// Whether standard output is taken, so that the report has no place.
     pub(super) fn take_standard_output(&self) -> bool {
         matches!(self.trace, Some((_, Target::StandardOutput)))
     }
 
-    /// Writes what was asked for.
     pub(super) fn write(
         &self,
         runs: &[Run],
@@ -144,7 +140,6 @@ fn print(form: TraceFormat, drawn: &[files::File]) -> Result<(), Stop> {
     }
 }
 
-/// Writes to the file, or to one beside it for each counterexample.
 fn put(
     form: TraceFormat,
     file: &Path,
@@ -167,7 +162,6 @@ fn put(
     write::replace(&names.into_iter().zip(contents).collect::<Vec<_>>())
 }
 
-/// The names of the files without what they end with.
 fn stems(form: TraceFormat, files: &[files::File]) -> Vec<String> {
     let stem = |file: &files::File| file.name.trim_end_matches(form.extension()).to_string();
     files.iter().map(stem).collect()

@@ -1,4 +1,4 @@
-//! Files that are there as a whole or not at all.
+//! Atomic file output: writes a temporary file in the target directory, then renames it.
 
 use std::fs;
 use std::io::{self, Write};
@@ -9,7 +9,7 @@ use tempfile::NamedTempFile;
 
 use super::Stop;
 
-/// Whether a file can be put there, as far as can be known before.
+/// Best-effort check that the file can be written.
 pub(super) fn check_file(file: &Path) -> Result<(), Stop> {
     let directory = directory_of(file);
     if file.is_dir() {
@@ -24,7 +24,6 @@ pub(super) fn check_file(file: &Path) -> Result<(), Stop> {
     try_beside(file).map_err(|error| cannot(file, &error.to_string()))
 }
 
-/// Whether something can be written where this file is to be. A pipe is written to as it is.
 fn try_beside(file: &Path) -> io::Result<()> {
     let file = fs::canonicalize(file).unwrap_or_else(|_| file.to_path_buf());
     if fs::metadata(&file).is_ok_and(|metadata| !metadata.is_file()) {
@@ -33,8 +32,7 @@ fn try_beside(file: &Path) -> io::Result<()> {
     readable_by_all().tempfile_in(directory_of(&file)).map(drop)
 }
 
-/// Whether a report may go into this directory: there is none yet, or it is empty, or it has an earlier
-/// report in it. Files of other people stay as they are.
+/// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
 pub(super) fn check_directory(directory: &Path) -> Result<(), Stop> {
     let entries = match fs::read_dir(directory) {
         Ok(mut entries) => entries.next().is_some(),
@@ -52,11 +50,11 @@ pub(super) fn check_directory(directory: &Path) -> Result<(), Stop> {
 
 fn has_report(directory: &Path) -> bool {
     let report = fs::File::open(directory.join(REPORT)).map(io::BufReader::new);
-    // Read as it comes, since reports can be long, and what is none ends with its first wrong byte.
+    // Streamed: reports can be large, and other files fail at the first invalid byte.
     report.is_ok_and(|report| serde_json::from_reader::<_, OfOurs>(report).is_ok())
 }
 
-/// What tells our reports from other files, as far as it has to be read.
+/// The fields that identify a Fencepost report.
 #[derive(serde::Deserialize)]
 struct OfOurs {
     #[serde(rename = "fencepost")]
@@ -65,7 +63,6 @@ struct OfOurs {
     _runs: Vec<serde::de::IgnoredAny>,
 }
 
-/// Puts these files into the directory, which is made if it is missing.
 pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Stop> {
     check_directory(directory)?;
     let is_new = !directory.exists();
@@ -74,14 +71,13 @@ pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Sto
     let files: Vec<_> = files.iter().map(path).collect();
     replace(&files).inspect_err(|_| {
         if is_new {
-            // It was made for this and nothing got into it; if that fails, an empty directory is left.
+            // Best effort: remove the directory that this call created.
             let _ = fs::remove_dir(directory);
         }
     })
 }
 
-/// Writes all these files, replacing those that are there. Until everything is on disk under another
-/// name, nothing is replaced.
+/// Stages all files before replacing any.
 pub(super) fn replace(files: &[(PathBuf, String)]) -> Result<(), Stop> {
     let mut staged = Vec::new();
     for (path, content) in files {
@@ -95,10 +91,9 @@ pub(super) fn replace(files: &[(PathBuf, String)]) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Writes the content beside the file it is to replace; the answer has the path that it goes to. What is
-/// no ordinary file, such as a pipe, cannot be replaced and is written to at once.
+/// Returns the temporary file and its destination. Pipes and devices are written directly.
 fn stage(path: &Path, content: &str) -> io::Result<Option<(NamedTempFile, PathBuf)>> {
-    // A link stays a link: what it points to is replaced.
+    // Replace a symlink's target, not the link.
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
     if fs::metadata(&path).is_ok_and(|metadata| !metadata.is_file()) {
         fs::write(&path, content)?;
@@ -109,7 +104,7 @@ fn stage(path: &Path, content: &str) -> io::Result<Option<(NamedTempFile, PathBu
     Ok(Some((file, path)))
 }
 
-/// Temporary files are private, and these become ordinary ones.
+/// Temporary files default to private permissions, but these become ordinary files.
 fn readable_by_all() -> tempfile::Builder<'static, 'static> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".fencepost-");

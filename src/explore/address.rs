@@ -1,4 +1,4 @@
-//! The addresses at which the page opens.
+//! URLs that open the Explorer or the timeline page at the initial state or at a counterexample.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
@@ -27,7 +27,7 @@ pub fn stateright_address(addr: SocketAddr, counterexample: &Counterexample) -> 
     )
 }
 
-/// The address of the page: the verdicts, and the world before anything has happened.
+/// The URL of the timeline page, showing the verdicts and the initial state.
 #[must_use]
 pub fn start(addr: SocketAddr) -> String {
     format!("http://{}/", reachable(addr))
@@ -48,8 +48,7 @@ pub fn address(addr: SocketAddr, counterexample: &Counterexample) -> String {
     start(addr) + &fragment(counterexample)
 }
 
-/// The part of the address behind the host: initial state 0, the only one, and then the choices, as
-/// in stateright's Explorer. `loop=n` says that all behind the first n steps is repeated for ever.
+/// stateright's path syntax: initial state 0, then action indices. `loop=n` starts a lasso's cycle after n steps.
 pub(super) fn fragment(counterexample: &Counterexample) -> String {
     let choices = counterexample.choices.iter();
     let path: String = choices.map(|choice| format!("/{choice}")).collect();
@@ -58,8 +57,7 @@ pub(super) fn fragment(counterexample: &Counterexample) -> String {
     format!("#/steps/0{path}{}", repeats.unwrap_or_default())
 }
 
-/// Where a program on this machine reaches a server that listens there: "every address" is none that
-/// can be opened.
+/// Replaces a wildcard address, which a browser cannot open, with loopback.
 pub(super) fn reachable(mut addr: SocketAddr) -> SocketAddr {
     if addr.ip().is_unspecified() {
         addr.set_ip(match addr.ip() {

@@ -1,11 +1,11 @@
-//! Why the Explorer could not be served.
+//! The error for an address that the server cannot bind.
 
 use std::fmt;
 use std::io::{self, ErrorKind};
 
 use super::Address;
 
-/// Why nothing can be served at an address, and what a person can do about it.
+/// A failure to listen on an address. Its message suggests a fix.
 #[derive(Debug)]
 pub struct ServeError {
     pub(super) address: Address,

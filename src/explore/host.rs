@@ -1,16 +1,14 @@
-//! Where the Explorer listens, and under which names it answers.
+//! Listen addresses, and the `Host` allow-list that prevents DNS rebinding.
 
 use std::fmt;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::str::FromStr;
 
-/// Where to listen, as a person writes it: `127.0.0.1:3000`, `localhost:3000`.
+/// A listen address, such as `127.0.0.1:3000` or `localhost:3000`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
-    /// What stands in front of the port.
     name: String,
     port: u16,
-    /// What it means on this machine.
     pub(super) places: Vec<SocketAddr>,
 }
 
@@ -28,7 +26,7 @@ impl FromStr for Address {
             .to_socket_addrs()
             .map_err(|_| "no machine is known under this name")?;
         let mut places: Vec<_> = places.collect();
-        // Browsers and `curl` try both; what a person copies from the screen is shorter like this.
+        // Prefer IPv4 for shorter URLs; browsers and `curl` try both.
         places.sort_by_key(SocketAddr::is_ipv6);
         Ok(Address {
             name: name.to_string(),
@@ -39,7 +37,6 @@ impl FromStr for Address {
 }
 
 impl Address {
-    /// What stands in front of the port.
     pub(super) fn name(&self) -> &str {
         &self.name
     }
@@ -63,13 +60,10 @@ impl fmt::Display for Address {
     }
 }
 
-/// The names under which the Explorer answers. A page elsewhere can give its own name the address of this
-/// machine, and could read the model if the Explorer answered to that name as well.
+/// Without this list, a foreign site could point its own name at this machine and read the model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Names {
-    /// The name that it was given.
     given: String,
-    /// Where it listens.
     at: IpAddr,
 }
 
@@ -81,8 +75,7 @@ impl Names {
         }
     }
 
-    /// Whether a request to this host is meant for the Explorer. The port does not matter: it may be reached
-    /// through another.
+    /// Ignores the port, which forwarding may change.
     pub(super) fn has(&self, host: &str) -> bool {
         let name = match host.rsplit_once(':') {
             Some((name, port)) if port.bytes().all(|digit| digit.is_ascii_digit()) => name,
@@ -90,7 +83,7 @@ impl Names {
         };
         let number = name.trim_start_matches('[').trim_end_matches(']');
         match number.parse::<IpAddr>() {
-            // Nobody can give a number another address.
+            // An IP literal cannot be rebound.
             Ok(ip) => self.at.is_unspecified() || ip == self.at || both_loopback(ip, self.at),
             Err(_) => {
                 name.eq_ignore_ascii_case("localhost") || name.eq_ignore_ascii_case(&self.given)

@@ -1,4 +1,4 @@
-//! What the page says before anybody has walked a step: the verdicts of the search.
+//! The verdict table of the timeline page, embedded in its HTML as JSON.
 
 use fencepost_loader::Model;
 use fencepost_search::{Counterexample, Outcome, Verdict};
@@ -8,12 +8,12 @@ use serde::Serialize;
 
 use super::address::fragment;
 
-/// What is known of the world before a person walks through it.
+/// The search results shown on the start page.
 #[derive(Clone, Debug)]
 pub struct Listing {
-    /// The world in one line.
+    /// A one-line description of the model.
     pub world: String,
-    /// What the search found out about each property that was asked.
+    /// One entry per checked property.
     pub findings: Vec<Finding>,
 }
 
@@ -22,7 +22,7 @@ pub struct Listing {
 pub struct Finding {
     /// The property.
     pub property: Property,
-    /// What the search found out about it.
+    /// The verdict of the search.
     pub verdict: Verdict,
     /// The counterexample in words, or why the verdict is unknown. Line breaks are kept.
     pub explanation: Option<String>,
@@ -56,7 +56,6 @@ impl Listing {
         }
     }
 
-    /// The counterexamples with a loop.
     pub(super) fn loops(&self) -> impl Iterator<Item = &Counterexample> {
         self.findings
             .iter()
@@ -64,8 +63,7 @@ impl Listing {
             .filter(|found| found.loop_from.is_some())
     }
 
-    /// The listing as the page reads it. `<` and its like are written as escapes, so that no name in
-    /// it can end the element it stands in.
+    /// Escaped so that text from the model cannot close the enclosing `<script>` element.
     pub(super) fn json(&self) -> serde_json::Result<String> {
         let findings = self.findings.iter().map(Line::of).collect();
         let json = serde_json::to_string(&Told {
@@ -76,25 +74,19 @@ impl Listing {
     }
 }
 
-/// The listing in the page's own terms.
 #[derive(Serialize)]
 struct Told<'a> {
     world: &'a str,
     findings: Vec<Line<'a>>,
 }
 
-/// One line of the page's table.
 #[derive(Serialize)]
 struct Line<'a> {
     property: &'static str,
     verdict: &'static str,
-    /// What the verdict says, in words.
     meaning: String,
-    /// What is true of an execution that violates it.
     violation: &'static str,
-    /// Where the counterexample opens.
     address: Option<String>,
-    /// How many steps the counterexample has.
     steps: usize,
     explanation: Option<&'a str>,
 }
@@ -114,7 +106,6 @@ impl Line<'_> {
     }
 }
 
-/// What the verdict says about this world, as a sentence without its full stop.
 fn meaning(finding: &Finding) -> String {
     let property = finding.property;
     match &finding.verdict {

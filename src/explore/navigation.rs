@@ -1,7 +1,7 @@
-//! The searched world, walked by a person.
+//! Answers the timeline page's path queries with the steps so far, the enabled actions and a drawing.
 //!
-//! A way is a list of choices: for each step, the place of its event among those that were possible. It is
-//! followed anew for every answer, with the real tokens: the searched space is finite because it forgets them.
+//! A path is a list of indices into each state's enabled events. Every request replays it from the
+//! initial state to recover real token values, which the search normalises away.
 
 use fencepost_search::Counterexample;
 use fencepost_semantics::interpreter::{Event, Product};
@@ -10,28 +10,22 @@ use serde::Serialize;
 
 use super::path_view::{self, Account, Step};
 
-/// The searched world, walked by a person.
 pub(super) struct Walk {
     checked: Product,
-    /// The ways that are known to end in a loop.
+    /// Known lasso counterexamples.
     loops: Vec<Counterexample>,
 }
 
-/// What the page is told about a way.
 #[derive(Debug, Serialize)]
 pub(super) struct Told {
-    /// The way itself.
     account: Account,
-    /// What can happen next.
     moves: Vec<Move>,
-    /// The way as a drawing.
     drawing: String,
 }
 
-/// Something that can happen next.
 #[derive(Debug, Serialize)]
 struct Move {
-    /// Its place among what is possible.
+    /// Index among the enabled events.
     choice: usize,
     #[serde(flatten)]
     step: Step,
@@ -42,7 +36,7 @@ impl Walk {
         Walk { checked, loops }
     }
 
-    /// What there is to tell about these choices; `None` if one of them is not possible.
+    /// Returns `None` if a choice is out of range or its step fails.
     pub(super) fn told(&self, choices: &[usize]) -> Option<Told> {
         let mut node = self.checked.initial();
         let mut way = Vec::new();
@@ -64,7 +58,6 @@ impl Walk {
         })
     }
 
-    /// The step that this event is behind the way.
     fn next(&self, way: &[Event], event: Event) -> Option<Step> {
         let mut way = way.to_vec();
         way.push(event);

@@ -1,34 +1,30 @@
-//! The files of the page.
+//! The timeline page's embedded HTML, CSS and JavaScript.
 
 use super::{Listing, http};
 
 const INDEX: &str = include_str!("page/index.htm");
 const STYLE: &str = concat!(include_str!("page/base.css"), include_str!("page/app.css"));
-/// The script in parts, which share their names.
+/// The parts share one global scope.
 const SCRIPT: &str = concat!(
     include_str!("page/address.js"),
     include_str!("page/server.js"),
     include_str!("page/view.js"),
     include_str!("page/app.js"),
 );
-/// Where in the index the verdicts go.
 const LISTING: &str = "{{listing}}";
 /// The attribute that hides the link to stateright's Explorer when it is not running.
 const HIDDEN: &str = "{{hidden}}";
 
-/// Where there is an answer about a way: its choices stand behind it.
+/// Route prefix of path queries; action indices follow.
 pub(super) const WAYS: &str = "/way";
 
-/// A file of the page.
 pub(super) struct File {
-    /// Where it is.
     pub path: &'static str,
-    /// What it is, as HTTP says it.
+    /// The content type.
     pub kind: &'static str,
     pub content: String,
 }
 
-/// All files of the page.
 pub(super) fn files(listing: &Listing, has_stateright: bool) -> serde_json::Result<[File; 3]> {
     let file = |path, kind, content| File {
         path,

@@ -1,47 +1,34 @@
-//! What the page is told about steps and paths, evaluated where it is shown.
+//! The JSON view of a path's steps and states. The timeline page's script depends on the field names.
 
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
 use serde::Serialize;
 
-/// A whole path, told from its beginning.
 #[derive(Debug, Serialize)]
 pub(super) struct Account {
-    /// The steps, in order.
     steps: Vec<Step>,
-    /// The states between them: the initial one, and that after each step.
+    /// The initial state, then the state after each step.
     states: Vec<Situation>,
 }
 
-/// One step.
 #[derive(Debug, Serialize)]
 pub(super) struct Step {
-    /// What happens, in words.
     what: String,
-    /// Whether it is a fault, which the adversary has to spend.
     fault: bool,
-    /// The properties that this very step violates.
     violates: Vec<&'static str>,
-    /// What it is an example of that is worth knowing and no failure.
     notes: Vec<&'static str>,
 }
 
-/// One state.
 #[derive(Debug, Serialize)]
 struct Situation {
-    /// How many ticks have ended.
     time: usize,
-    /// The state as a table in plain text.
     table: String,
-    /// The first state of the path from which exactly the same can happen, which is this one itself
-    /// if there is none before it. Tokens only matter in comparison with one another, so they may
-    /// differ.
+    /// Index of the first state on the path that equals this one after normalisation.
     same_as: usize,
 }
 
 impl Account {
-    /// Walks the path and tells what happens.
     pub(super) fn of(checked: &Product, way: &[Event]) -> Account {
         let trace = replayed(checked, way);
         let mut searched = vec![checked.initial()];
@@ -64,8 +51,7 @@ impl Account {
 }
 
 impl Situation {
-    /// The state before the step at this position. `searched` are the nodes so far as the search knows
-    /// them, this one last.
+    /// The state before step `position`. `searched` holds the normalised states up to and including it.
     fn of(trace: &Trace, position: usize, searched: &[ProductState]) -> Situation {
         let here = searched.len() - 1;
         let before = &searched[..here];
@@ -83,12 +69,11 @@ impl Situation {
     }
 }
 
-/// The way so far; one that leads to a mistake of the model up to there.
+/// Falls back to the empty trace on a model error.
 pub(super) fn replayed(checked: &Product, way: &[Event]) -> Trace {
     Trace::replay(checked, way, None).unwrap_or_else(|_| Trace::beginning(checked))
 }
 
-/// Tells one step.
 pub(super) fn step(trace: &Trace, position: usize) -> Step {
     let it = &trace.steps[position];
     let (notes, violates): (Vec<_>, Vec<_>) = it.violated.iter().partition(|p| p.is_note());

@@ -12,7 +12,7 @@ use super::navigation::Walk;
 use super::routes::Routes;
 use super::{Listing, ServeError, Stateright, http, page};
 
-/// The Explorer where it listens, before it has anything to show.
+/// A bound listener, ready to serve the Explorer.
 #[derive(Debug)]
 pub struct Server {
     listener: TcpListener,
@@ -21,10 +21,10 @@ pub struct Server {
 }
 
 impl Server {
-    /// Listens at this address; for port 0 at any port that is free.
+    /// Binds the address. Port 0 picks a free port.
     ///
     /// # Errors
-    /// If the system does not let it.
+    /// If the address cannot be bound.
     pub fn listen(address: &Address) -> Result<Server, ServeError> {
         let refused = |error| ServeError {
             address: address.clone(),
@@ -40,7 +40,7 @@ impl Server {
         })
     }
 
-    /// Where it listens.
+    /// The bound address.
     #[must_use]
     pub fn addr(&self) -> SocketAddr {
         self.addr

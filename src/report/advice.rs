@@ -1,17 +1,15 @@
-//! What to do about a finding that does not decide a check.
+//! Advice for violations that do not fail a check: why the fencing rule allows them, and how to prevent them.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
 use crate::check::{Row, Run, Status};
 
-/// Why the finding is no failure under this rule, and how to close it.
 pub(super) fn of_finding(run: &Run, row: &Row) -> Option<&'static str> {
     let is_finding = matches!(row.standing, Status::Finding | Status::Note);
     advice(row.property, run.job.model.fencing()?).filter(|_| is_finding)
 }
 
-/// What to do about a violation of this property under this rule.
 pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static str> {
     match (property, fencing) {
         (Property::LostUpdate, Fencing::On | Fencing::Strict) => Some(

@@ -1,4 +1,4 @@
-//! One counterexample, replayed: what every form of it is drawn from.
+//! A replayed counterexample with its run and property: the input of every trace format.
 
 use fencepost_language::document::Override;
 use fencepost_search::Counterexample;
@@ -12,16 +12,16 @@ use crate::check::{Row, Run};
 pub struct Case<'a> {
     /// The run.
     pub run: &'a Run,
-    /// The property that it is about.
+    /// The property and its verdict.
     pub row: &'a Row,
     /// The path that the search found.
     pub found: &'a Counterexample,
-    /// The path replayed.
+    /// The replayed path.
     pub trace: Trace,
 }
 
 impl<'a> Case<'a> {
-    /// The case of a row, if a path shows its verdict.
+    /// Replays the row's counterexample, if it has one.
     #[must_use]
     pub fn of(run: &'a Run, row: &'a Row) -> Option<Case<'a>> {
         let found = row.verdict.counterexample()?;
@@ -34,7 +34,7 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// Every case of these runs, in the order of reports: of each run the notes come last.
+    /// All cases in report order, with each run's notes last.
     pub fn all(runs: &'a [Run]) -> impl Iterator<Item = Case<'a>> {
         let rows = runs
             .iter()
@@ -42,13 +42,13 @@ impl<'a> Case<'a> {
         rows.filter_map(|(run, row)| Case::of(run, row))
     }
 
-    /// What went wrong, in words.
+    /// A prose explanation of the violation.
     #[must_use]
     pub fn explanation(&self) -> String {
         explanation::explain(&self.trace, self.row.property)
     }
 
-    /// Where it comes from.
+    /// Metadata for exported traces.
     #[must_use]
     pub fn about(&self, invocation: &Invocation) -> Metadata {
         let job = &self.run.job;

@@ -1,8 +1,7 @@
-//! Colour, where the terminal wants it. Nothing is said by colour alone.
+//! ANSI styles for text reports. Colour never carries information on its own.
 
 use anstyle::{AnsiColor, Style};
 
-/// Paints words, or leaves them alone.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Paint {
     pub color: bool,

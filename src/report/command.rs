@@ -1,4 +1,4 @@
-//! The commands that show something again.
+//! Builds the shell commands that reports suggest for reproducing a result.
 
 use fencepost_language::document::Override;
 use fencepost_semantics::property::Property;
@@ -6,17 +6,17 @@ use fencepost_trace::escape::printable;
 
 use crate::check::Job;
 
-/// How the user calls the program, and where the Explorer would listen.
+/// The program name and Explorer address to use in suggested commands.
 #[derive(Clone, Debug)]
 pub struct Invocation {
-    /// `fencepost`, or `cargo run --` for somebody who runs it from a checkout.
+    /// `fencepost`, or `cargo run --` in a checkout.
     pub program: String,
-    /// The address that `explore` listens on unless told otherwise.
+    /// The listen address of `explore`.
     pub explorer: std::net::SocketAddr,
 }
 
 impl Invocation {
-    /// The command that checks one property of this world again.
+    /// The command that rechecks one property of the job.
     #[must_use]
     pub fn check(&self, job: &Job, property: Property) -> String {
         format!(
@@ -27,7 +27,7 @@ impl Invocation {
         )
     }
 
-    /// The command that explores every schedule of this model with these changes.
+    /// The command that checks the model with these overrides.
     #[must_use]
     pub fn check_all(&self, model: &str, overrides: &[Override]) -> String {
         format!(
@@ -39,7 +39,7 @@ impl Invocation {
         .to_string()
     }
 
-    /// The command that opens the Explorer on this world, with the same properties.
+    /// The command that opens the job in the Explorer.
     #[must_use]
     pub fn explore(&self, job: &Job) -> String {
         let named = job.asked.iter().filter(|_| job.asked_by_name);
@@ -56,7 +56,7 @@ impl Invocation {
     }
 }
 
-/// The arguments that name the world of a job, each followed by a space.
+/// Each argument is followed by a space.
 fn world_arguments(job: &Job) -> String {
     arguments(&job.argument, job.variant.as_deref(), &job.overrides)
 }
@@ -67,7 +67,7 @@ fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> Stri
         .into_iter()
         .flat_map(|name| ["--variant".to_string(), name.to_string()]);
     let set = overrides.iter().flat_map(override_arguments);
-    // The default model needs no name, unless its name is all there is to say.
+    // Omit the default model unless it would be the only argument.
     let model = Some(model.to_string())
         .filter(|argument| argument != fencepost_language::document::DEFAULT_MODEL || nothing_else);
     model
@@ -78,7 +78,6 @@ fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> Stri
         .collect()
 }
 
-/// The fencing rule has a flag of its own.
 fn override_arguments(set: &Override) -> [String; 2] {
     let set = set.argument();
     match set.strip_prefix("resource.fencing=") {
@@ -87,8 +86,7 @@ fn override_arguments(set: &Override) -> [String; 2] {
     }
 }
 
-/// The argument for a shell. What would move the cursor is replaced: such a command could do something
-/// else than what is seen, so it had better not work.
+/// Shell-quotes an argument. Control characters are replaced: a broken command is safer than a disguised one.
 fn quoted(argument: &str) -> String {
     let quoted = shlex::try_quote(argument);
     printable(quoted.as_deref().unwrap_or(argument))

@@ -1,10 +1,9 @@
-//! What was never taken in a complete search.
+//! Describes, by source line, the code and branches that a complete search never executed.
 
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 
 use crate::check::Run;
 
-/// What of the model was never taken, each in a line: its place, what it is, and that it never happened.
 pub(super) fn lines(run: &Run) -> Vec<String> {
     let Some(coverage) = &run.outcome.coverage else {
         return Vec::new();
@@ -13,7 +12,7 @@ pub(super) fn lines(run: &Run) -> Vec<String> {
     let mut last = None;
     for untaken in &coverage.never {
         let (place, text) = written(run, untaken);
-        // A branch that goes one way says enough about the rest of its line.
+        // Report each source line once.
         if last.as_ref() == Some(&place) {
             continue;
         }
@@ -23,7 +22,7 @@ pub(super) fn lines(run: &Run) -> Vec<String> {
     lines
 }
 
-/// Where it stands, and the whole line of code there.
+/// The location prefix and the source line.
 fn written(run: &Run, untaken: &Uncovered) -> (String, String) {
     let model = &run.job.model;
     let code = &model.program.codes[usize::from(untaken.code)];

@@ -1,4 +1,4 @@
-//! What the counterexamples of a report are called.
+//! Unique, path-safe names for counterexamples, used as file stems and HTML ids.
 
 use std::collections::BTreeSet;
 
@@ -6,11 +6,9 @@ use fencepost_semantics::property::Property;
 
 use crate::check::Run;
 
-/// The most characters of a model's or a variant's name in the name of a file.
 const LONGEST_NAME: usize = 40;
 
-/// For each row of each run a word that names no other: the property, and before it the model and the
-/// variant if there is more than one run.
+/// One stem per row of each run: the property, prefixed with model and variant if there are several runs.
 pub(super) fn stems(runs: &[Run]) -> Vec<Vec<String>> {
     let mut taken = BTreeSet::new();
     let mut of_run = |run: &Run| {
@@ -30,13 +28,11 @@ fn stem(run: &Run, property: Property, several: bool) -> String {
     parts.join("-")
 }
 
-/// A model is called what its author likes; the name of a file is not.
 fn harmless(name: &str) -> String {
     let kept = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
     name.chars().take(LONGEST_NAME).map(kept).collect()
 }
 
-/// The word, with a number behind it if it is taken.
 fn unused(taken: &mut BTreeSet<String>, word: &str) -> String {
     let numbered = (2..).map(|number: u32| format!("{word}-{number}"));
     let mut free = std::iter::once(word.to_string())

@@ -1,4 +1,4 @@
-//! Reports and counterexamples as files: what each is called, and what is in it.
+//! Renders reports and counterexamples as named in-memory files. The caller writes them.
 
 use std::path::{Path, PathBuf};
 
@@ -6,13 +6,12 @@ use super::file_names::stems;
 use super::{Case, Invocation, TraceFormat, html, json, trace_format};
 use crate::check::{Conclusion, Run};
 
-/// The page of a report.
+/// File name of the HTML report.
 pub const PAGE: &str = "index.html";
-/// The report for programs.
+/// File name of the JSON report.
 pub const REPORT: &str = "report.json";
 
-/// Which file a path means, however it is spelled: two paths that are the same file, or would be, have
-/// the same place.
+/// Canonicalises a path whose file may not exist yet, to detect paths that name the same file.
 #[must_use]
 pub fn place(path: &Path) -> PathBuf {
     if let Ok(there) = path.canonicalize() {
@@ -33,14 +32,14 @@ pub fn place(path: &Path) -> PathBuf {
 pub struct File {
     /// Its name, without directories.
     pub name: String,
-    /// What is in it.
+    /// The file's text.
     pub content: String,
 }
 
-/// Everything at once: the page, the report for programs, and every counterexample in every form.
+/// The HTML and JSON reports, and every counterexample in every format.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If JSON serialisation fails.
 pub fn everything(
     runs: &[Run],
     conclusion: Conclusion,
@@ -65,10 +64,10 @@ pub fn everything(
     Ok(files)
 }
 
-/// Every counterexample in this form, named after its property; the page as one file.
+/// One file per counterexample, named after its property. HTML gives a single file.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If JSON serialisation fails.
 pub fn in_form(
     form: TraceFormat,
     runs: &[Run],

@@ -1,4 +1,4 @@
-//! A counterexample as a person reads it: the timeline, the same in words, and how to see it again.
+//! The counterexample section of the text report: timeline, explanation and commands to reproduce it.
 
 use fencepost_language::document::wording::counted;
 use fencepost_search::{Counterexample, Verdict};
@@ -10,8 +10,7 @@ use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::check::{Row, Run, Status};
 use crate::explore;
 
-/// The path that shows the verdict of this row, as a timeline and in words, without what leads back to
-/// it; `None` if no path does.
+/// The timeline and explanation, without commands.
 pub(super) fn story(run: &Run, row: &Row) -> Option<String> {
     let trace = replayed(run, row)?;
     let drawing = timeline::draw(&trace, row.property, timeline::Style::default());
@@ -19,7 +18,6 @@ pub(super) fn story(run: &Run, row: &Row) -> Option<String> {
     Some(format!("{drawing}\n{words}\n"))
 }
 
-/// The path that shows the verdict of this row, in words; `None` if no path does.
 pub(super) fn explanation(run: &Run, row: &Row) -> Option<String> {
     replayed(run, row).map(|trace| explanation::explain(&trace, row.property))
 }
@@ -29,7 +27,7 @@ fn replayed(run: &Run, row: &Row) -> Option<Trace> {
     Some(run.trace(found))
 }
 
-/// A violation in full. A note is told in words only, unless it was asked for by name.
+/// Notes get a timeline only if they were selected by name.
 pub(super) fn finding(
     run: &Run,
     row: &Row,
@@ -42,7 +40,6 @@ pub(super) fn finding(
     counterexample(run, row, found, look)
 }
 
-/// Whether there is a timeline of it.
 fn is_drawn(run: &Run, row: &Row) -> bool {
     row.standing != Status::Note || run.job.asked_by_name
 }
@@ -68,7 +65,6 @@ fn note(run: &Run, row: &Row, found: &Counterexample, look: &ReportOptions) -> S
     )
 }
 
-/// A counterexample in full: how it looks, what goes wrong in it, and how to get at it again.
 pub(super) fn counterexample(
     run: &Run,
     row: &Row,
@@ -100,8 +96,7 @@ pub(super) fn title(run: &Run, row: &Row, trace: &Trace) -> String {
     let name = row.property.name();
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),
-        // Of infinite executions the one is told whose endless part is reached with the fewest faults and
-        // steps. Another may have a shorter loop.
+        // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
         _ if run.outcome.cheapest && trace.loop_from.is_some() => {
             format!("the counterexample to {name} that is soonest in its loop")
         }
@@ -111,7 +106,7 @@ pub(super) fn title(run: &Run, row: &Row, trace: &Trace) -> String {
     format!("{what}: {}", cost(trace))
 }
 
-/// Whether this row's counterexample is the first that is drawn: the legend stands below that one.
+/// Only the first timeline gets a legend.
 fn is_first(run: &Run, row: &Row) -> bool {
     let first = run
         .rows_by_weight()

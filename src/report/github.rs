@@ -1,5 +1,4 @@
-//! A check as annotations of GitHub Actions: each failure at the line of the model file that it is
-//! about.
+//! GitHub Actions annotations, each placed at the relevant line of the model file.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -10,11 +9,9 @@ use super::verdict::said;
 use super::{Invocation, finding};
 use crate::check::{Row, Run, Status};
 
-/// The annotations on a whole check: an error for everything that fails it, a warning for what is
-/// unknown or newer than the file format, and nothing for the rest.
+/// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format.
 ///
-/// `home` is the directory that paths are shown from: a path below it is shown relative to it, which
-/// is how GitHub finds the file.
+/// Paths under `home` are made relative to it, as GitHub requires.
 #[must_use]
 pub fn report(runs: &[Run], home: &Path, invocation: &Invocation) -> String {
     let rows = runs
@@ -26,7 +23,6 @@ pub fn report(runs: &[Run], home: &Path, invocation: &Invocation) -> String {
     mistakes.chain(empty).chain(rows).collect()
 }
 
-/// A run that checked nothing, at its variant.
 fn empty_check(run: &Run, home: &Path) -> Option<String> {
     let message = run.empty_check()?;
     Some(format!(
@@ -39,7 +35,6 @@ fn empty_check(run: &Run, home: &Path) -> Option<String> {
     ))
 }
 
-/// A model that makes a mistake, at the line that does it.
 fn mistake(run: &Run, home: &Path) -> Option<String> {
     let mistake = run.mistake.as_ref()?;
     let place = mistake.error.line_and_column();
@@ -77,7 +72,6 @@ fn annotation(run: &Run, row: &Row, home: &Path, invocation: &Invocation) -> Opt
     ))
 }
 
-/// Where the expectation stands that was not met, or else the world that the verdict is about.
 fn place(run: &Run, row: &Row) -> (usize, usize) {
     match row.standing {
         Status::Unexpected(expected) => (expected.line, expected.column),
@@ -107,7 +101,6 @@ fn message(run: &Run, row: &Row, invocation: &Invocation) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
 }
 
-/// The path as seen from this directory, with slashes. What does not lie below it stays as it is.
 fn path_from(home: &Path, path: &str) -> String {
     let path = Path::new(path);
     let below = path.strip_prefix(home).unwrap_or(path);
@@ -123,13 +116,13 @@ fn path_from(home: &Path, path: &str) -> String {
     }
 }
 
-/// Text after the last `::`. A line break ends a command, so it is written as GitHub writes it.
+/// Escapes the message of a workflow command, which a newline would end.
 fn data(text: &str) -> String {
     let lines: Vec<_> = text.lines().map(printable).collect();
     lines.join("\n").replace('%', "%25").replace('\n', "%0A")
 }
 
-/// Text between commas: neither a comma nor a colon may end it.
+/// Escapes a parameter of a workflow command, which a comma or colon would end.
 fn value(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -1,4 +1,4 @@
-//! A check as a person reads it.
+//! The text report of `check`: verdicts, search statistics, assumptions, counterexamples and summary.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -21,8 +21,7 @@ use super::{coverage, remedies, verdict, warning};
 use crate::check::{Conclusion, PassCriterion, Row, Run, RuntimeError, Status};
 use crate::explore;
 
-/// The report on one run. Runs of a whole model file are told briefly, and in full only where they
-/// are not as expected.
+/// Renders one run. A run checked against expectations shows only unexpected counterexamples.
 #[must_use]
 pub fn run(run: &Run, look: &ReportOptions) -> String {
     if let Some(mistake) = &run.mistake {
@@ -39,7 +38,7 @@ pub fn run(run: &Run, look: &ReportOptions) -> String {
     text
 }
 
-/// The whole report at once.
+/// Renders all runs and the summary.
 #[must_use]
 pub fn report(runs: &[Run], look: &ReportOptions) -> String {
     let mut text = String::new();
@@ -50,7 +49,7 @@ pub fn report(runs: &[Run], look: &ReportOptions) -> String {
     text + &summary(runs, look)
 }
 
-/// The report on a run after that of another, with a heading if it is the first of its model.
+/// Renders a run for streaming, with a heading if its model differs from that of `before`.
 #[must_use]
 pub fn next_run(run: &Run, before: Option<&Run>, look: &ReportOptions) -> String {
     let same_model = before.is_some_and(|before| before.job.origin == run.job.origin);
@@ -67,7 +66,7 @@ pub fn next_run(run: &Run, before: Option<&Run>, look: &ReportOptions) -> String
     format!("{gap}{heading}{}", self::run(run, look))
 }
 
-/// The line that introduces the runs of a model file that are held against expectations.
+/// The heading above a model's variants. Empty unless expectations are checked.
 #[must_use]
 pub fn model_heading(run: &Run, look: &ReportOptions) -> String {
     if matches!(run.job.judge, PassCriterion::Properties { .. }) {
@@ -81,7 +80,7 @@ pub fn model_heading(run: &Run, look: &ReportOptions) -> String {
     format!("{}\n", paint.strong(&wrapped(&heading, "", "  ")))
 }
 
-/// The line that ends a check of model files.
+/// The closing summary of a check.
 #[must_use]
 pub fn summary(runs: &[Run], look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
@@ -108,7 +107,6 @@ pub fn summary(runs: &[Run], look: &ReportOptions) -> String {
     of_verdicts(&held, look)
 }
 
-/// Which properties decide that a check fails in which the properties decide.
 fn decided(runs: &[Run]) -> String {
     let rows = runs.iter().flat_map(|run| &run.rows);
     let violated = rows.filter(|row| row.standing == Status::Violated);
@@ -120,7 +118,6 @@ fn decided(runs: &[Run]) -> String {
     format!("\n{}\n", wrapped(&said, "", ""))
 }
 
-/// How many verdicts are as expected.
 fn of_verdicts(held: &[&Run], look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let rows = || held.iter().flat_map(|run| &run.rows);
@@ -174,7 +171,7 @@ fn are(number: usize) -> &'static str {
     if number == 1 { "is" } else { "are" }
 }
 
-/// What `explore` says once the page can be opened.
+/// The links that `explore` prints once it is serving.
 #[must_use]
 pub fn exploring(run: &Run, look: &ReportOptions) -> String {
     let addr = look.invocation.explorer;
@@ -196,8 +193,7 @@ pub fn exploring(run: &Run, look: &ReportOptions) -> String {
     text
 }
 
-/// The message about a search that could not be done; if the model makes a mistake, with the path that
-/// leads to it.
+/// The message for a failed search, including the path to a model error or panic.
 #[must_use]
 pub fn failure(failure: &Failure, model: &Model) -> String {
     match failure.cause {
@@ -214,7 +210,6 @@ pub fn failure(failure: &Failure, model: &Model) -> String {
     }
 }
 
-/// A world whose model makes a mistake: nothing is known of its properties.
 fn mistaken(run: &Run, mistake: &RuntimeError, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let heading = match run.job.judge {
@@ -235,7 +230,6 @@ fn title(run: &Run) -> String {
     printable(&format!("{}{}", run.job.name, variant.unwrap_or_default()))
 }
 
-/// The events that led there, in words.
 fn path(failure: &Failure, model: &Model) -> Vec<String> {
     let checked = Product::new(&model.program, PropertySet::EMPTY);
     let trace = Trace::of_choices(&checked, &failure.choices, None);
@@ -244,7 +238,6 @@ fn path(failure: &Failure, model: &Model) -> Vec<String> {
         .collect()
 }
 
-/// How to see a schedule, for somebody who has only seen verdicts.
 fn how_to_see_one(held: &[&Run], look: &ReportOptions) -> String {
     let shown = held.iter().find_map(|run| {
         let row = run
@@ -320,7 +313,7 @@ fn expected_world(run: &Run, look: &ReportOptions) -> String {
     text + &warning::section(run, look) + &missing_expectations(run, look)
 }
 
-/// What the variant would have to expect, ready to be pasted, if it leaves anything out.
+/// A ready-to-paste `expect` table, if the variant's is incomplete.
 fn missing_expectations(run: &Run, look: &ReportOptions) -> String {
     let is_missing = |row: &&Row| row.standing == Status::NoExpectation;
     let missing = run.rows.iter().filter(is_missing).count();
@@ -354,7 +347,6 @@ fn missing_expectations(run: &Run, look: &ReportOptions) -> String {
     )
 }
 
-/// The names of the properties of which this is said; nothing if there are none.
 fn named(word: &str, rows: &[&Row]) -> String {
     if rows.is_empty() {
         return String::new();
@@ -364,7 +356,6 @@ fn named(word: &str, rows: &[&Row]) -> String {
     format!("{}\n", wrapped(&line, "    ", "      "))
 }
 
-/// What was expected instead, and the counterexample if there is one.
 fn disappointment(run: &Run, row: &Row, look: &ReportOptions) -> String {
     let origin = printable(&run.job.origin);
     let paint = Paint { color: look.color };
@@ -373,7 +364,7 @@ fn disappointment(run: &Run, row: &Row, look: &ReportOptions) -> String {
             let said = format!("{origin}:{}: {}", expected.line, verdict::said(run, row));
             format!("    {}\n", paint.bad(&wrapped(&said, "", "    ")))
         }
-        // What would have to be expected is said once, for all of them.
+        // `missing_expectations` reports these together.
         Status::NoExpectation => String::new(),
         _ => return String::new(),
     };
@@ -405,7 +396,6 @@ fn one_world(run: &Run, look: &ReportOptions) -> String {
     text
 }
 
-/// One property: its name, the verdict, and what that means.
 fn verdict_line(run: &Run, row: &Row, look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let name = format!("{:<18}", row.property.name());
@@ -418,7 +408,7 @@ fn verdict_line(run: &Run, row: &Row, look: &ReportOptions) -> String {
     verdict_columns(&name, &word, &meaning(run, row))
 }
 
-/// A name of 18 columns, a word of 21, and a meaning in lines beside them.
+/// `name` must be padded to 18 columns and `word` to 21.
 pub(super) fn verdict_columns(name: &str, word: &str, meaning: &str) -> String {
     let indent = " ".repeat(43);
     let meaning = wrapped(meaning, &indent, &indent);
@@ -426,7 +416,6 @@ pub(super) fn verdict_columns(name: &str, word: &str, meaning: &str) -> String {
     format!("{}\n", line.trim_end())
 }
 
-/// The properties that say nothing about this world, and why.
 fn not_asked(run: &Run) -> String {
     let model = &run.job.model;
     let silent = Property::ALL.into_iter().filter(|_| !run.job.asked_by_name);
@@ -438,7 +427,6 @@ fn not_asked(run: &Run) -> String {
     lines.collect()
 }
 
-/// What the verdict on a property says, in words.
 pub(super) fn meaning(run: &Run, row: &Row) -> String {
     match &row.verdict {
         Verdict::Proved | Verdict::ProvedWithin(_) => {
@@ -463,7 +451,6 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
     }
 }
 
-/// What the search never took.
 fn never_taken(run: &Run) -> String {
     let lines = coverage::lines(run);
     if lines.is_empty() {
@@ -476,7 +463,6 @@ fn never_taken(run: &Run) -> String {
     )
 }
 
-/// What the search has covered, and how much that was.
 fn claim(run: &Run) -> String {
     let reduced = "States that differ only in the names of servers or of like clients count once: ";
     let reduced = if run.outcome.reduced { reduced } else { "" };
@@ -484,8 +470,7 @@ fn claim(run: &Run) -> String {
     format!("{}. {size}.", covered(run))
 }
 
-/// What the search has covered, and therefore what its verdicts claim, as a sentence without its full
-/// stop.
+/// The scope of the search and hence of its verdicts, without a full stop.
 pub(super) fn covered(run: &Run) -> String {
     if let Some(mistake) = &run.mistake {
         return format!("The model makes a mistake: {}", mistake.error.title());
@@ -522,7 +507,7 @@ pub(super) fn covered(run: &Run) -> String {
     }
 }
 
-/// How much was explored. What several threads have found when a limit stops them is a matter of luck.
+/// Counts are approximate after a cut-off, because they depend on thread timing.
 fn size(run: &Run) -> String {
     let outcome = &run.outcome;
     let about = if outcome.cut_off.is_some() {

@@ -1,4 +1,4 @@
-//! A check as another program reads it. The shape is described in `docs/json.md`.
+//! The JSON report of `check`, specified in `docs/json.md`. Field names are part of the format.
 
 use fencepost_semantics::property::Level;
 use fencepost_trace::view::{self, LeaseView, StepView};
@@ -9,14 +9,13 @@ use super::{Case, Invocation, coverage, warning};
 use crate::check::{Conclusion, PassCriterion, Row, Run, RuntimeError, Status};
 use crate::explore;
 
-/// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
-/// not change it.
+/// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
 
-/// The report on a whole check, indented, with a line break at its end.
+/// Renders the report as indented JSON with a trailing newline.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If JSON serialisation fails.
 pub fn report(
     runs: &[Run],
     conclusion: Conclusion,
@@ -55,10 +54,9 @@ struct RunView<'a> {
     seconds: f64,
     complete: bool,
     cut_off: Option<String>,
-    /// What the model does wrong on the way; then there are no properties.
+    /// A model error; `properties` is then empty.
     mistake: Option<MistakeView<'a>>,
     empty_check: Option<&'static str>,
-    /// What a complete search never took, each in words.
     never_taken: Vec<String>,
     properties: Vec<PropertyView<'a>>,
 }
@@ -82,7 +80,7 @@ struct PropertyView<'a> {
     expected_line: Option<usize>,
     promise: &'static str,
     violation: &'static str,
-    /// Why a *proved* says less than it seems.
+    /// Why the proof is vacuous.
     hollow: Option<String>,
     /// Set if the property is newer than the file format and would otherwise fail the check.
     warning: Option<String>,

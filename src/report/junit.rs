@@ -1,5 +1,4 @@
-//! A check as JUnit, for the test tab of a CI system: a suite for each model, a case for each property
-//! of each of its worlds.
+//! The JUnit XML report: one suite per model, one test case per configuration and property.
 
 use std::time::Duration;
 
@@ -10,10 +9,10 @@ use super::verdict::said;
 use super::{Invocation, finding, wrapped};
 use crate::check::{Row, Run, RuntimeError, Status};
 
-/// The report on a whole check, with a line break at its end.
+/// Renders the report, with a trailing newline.
 ///
 /// # Errors
-/// If the XML library refuses a value, which none of ours gives it reason to.
+/// If XML serialisation fails.
 pub fn report(runs: &[Run], invocation: &Invocation) -> Result<String, SerializeError> {
     let mut report = Report::new("fencepost");
     report.set_time(runs.iter().map(|run| run.outcome.time).sum());
@@ -23,13 +22,11 @@ pub fn report(runs: &[Run], invocation: &Invocation) -> Result<String, Serialize
     Ok(without_skipped(&report.to_string()?))
 }
 
-/// Nothing is ever skipped, and the schema that the readers of JUnit are written for knows this
-/// attribute on `<testsuite>` only. The root element comes first, and its name is ours.
+/// The JUnit schema allows `skipped` only on `<testsuite>`. The first match is on the root element.
 fn without_skipped(xml: &str) -> String {
     xml.replacen(" skipped=\"0\"", "", 1)
 }
 
-/// The runs of one model file.
 fn suite(runs: &[Run], invocation: &Invocation) -> TestSuite {
     let name = runs.first().map_or("", |run| &run.job.name);
     let mut suite = TestSuite::new(clean(name));
@@ -43,7 +40,6 @@ fn suite(runs: &[Run], invocation: &Invocation) -> TestSuite {
     suite
 }
 
-/// The failing case of a run that checked nothing.
 fn empty_check(run: &Run) -> Option<TestCase> {
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
     status.set_type("empty check");
@@ -53,7 +49,6 @@ fn empty_check(run: &Run) -> Option<TestCase> {
     Some(case)
 }
 
-/// A world whose model makes a mistake has one case, which says so.
 fn mistaken(run: &Run, mistake: &RuntimeError) -> TestCase {
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
     status.set_type("mistake");
@@ -64,7 +59,7 @@ fn mistaken(run: &Run, mistake: &RuntimeError) -> TestCase {
     case
 }
 
-/// One search answers for all properties of a world, so each has an equal share of its time.
+/// One search covers all properties, so its time is split evenly among them.
 fn case(run: &Run, row: &Row, invocation: &Invocation) -> TestCase {
     let mut case = TestCase::new(row.property.name(), status(run, row, invocation));
     case.set_classname(clean(&world_name(run)));
@@ -81,7 +76,7 @@ fn case(run: &Run, row: &Row, invocation: &Invocation) -> TestCase {
     case
 }
 
-/// "study-guide.fenced", with what the command line has set behind it. CI systems group by the dots.
+/// "study-guide.fenced", followed by overrides. CI systems group by the dots.
 fn world_name(run: &Run) -> String {
     let variant = run.job.variant.as_ref().map(|name| format!(".{name}"));
     let set: String = run
@@ -110,7 +105,6 @@ fn status(run: &Run, row: &Row, invocation: &Invocation) -> TestCaseStatus {
     status
 }
 
-/// Where, which world, the timeline and what went wrong, and how to see it again.
 fn details(run: &Run, row: &Row, invocation: &Invocation) -> String {
     let line = match row.standing {
         Status::Unexpected(expected) => format!(":{}", expected.line),
@@ -128,7 +122,7 @@ fn details(run: &Run, row: &Row, invocation: &Invocation) -> String {
     )
 }
 
-/// Without what XML cannot hold or a terminal would obey; line by line, because lines stay.
+/// Replaces control characters other than newlines, and characters that XML forbids.
 fn clean(text: &str) -> String {
     let no_character = |c: char| matches!(c, '\u{fffe}' | '\u{ffff}');
     let lines: Vec<_> = text.split('\n').map(printable).collect();

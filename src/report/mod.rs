@@ -1,4 +1,4 @@
-//! Verdicts for people and for machines.
+//! Renders check results as text, JSON, JUnit, HTML or GitHub annotations. The caller does the printing.
 
 mod advice;
 mod assumptions;

@@ -1,16 +1,16 @@
-//! How reports look: their width, their headings, and what a caller says of both.
+//! Options and layout helpers for text reports: width, wrapping and headings.
 
 use super::Invocation;
 
-/// Columns that a report keeps to.
+/// The width of text reports, in columns.
 pub const WIDTH: usize = 80;
 
-/// How a report looks, and how the user gets at it again.
+/// Options for text reports.
 #[derive(Clone, Debug)]
 pub struct ReportOptions {
     /// Whether to use colour.
     pub color: bool,
-    /// How the program is called.
+    /// Used to build suggested commands.
     pub invocation: Invocation,
 }
 
@@ -25,7 +25,6 @@ impl ReportOptions {
     }
 }
 
-/// A title with a rule beside it, [`WIDTH`] columns wide.
 pub(crate) fn ruled(title: &str) -> String {
     let heading = wrapped(title, "── ", "   ");
     let last = heading.lines().last().unwrap_or_default();
@@ -33,7 +32,6 @@ pub(crate) fn ruled(title: &str) -> String {
     format!("{heading} {rule}").trim_end().to_owned()
 }
 
-/// Text broken into lines of at most [`WIDTH`] columns.
 pub(crate) fn wrapped(text: &str, first: &str, rest: &str) -> String {
     let options = textwrap::Options::new(WIDTH)
         .initial_indent(first)

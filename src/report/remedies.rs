@@ -1,4 +1,4 @@
-//! What closes the violations of a model, under its verdicts.
+//! The report section that lists single-setting fixes for each variant's violations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +8,7 @@ use fencepost_trace::escape::printable;
 use super::options::wrapped;
 use crate::check::{Remedy, Run, VariantVerdicts};
 
-/// For each variant with violations, what closes them, and what nothing closes; nothing if variants of
-/// several models were checked, or only one.
+/// Empty unless the runs are two or more variants of one model.
 pub(super) fn section(runs: &[&Run]) -> String {
     let of_one_model = runs.iter().all(|run| run.job.origin == runs[0].job.origin);
     if runs.len() < 2 || !of_one_model {
@@ -36,7 +35,6 @@ pub(super) fn section(runs: &[&Run]) -> String {
     closed + &unclosed(&open)
 }
 
-/// The violated properties, by what closes them.
 fn by_ways(
     of: &VariantVerdicts,
     others: &[VariantVerdicts],
@@ -69,7 +67,7 @@ pub(super) fn price(ways: &[Remedy]) -> String {
     }
 }
 
-/// What to change, each key named once: `fence = "reads" or "owner", or drift = 1`.
+/// Groups values by key: `fence = "reads" or "owner", or drift = 1`.
 pub(super) fn in_words(ways: &[Remedy]) -> String {
     let changes = ways.iter().map(|way| &way.change);
     let keys = changes.clone().map(|change| change.key.as_str());
@@ -86,7 +84,6 @@ pub(super) fn in_words(ways: &[Remedy]) -> String {
     ways.join(", or ")
 }
 
-/// What no setting closes, as far as the variants show.
 fn unclosed(open: &BTreeMap<Property, usize>) -> String {
     if open.is_empty() {
         return String::new();

@@ -1,20 +1,18 @@
-//! The one door to a terminal and to the log of a CI system: what goes there is [`Sanitised`], and whatever was
-//! in the text, nothing in it is obeyed.
+//! Output sanitiser: prevents untrusted text from injecting terminal or CI commands.
 //!
-//! Model files, arguments, variables and the messages of a system say what they like. A terminal obeys control
-//! characters, and invisible ones turn the direction of a line. A runner of GitHub obeys a line that begins
-//! with `::name`, and one with `##[name]` anywhere in it; others obey `##vso[…]` and `##teamcity[…]`.
+//! Model files, arguments and system messages are untrusted. [`Sanitised`] neutralises control and
+//! bidirectional characters, GitHub workflow commands (`::name` at the start of a line, `##[name]`
+//! anywhere), `##vso[…]` and `##teamcity[…]`.
 
 use std::fmt::Write as _;
 
 use fencepost_language::document::text::is_harmful;
 
-/// What stands in the place of a character that would be obeyed.
 const REPLACED: char = '\u{fffd}';
-/// How the annotations begin that we write ourselves.
+/// Prefixes of the annotations that Fencepost emits.
 const ANNOTATIONS: [&str; 2] = ["::error file=", "::warning file="];
 
-/// Text that can be shown anywhere.
+/// Text that is safe to print to a terminal or a CI log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sanitised(String);
 
@@ -25,10 +23,9 @@ impl Sanitised {
         Sanitised(Filter::default().filtered(text))
     }
 
-    /// Text that is told with colour or, if that is not wanted, without.
+    /// Sanitises the output of `render`, which takes a colour flag.
     ///
-    /// A colour code is ours if the same text without colour has no escape character. If it has one, somebody
-    /// else has written it, and the text stays without colour.
+    /// An escape character in the uncoloured rendering must come from the input. Colour is then disabled.
     #[must_use]
     pub fn painted(is_wanted: bool, told: impl Fn(bool) -> String) -> Sanitised {
         let plain = told(false);
@@ -38,7 +35,7 @@ impl Sanitised {
         Sanitised::ours(&told(true))
     }
 
-    /// Text of which every word is ours, with the colours that it has.
+    /// Sanitises trusted text, keeping its colour codes.
     #[must_use]
     pub fn ours(text: &str) -> Sanitised {
         let filter = Filter {
@@ -48,7 +45,7 @@ impl Sanitised {
         Sanitised(filter.filtered(text))
     }
 
-    /// JSON, which stays the same for a program: what would be obeyed is written as an escape.
+    /// Sanitises JSON with `\u` escapes, which preserve its value.
     #[must_use]
     pub fn json(text: &str) -> Sanitised {
         let filter = Filter {
@@ -62,7 +59,7 @@ impl Sanitised {
         Sanitised(filter.filtered(text))
     }
 
-    /// Annotations of GitHub Actions, one a line. Only a line that begins as ours do is a command.
+    /// Sanitises GitHub annotations, keeping only commands that start with one of Fencepost's prefixes.
     #[must_use]
     pub fn annotations(text: &str) -> Sanitised {
         let shown = text.split_inclusive('\n').map(|line| {
@@ -92,13 +89,11 @@ impl<T: AsRef<str> + ?Sized> From<&T> for Sanitised {
 
 const ESCAPE: char = '\u{1b}';
 
-/// What is done to a text, character by character.
 struct Filter {
     /// Whether the text begins in the middle of a line.
     is_inside: bool,
-    /// Whether codes that only change the colour or the weight of letters may stay.
     keeps_colour: bool,
-    /// Writes what stands in the place of a character.
+    /// Writes the replacement for an unsafe character.
     instead: fn(char, &mut String),
 }
 
@@ -139,7 +134,7 @@ impl Filter {
     }
 }
 
-/// The code at the beginning of the text, if it does no more than to change how letters look.
+/// The leading SGR (colour or weight) escape sequence, or an empty string.
 fn colour(text: &str) -> &str {
     let Some(code) = text.strip_prefix("\u{1b}[") else {
         return "";
@@ -151,18 +146,17 @@ fn colour(text: &str) -> &str {
     }
 }
 
-/// Whether the text begins with a character that is no text. Ends of lines and tabs are.
 fn is_control(text: &str) -> bool {
     !text.starts_with(['\n', '\t']) && !text.starts_with("\r\n") && text.starts_with(is_harmful)
 }
 
-/// Whether a runner takes a line that begins so for a command. Behind the colons of Promela is a space.
+/// Promela's `:: ` is not a command, because a space follows the colons.
 fn begins_command(line: &str) -> bool {
     line.strip_prefix("::")
         .is_some_and(|name| !name.is_empty() && !name.starts_with([' ', '\n']))
 }
 
-/// Whether a bracket behind this text makes a command of it, as in `##[error]` and `##vso[…]`.
+/// Whether a following `[` would form a command, as in `##[error]` and `##vso[…]`.
 fn is_behind_hashes(text: &str) -> bool {
     text.trim_end_matches(|c: char| c.is_ascii_alphanumeric())
         .ends_with("##")
@@ -174,8 +168,7 @@ mod tests {
 
     use super::*;
 
-    /// Whether GitHub's runner would take the line for a command (`ActionCommand.cs` of actions/runner: the
-    /// second form first), or another one would.
+    /// Whether a CI runner would parse the line as a command; see `ActionCommand.cs` in actions/runner.
     fn is_obeyed(line: &str) -> bool {
         let name = line.trim_start().strip_prefix("::");
         let is_second = name.is_some_and(|name| name.starts_with(|c: char| !c.is_whitespace()));
@@ -190,7 +183,6 @@ mod tests {
             .find(|c| !is_text(c) && is_harmful(*c))
     }
 
-    /// Pieces out of which commands are made, in any order.
     fn hostile() -> impl Strategy<Value = String> {
         let piece = prop_oneof![
             Just("::".to_string()),
@@ -223,7 +215,6 @@ mod tests {
             prop_assert_eq!(&Sanitised::plain(&shown).0, &shown);
         }
 
-        /// `name` is what a file says; the colours around it are ours.
         #[test]
         fn colours_are_ours_or_there_are_none(name in hostile()) {
             let told = |color| match color {

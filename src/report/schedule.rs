@@ -1,4 +1,4 @@
-//! The run of a written schedule as a person reads it.
+//! The text report of `fencepost run`: timeline, verdicts and explanations for one schedule.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -14,8 +14,7 @@ use super::human::verdict_columns;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::schedule::{Execution, ScheduleFile};
 
-/// The command that explores every schedule of the model in which this one was run; `overrides` are what the
-/// command line changes.
+/// The `check` command for the configuration in which the schedule ran.
 ///
 /// # Errors
 /// Never for a schedule that has been parsed.
@@ -29,8 +28,7 @@ pub fn search(
     Ok(invocation.check_all(file.model.argument(), &changes))
 }
 
-/// The report on one run. `name` is what the command line calls the schedule; `search` is the command that
-/// explores all others.
+/// Renders the report. `name` is the schedule's command-line argument; `search` comes from [`search`].
 #[must_use]
 pub fn run(
     name: &str,
@@ -50,11 +48,10 @@ pub fn run(
     )
 }
 
-/// What a single run shows and what it does not.
 const CLAIM: &str = "This is one schedule. A violation on it is real; that something is not violated \
                      on it proves nothing about any other schedule. To explore them all:";
 
-/// The changes, the fencing rule among them: a model checked without any is checked in all its variants.
+/// Without any override, `check` would run all variants.
 fn whole(mut overrides: Vec<Override>, ran: &Execution) -> Vec<Override> {
     let key = "resource.fencing";
     if let Some(fencing) = ran.model.fencing()
@@ -116,7 +113,7 @@ fn verdict(ran: &Execution, property: Property, look: &ReportOptions) -> String 
     verdict_columns(&name, &word, &format!("{}{beyond}", property.violation()))
 }
 
-/// How the run violates what it violates, in words: one story for all that happens in the same tick.
+/// One explanation per tick in which a property is first violated.
 fn stories(ran: &Execution, look: &ReportOptions) -> String {
     let mut by_tick: BTreeMap<u64, Vec<Property>> = BTreeMap::new();
     for property in ran.violations().iter() {
@@ -130,7 +127,6 @@ fn stories(ran: &Execution, look: &ReportOptions) -> String {
     stories.collect()
 }
 
-/// The story of the first of these properties, which stands for all of them.
 fn story(ran: &Execution, properties: &[Property], look: &ReportOptions) -> String {
     let paint = Paint { color: look.color };
     let deciding = ran.deciding_violations();

@@ -1,19 +1,19 @@
-//! The forms that a counterexample can be given.
+//! Counterexample formats: names, file extensions and dispatch to the renderers.
 
 use fencepost_trace::{itf, json, mermaid, svg, timeline};
 
 use super::{Case, Invocation, finding, wrapped};
 
-/// A form of a counterexample.
+/// An output format for counterexamples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceFormat {
-    /// A table in text, time running down, and the explanation.
+    /// A text table with time running down, followed by an explanation.
     Timeline,
-    /// A picture, time running to the right.
+    /// An image with time running to the right.
     Svg,
-    /// A page with all counterexamples, to step through.
+    /// An interactive page with all counterexamples.
     Html,
-    /// A sequence diagram of Mermaid.
+    /// A Mermaid sequence diagram.
     Mermaid,
     /// The Informal Trace Format of Apalache and Quint.
     Itf,
@@ -22,7 +22,7 @@ pub enum TraceFormat {
 }
 
 impl TraceFormat {
-    /// Every form, in the order in which help texts list them.
+    /// All formats, in the order of `--help`.
     pub const ALL: [TraceFormat; 6] = [
         TraceFormat::Timeline,
         TraceFormat::Svg,
@@ -32,7 +32,7 @@ impl TraceFormat {
         TraceFormat::Json,
     ];
 
-    /// The word for it on the command line.
+    /// The name that `--trace-format` accepts.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -45,7 +45,7 @@ impl TraceFormat {
         }
     }
 
-    /// What the name of a file in this form ends with.
+    /// The file extension, including the dot.
     #[must_use]
     pub fn extension(self) -> &'static str {
         match self {
@@ -58,7 +58,7 @@ impl TraceFormat {
         }
     }
 
-    /// The form of this name.
+    /// Looks up a format by name.
     #[must_use]
     pub fn from_name(name: &str) -> Option<TraceFormat> {
         TraceFormat::ALL
@@ -66,20 +66,17 @@ impl TraceFormat {
             .find(|form| form.name() == name)
     }
 
-    /// The form that the name of a file asks for.
+    /// Infers the format from a file name's extension.
     #[must_use]
     pub fn of_file(name: &str) -> Option<TraceFormat> {
         let name = name.to_ascii_lowercase();
         let ends = |form: &TraceFormat| name.ends_with(form.extension());
-        // `.itf.json` is also `.json`, and the longer one is meant.
+        // `ALL` lists `.itf.json` before `.json`, so the longer match wins.
         TraceFormat::ALL.into_iter().find(ends)
     }
 }
 
-/// One counterexample in one form. The page is one of all of them: see [`super::html`].
-///
-/// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// HTML shows the whole run; the other formats show only this counterexample.
 pub(crate) fn draw(
     form: TraceFormat,
     case: &Case<'_>,

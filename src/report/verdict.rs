@@ -1,9 +1,9 @@
-//! A verdict in one sentence, the same in every report.
+//! The one-sentence description of a verdict, shared by the text, JUnit and GitHub reports.
 
 use super::warning;
 use crate::check::{Row, Run, Status};
 
-/// What became of the property, and why that is no success if it is none. No full stop.
+/// Includes the reason for a failure. Has no full stop.
 pub(super) fn said(run: &Run, row: &Row) -> String {
     if let Some(warning) = warning::of_row(run, row) {
         return format!("warning: {warning}");

@@ -1,4 +1,4 @@
-//! What happens without a step that a plan speaks of: as it is written, or by itself.
+//! Executes the events between scheduled client steps: `happens` entries, deliveries and urgent actions.
 
 use std::cmp::Reverse;
 
@@ -10,10 +10,9 @@ use super::plan::ScheduledEvent;
 use super::walk::Walk;
 
 impl Walk<'_> {
-    /// What happens in a tick before anybody acts.
     pub(super) fn begin_tick(&mut self) {
         self.could.clear();
-        // A bound for the sake of a model that would never stop.
+        // Bounded, in case the model never lets time pass.
         for _ in 0..1_000 {
             if self.happens_as_written() {
                 continue;
@@ -30,7 +29,7 @@ impl Walk<'_> {
                 None if matches!(possible.first(), Some(Event::Begin { .. })) => {
                     self.true_time(&possible)
                 }
-                // What has to happen now does, whatever is written.
+                // Urgent events fire regardless of the schedule.
                 None if !possible.iter().any(is_no_haste) => possible.first().cloned(),
                 None => None,
             };
@@ -41,7 +40,7 @@ impl Walk<'_> {
         }
     }
 
-    /// Makes the first happening of this tick happen that is possible and has not; `false` if there is none.
+    /// Fires the first pending `happens` entry of this tick that is enabled. Returns whether there was one.
     pub(super) fn happens_as_written(&mut self) -> bool {
         let plan = self.plan;
         let due = plan
@@ -73,7 +72,6 @@ impl Walk<'_> {
         true
     }
 
-    /// Everything that is possible and no step of a client, in words.
     fn possible_in_words(&self) -> Vec<(Event, String)> {
         let is_no_step = |event: &Event| {
             !matches!(
@@ -90,7 +88,7 @@ impl Walk<'_> {
             .collect()
     }
 
-    /// Whether a message arrives in this event that is written to arrive, or to be lost, in a later tick.
+    /// Whether the schedule delivers or loses this message in a later tick.
     fn is_written_for_later(&self, event: &Event) -> bool {
         let later = |happening: &&ScheduledEvent| happening.tick > self.tick;
         let mut later = self.plan.happens.iter().filter(later).peekable();
@@ -101,7 +99,7 @@ impl Walk<'_> {
         told.is_some_and(|told| later.any(|happening| happening.is_about(&told)))
     }
 
-    /// Clocks show true time, if they can, and variables begin with the first of their values.
+    /// Prefers the initial state with accurate clocks and each variable's first value.
     fn true_time(&self, possible: &[Event]) -> Option<Event> {
         let is_true = |event: &&Event| {
             let told = describe_next(&self.checked, &self.node, event);
@@ -111,7 +109,6 @@ impl Walk<'_> {
         truth.or(possible.first()).cloned()
     }
 
-    /// What is written for this tick and was not possible in it is a mistake.
     pub(super) fn all_has_happened(&self) -> Result<(), Obstacle> {
         let mut happens = self.plan.happens.iter().zip(&self.has_happened);
         let missing =
@@ -129,7 +126,7 @@ impl Walk<'_> {
         })
     }
 
-    /// What servers do by themselves, and threads that no plan speaks of.
+    /// Runs server actions and secondary threads until time can pass.
     pub(super) fn by_themselves(&mut self) {
         let is_planned = |event: &Event| match event {
             Event::Act { thread, .. } => self
@@ -141,7 +138,7 @@ impl Walk<'_> {
             Event::Proceed { .. } | Event::Handle { .. } | Event::Serve { .. } => false,
             _ => true,
         };
-        // A bound for the sake of a model that would never stop.
+        // Bounded, in case the model never lets time pass.
         for _ in 0..1_000 {
             if self.is_possible(&Event::Tick) {
                 return;
@@ -155,17 +152,15 @@ impl Walk<'_> {
     }
 }
 
-/// What happens, without what comes of it.
 fn without_outcome(event: &Event, told: &str) -> String {
     let parts = match event {
-        // These begin with whose act it is.
+        // These descriptions start with "actor: ".
         Event::Serve { .. } | Event::Fault { .. } | Event::Handle { .. } => 2,
         _ => 1,
     };
     told.split(": ").take(parts).collect::<Vec<_>>().join(": ")
 }
 
-/// How many words of one sentence are in another.
 fn words_in_common(one: &str, other: &str) -> usize {
     let words: Vec<&str> = other.split([' ', ',']).collect();
     let common = one.split([' ', ',']).filter(|word| words.contains(word));

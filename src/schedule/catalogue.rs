@@ -1,4 +1,4 @@
-//! The schedules of `models/schedules/`, compiled in, and what a person means by SCHEDULE.
+//! The built-in schedules of `models/schedules/`, and resolution of a SCHEDULE argument.
 
 use std::path::Path;
 
@@ -14,7 +14,6 @@ macro_rules! catalogue {
     };
 }
 
-/// Every schedule, in the order in which to read them.
 const ENTRIES: &[(&str, &str)] = catalogue![
     "study-guide",
     "kleppmann-2016",
@@ -22,21 +21,20 @@ const ENTRIES: &[(&str, &str)] = catalogue![
     "restart-forgets-the-fence",
 ];
 
-/// The name and the text of every built-in schedule, in the order in which to read them.
+/// The name and source text of every built-in schedule, in reading order.
 #[must_use]
 pub fn entries() -> &'static [(&'static str, &'static str)] {
     ENTRIES
 }
 
-/// The schedule that an argument of the command line stands for: the file, or the built-in schedule of
-/// this name. What is on disk comes first.
+/// Loads a schedule file or a built-in schedule. Files take precedence.
 ///
 /// # Errors
-/// If there is nothing of this name, if it cannot be read, or if there is a mistake in it.
+/// If the schedule is missing, unreadable or invalid.
 pub fn resolve(argument: &str) -> Result<ScheduleFile, Vec<SpecError>> {
     let path = Path::new(argument);
     let is_built_in = ENTRIES.iter().any(|(name, _)| *name == argument);
-    // A directory, or a file that may not be read: the system knows best what is wrong with it.
+    // Try to read directories too, to get the operating system's error message.
     if path.is_file() || (path.exists() && !is_built_in) {
         ScheduleFile::read(path)
     } else {
@@ -44,10 +42,10 @@ pub fn resolve(argument: &str) -> Result<ScheduleFile, Vec<SpecError>> {
     }
 }
 
-/// The built-in schedule of this name, whatever is on disk.
+/// Loads a built-in schedule, ignoring files on disk.
 ///
 /// # Errors
-/// If there is none.
+/// If the name is unknown.
 pub fn resolve_built_in(name: &str) -> Result<ScheduleFile, Vec<SpecError>> {
     match ENTRIES.iter().find(|(known, _)| *known == name) {
         Some((name, text)) => {

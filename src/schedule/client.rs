@@ -1,4 +1,4 @@
-//! `[[client]]` of a schedule: when it comes, when it is paused, or which steps it takes when.
+//! Parses a schedule's `[[client]]` table: either arrival, rounds and pauses, or explicit steps.
 
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Node;
@@ -12,16 +12,14 @@ use super::locations::ClientPlaces;
 use super::plan::{ClientSchedule, FreeRunning, Pause};
 use super::step::{self, LATEST};
 
-/// The course of one client, and where it is written.
 pub(super) struct Written {
     pub client: ClientId,
     pub course: ClientSchedule,
     pub places: ClientPlaces,
-    /// Where its name stands.
     pub name: fencepost_language::document::text::Location,
 }
 
-/// Reads one client of the world; nothing if it has no name, or one that the model does not know.
+/// Returns `None` if the name is missing or not in the model.
 pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<Written> {
     let fields = errors.fields("client", "", node, keys::CLIENT)?;
     let name = errors.take(fields.required("name"))?;
@@ -40,7 +38,6 @@ pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<Wr
     })
 }
 
-/// The client of the world that this field names.
 pub(super) fn named(field: &Field<'_>, model: &Model) -> Result<ClientId, SpecError> {
     let name = field.text()?;
     let names = || {
@@ -174,7 +171,7 @@ fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Pause> {
     })
 }
 
-/// Whether the pause begins after the other is over and the client has acted in between.
+/// The client must get to act between two pauses.
 fn is_after(stop: Pause, before: Pause) -> bool {
     before.to.is_some_and(|to| to < stop.from)
 }

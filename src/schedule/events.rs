@@ -1,4 +1,4 @@
-//! `happens`: what is no step of a client, each with its tick.
+//! Parses a schedule's `happens` list of timed faults and deliveries. Only execution validates the events.
 
 use fencepost_language::document::fields::{Field, must_be};
 use fencepost_language::document::node::Node;
@@ -7,7 +7,6 @@ use fencepost_language::document::{Errors, Location, SpecError};
 use super::plan::ScheduledEvent;
 use super::step::LATEST;
 
-/// Reads the happenings, each with its place. Whether there is such a thing shows when the schedule runs.
 pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Vec<(ScheduledEvent, Location)> {
     let nodes = errors.take(field.list("what happens, as in `[\"3 store crashes\"]`"));
     let nodes = nodes.unwrap_or_default().iter();

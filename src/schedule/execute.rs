@@ -1,4 +1,4 @@
-//! From a plan to a path of the world.
+//! The tick loop that turns a [`Plan`] into a path of the model, or stops at the first [`Obstacle`].
 
 use fencepost_language::program::{ClientId, Ticks};
 use fencepost_loader::Model;
@@ -9,20 +9,18 @@ use super::obstacle::{Obstacle, SchedulePart, Trouble};
 use super::plan::{ClientSchedule, Intent, Plan};
 use super::walk::Walk;
 
-/// A run that has not ended before this tick does not end. The longest lease, the latest arrival and
-/// the longest pause that can be written down fit into it.
+/// Exceeds the longest lease, latest arrival and longest pause that can be specified, combined.
 const MOST_TICKS: u64 = 50_000;
 
-/// The path that the plan describes: each event is one of those that are possible in its state.
+/// Executes the plan and returns its events, each enabled in its state.
 ///
-/// A tick begins with what happens without a step of a client. Messages of which nothing is written arrive
-/// as soon as they can; clocks of which nothing is written show true time. Then clients whose pause is over
-/// resume; then every client acts, or stops, in the order of the plan; then the tick ends. An attempt to
-/// acquire reaches every server. A client with several threads follows its plan with the first; the others
-/// act as soon as they can.
+/// A tick starts with background events. Unless scheduled otherwise, messages arrive as early as
+/// possible and clocks are accurate. Then clients resume, and each acts or pauses in plan order. An
+/// acquire reaches every server. A client's first thread follows the plan; the others run as early as
+/// possible.
 ///
 /// # Errors
-/// If the model does not allow what the plan says, or if the run does not end.
+/// If the model does not allow the plan, or the run does not terminate.
 pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
     let checked = Product::new(&model.program, PropertySet::EMPTY);
     let mut walk = Walk {
@@ -78,7 +76,6 @@ impl Walk<'_> {
         })
     }
 
-    /// Resumes a client whose pause is over, unless it has ended by itself.
     fn wake(&mut self, client: ClientId) {
         let is_awake = matches!(self.intent(client), Intent::Act | Intent::Take(..));
         let resume = Event::Resume(self.node_of(client));
@@ -118,7 +115,7 @@ impl Walk<'_> {
         }
     }
 
-    /// The client does nothing. The model may demand that it acts, though.
+    /// Fails if the model requires the idle client to act.
     fn absent(&self, client: ClientId) -> Result<(), Obstacle> {
         if !self.is_due(client) {
             return Ok(());
@@ -130,7 +127,6 @@ impl Walk<'_> {
         Err(self.obstacle(client, SchedulePart::Client, trouble))
     }
 
-    /// The client is paused in this tick: it stops now, or has stopped before.
     fn asleep(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
         let pause = Event::Pause(self.node_of(client));
         if self.is_paused(client) {
@@ -150,7 +146,7 @@ impl Walk<'_> {
         Err(self.obstacle(client, spot, trouble))
     }
 
-    /// Whether the pause of this spot began earlier and the model has ended it.
+    /// Whether this pause began earlier and the model has already ended it.
     fn has_woken_by_itself(&self, client: ClientId, spot: SchedulePart) -> bool {
         let before = self
             .tick
@@ -159,7 +155,7 @@ impl Walk<'_> {
         match (spot, before) {
             (SchedulePart::Pause(now), Some(Intent::Asleep(before))) => now == before,
             (SchedulePart::Pause(_), _) => false,
-            // A gap begins right after a step, so one tick later it has begun.
+            // The previous tick was part of the same gap.
             (_, Some(Intent::Gap)) => true,
             _ => false,
         }
@@ -183,7 +179,7 @@ impl Walk<'_> {
     }
 
     fn act(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
-        // The first way to act reaches every server.
+        // The first enabled alternative reaches every server.
         let own = self.thread_of(client);
         let act = self
             .possible()
@@ -200,7 +196,6 @@ impl Walk<'_> {
         }
     }
 
-    /// The client goes on with the answer that it has waited for, if it is there.
     fn goes_on(&mut self, client: ClientId) {
         let own = self.thread_of(client);
         let mut possible = self.possible().into_iter();
@@ -211,23 +206,21 @@ impl Walk<'_> {
         }
     }
 
-    /// Whether the client waits for an answer, or until its time is over.
     fn stands_still(&self, client: ClientId) -> bool {
         self.is_in_a_call(client) || self.waits(client) > 0
     }
 
-    /// Whether the client waits for something, or has lost this tick by a restart.
+    /// Whether the client is blocked, or has lost this tick to a restart.
     fn has_no_step(&self, client: ClientId) -> bool {
         let own = usize::from(self.thread_of(client));
         self.stands_still(client) || self.node.state.threads[own].acted
     }
 
-    /// Whether the client's program has come to its end, and knows no rounds.
+    /// Whether a program without rounds has terminated.
     fn has_ended(&self, client: ClientId) -> bool {
         self.stands(client) == ThreadStatus::Done && self.rounds_done[usize::from(client)] == 0
     }
 
-    /// For how many ticks more the client waits between two steps, as its program says.
     fn waits(&self, client: ClientId) -> Ticks {
         let own = &self.node.state.threads[usize::from(self.thread_of(client))];
         match self.stands(client) {
@@ -236,7 +229,6 @@ impl Walk<'_> {
         }
     }
 
-    /// A client that has crashed does nothing, and nothing can be written for it.
     fn is_down(&self, client: ClientId) -> Result<(), Obstacle> {
         match self.intent(client) {
             Intent::Take(position) => {
@@ -281,8 +273,7 @@ impl Walk<'_> {
         ))
     }
 
-    /// What is written in the words of a timeline is not what the client does. If it can do nothing at all, that is
-    /// said when it is to act.
+    /// Reports a step description that matches no enabled step. If none is enabled, `act` reports that.
     fn does_other(
         &self,
         client: ClientId,
@@ -299,7 +290,7 @@ impl Walk<'_> {
         Err(self.obstacle(client, SchedulePart::Step(position), trouble))
     }
 
-    /// The written step after which nothing is written for this tick.
+    /// The scheduled step that precedes the current gap.
     fn gap(&self, client: ClientId) -> SchedulePart {
         let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return SchedulePart::Client;
@@ -310,7 +301,6 @@ impl Walk<'_> {
             .map_or(SchedulePart::Client, SchedulePart::Step)
     }
 
-    /// Whether every client has finished, all that is written has happened, and no message is under way.
     fn is_over(&self) -> bool {
         let mut clients = self.model.client_ids();
         clients.all(|client| self.has_finished(client))
@@ -318,14 +308,12 @@ impl Walk<'_> {
             && self.node.state.letters.iter().all(Vec::is_empty)
     }
 
-    /// Whether nothing is left for the client to do after this tick.
     fn has_finished(&self, client: ClientId) -> bool {
         let course = &self.plan.courses[usize::from(client)];
         matches!(course, ClientSchedule::Free(_)) && self.has_ended(client)
             || course.is_over(self.tick + 1, self.rounds_done[usize::from(client)])
     }
 
-    /// What keeps the run from ending: the first client that has not finished.
     fn no_end(&self) -> Obstacle {
         let mut clients = self.model.client_ids();
         let client = clients.find(|client| !self.has_finished(*client));
@@ -336,7 +324,7 @@ impl Walk<'_> {
         )
     }
 
-    /// A pause that was to begin after its client had finished would silently be left out.
+    /// Rejects pauses that start after the run ends, which would otherwise be ignored.
     fn nothing_is_left(&self) -> Result<(), Obstacle> {
         if self.plan.until.is_some() {
             return Ok(());

@@ -1,4 +1,4 @@
-//! A schedule that was executed, and what can be asked of the run.
+//! An executed schedule, with queries on its violations, grants, reads and writes.
 
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
@@ -8,28 +8,27 @@ use fencepost_trace::{LeaseInterval, Step, Trace};
 
 use super::{Obstacle, Plan, execute};
 
-/// One run of one model, watched by every monitor that says something about it.
+/// One monitored execution of a model.
 #[derive(Clone, Debug)]
 pub struct Execution {
     /// The model it ran in.
     pub model: Model,
-    /// The properties that were watched.
+    /// The monitored properties.
     pub asked: PropertySet,
-    /// What happened.
+    /// The executed path.
     pub trace: Trace,
 }
 
 impl Execution {
-    /// Executes the plan. What is about infinite runs is not watched.
+    /// Executes the plan, monitoring all applicable safety properties.
     ///
     /// # Errors
-    /// If the model does not allow what the plan says, or if the run does not end.
+    /// If the model does not allow the plan, or the run does not terminate.
     pub fn of(model: Model, plan: &Plan) -> Result<Execution, Obstacle> {
         Execution::watched(model, plan, Property::ALL)
     }
 
-    /// Executes the plan, and watches those of these properties that say something about the model and
-    /// about finite runs.
+    /// Executes the plan, monitoring the applicable safety properties among `properties`.
     ///
     /// # Errors
     /// As [`Execution::of`].
@@ -54,7 +53,7 @@ impl Execution {
         })
     }
 
-    /// The properties that the run violated, and that decide under the fencing rule of its model.
+    /// The violated properties that the model's fencing rule guarantees.
     #[must_use]
     pub fn deciding_violations(&self) -> PropertySet {
         let decides = |property: &Property| self.model.decides(*property);
@@ -144,8 +143,7 @@ impl Execution {
         self.writes(client).first().copied()
     }
 
-    /// How many ticks the client asked in vain before its first grant; up to the end of the run if it
-    /// was never granted.
+    /// Ticks from the client's first request to its first grant, or to the end of the run without one.
     #[must_use]
     pub fn waited(&self, client: ClientId) -> Option<u64> {
         let asked = self.asked_at(client)?;
@@ -175,8 +173,7 @@ impl Execution {
             .token
     }
 
-    /// The client's first lease of a server that granted; they all agree where every attempt reaches
-    /// every server.
+    /// The client's first lease on any server. Servers agree if every request reaches all of them.
     #[must_use]
     pub fn lease(&self, client: ClientId) -> Option<&LeaseInterval> {
         self.trace

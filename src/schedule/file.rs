@@ -1,4 +1,4 @@
-//! A schedule as a file: read, checked, and ready to run.
+//! Loads a schedule from TOML, validates it against its model and builds its [`Plan`].
 
 use std::path::Path;
 
@@ -21,33 +21,30 @@ use super::{Execution, events, keys, model};
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
 pub struct ScheduleFile {
-    /// The path it was read from, or what stands for it.
+    /// The path or name shown in diagnostics.
     pub origin: String,
-    /// What happens, in one line.
+    /// A one-line description.
     pub summary: Option<String>,
-    /// Where the story comes from.
+    /// A citation for the scenario.
     pub source: Option<String>,
     /// The model it runs in.
     pub model: ModelFile,
-    /// What it changes in the model.
     set: Vec<Entry>,
     document: Node,
 }
 
 impl ScheduleFile {
-    /// Reads a schedule from disk. A path in it begins at the directory of the file.
+    /// Reads a schedule file. Paths in it are relative to its directory.
     ///
     /// # Errors
-    /// If the file or its model cannot be read or has mistakes in it, or if the model does not allow what the
-    /// schedule says.
+    /// If the file or its model is unreadable or invalid.
     pub fn read(path: &Path) -> Result<ScheduleFile, Vec<SpecError>> {
         let text = read::text(path, "the schedule").map_err(|error| vec![error])?;
         let directory = path.parent().unwrap_or(Path::new(""));
         ScheduleFile::parse(&path.display().to_string(), &text, Some(directory))
     }
 
-    /// Reads a schedule from its text; `origin` is what messages call it. Without a directory its model
-    /// has to be one of the catalogue.
+    /// Parses a schedule; `origin` names it in diagnostics. Without a directory, its model must be built in.
     ///
     /// # Errors
     /// As [`ScheduleFile::read`].
@@ -90,26 +87,26 @@ impl ScheduleFile {
         errors.unless(|| file)
     }
 
-    /// The model as it runs in it: the model first, then what the schedule sets, then the overrides.
+    /// Builds the model, applying the schedule's `set` and then `overrides`.
     ///
     /// # Errors
-    /// If something that is set does not fit the model.
+    /// If a setting is invalid for the model.
     pub fn in_model(&self, overrides: &[Override]) -> Result<Model, Vec<SpecError>> {
         self.model.of_schedule(&self.set, overrides)
     }
 
-    /// What it says about this model, which is its own with or without overrides.
+    /// Builds the plan for a model from [`ScheduleFile::in_model`].
     ///
     /// # Errors
-    /// All mistakes. Whether the model allows what is written shows when it is executed.
+    /// All static errors. Only execution shows whether the model allows the plan.
     pub fn plan(&self, model: &Model) -> Result<Plan, Vec<SpecError>> {
         Ok(self.plan_with_places(model)?.0)
     }
 
-    /// Executes it.
+    /// Executes the schedule.
     ///
     /// # Errors
-    /// If an override does not fit, or if the model does not allow what is written.
+    /// If an override is invalid, or the model does not allow the schedule.
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
         let (plan, places) = self.plan_with_places(&model)?;
@@ -117,7 +114,7 @@ impl ScheduleFile {
             .map_err(|obstacle| vec![places.mistake(&obstacle, &model)])
     }
 
-    /// Everything that is changed in the model, as overrides: what the schedule sets, then these.
+    /// The schedule's `set` as overrides, followed by `overrides`.
     ///
     /// # Errors
     /// Never for a file that has been parsed.
@@ -149,7 +146,7 @@ impl ScheduleFile {
             happens: Vec::new(),
             until: errors.take(until.transpose()).flatten().map(u64::from),
         };
-        // A client that never comes has no place of its own, and needs none.
+        // Absent clients have no location of their own.
         let nowhere = ClientPlaces::new(&self.document.place);
         let mut places = Places {
             clients: vec![nowhere; model.program.clients.len()],
@@ -197,14 +194,14 @@ fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<Written
         }
         all.push(written);
     }
-    // One that could not be read may be the one that is missing.
+    // A client that failed to parse would be reported as missing.
     if all.len() == nodes.len() {
         errors.take(all_that_must_come(&all, field, model));
     }
     all
 }
 
-/// A client that has a time of arrival in the model comes, whether the schedule has it or not.
+/// A client with a fixed arrival time in the model must appear in the schedule.
 fn all_that_must_come(all: &[Written], field: &Field<'_>, model: &Model) -> Result<(), SpecError> {
     let is_missing = |client: &ClientId| {
         matches!(model.arrives(*client), Arrival::At(_))
@@ -245,7 +242,7 @@ fn order(field: Option<&Field<'_>>, model: &Model, errors: &mut Errors) -> Vec<C
     order
 }
 
-/// What is written for ticks at or after the end would silently be left out.
+/// Rejects entries at or after `until`, which would otherwise be ignored.
 fn nothing_after_the_end(plan: &Plan, places: &Places, errors: &mut Errors) {
     let Some(until) = plan.until else {
         return;

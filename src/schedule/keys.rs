@@ -1,8 +1,7 @@
-//! The keys of a schedule.
+//! The TOML keys of a schedule file, each with an example value for diagnostics.
 
 use fencepost_language::document::keys::{Key, key};
 
-/// Keys of the file as a whole.
 pub(super) const SCHEDULE: &[Key] = &[
     key("summary", r#""what happens, in one line""#),
     key("source", r#""where this story comes from""#),
@@ -14,7 +13,6 @@ pub(super) const SCHEDULE: &[Key] = &[
     key("client", "[[client]]"),
 ];
 
-/// Keys of a `[[client]]`.
 pub(super) const CLIENT: &[Key] = &[
     key("name", r#""A""#),
     key("arrives", "0"),
@@ -23,5 +21,4 @@ pub(super) const CLIENT: &[Key] = &[
     key("steps", r#"["0 acquire", "1 read", "16 write"]"#),
 ];
 
-/// Keys of a pause.
 pub(super) const PAUSE: &[Key] = &[key("from", "2"), key("to", "16")];

@@ -1,4 +1,4 @@
-//! Where a schedule says what it says, so that an obstacle can be shown where it was written.
+//! Source locations of a plan's parts, used to report an [`Obstacle`] in the schedule file.
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::text::Location;
@@ -7,23 +7,17 @@ use fencepost_loader::Model;
 
 use super::obstacle::{Obstacle, SchedulePart};
 
-/// The places of a plan.
 #[derive(Clone, Debug)]
 pub(super) struct Places {
-    /// One for each client of the world.
     pub clients: Vec<ClientPlaces>,
-    /// One for each happening.
     pub happens: Vec<Location>,
 }
 
-/// The places of a client's course.
 #[derive(Clone, Debug)]
 pub(super) struct ClientPlaces {
-    /// Where it says when the client comes, or else its name.
+    /// The `arrives` value, or else the name.
     pub client: Location,
-    /// One for each pause.
     pub pauses: Vec<Location>,
-    /// One for each written step.
     pub steps: Vec<Location>,
 }
 
@@ -38,7 +32,6 @@ impl ClientPlaces {
 }
 
 impl Places {
-    /// The obstacle as a mistake in the file.
     pub(super) fn mistake(&self, obstacle: &Obstacle, model: &Model) -> SpecError {
         let place = self.place(obstacle.client, obstacle.spot);
         let mistake = SpecError::at(place, obstacle.title(model), obstacle.label());

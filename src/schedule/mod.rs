@@ -1,14 +1,9 @@
-//! A written schedule: who does what at which tick.
+//! Guided simulation: executes one user-written schedule of who acts at which tick.
 //!
-//! A search looks at every schedule of a world. Here a person writes down one, and it is executed as
-//! a path of the same world: in every state the written event is looked up among
-//! [`World::events`](fencepost_semantics::interpreter::Interpreter::events), and what is not among them is a mistake in the
-//! schedule. There is no second implementation of the protocol, and nothing can be written that a
-//! search would not find.
+//! Each scheduled event is looked up among the interpreter's enabled events, and is an error if absent.
+//! A schedule is therefore always a path that the search explores too.
 //!
-//! Reading order: `plan` (what a schedule says), `execute` (how it becomes a path), `obstacle` (why it
-//! cannot), `ran` (what can be asked of the path), then `file` and the readers beneath it (from TOML to
-//! a plan), and [`catalogue`].
+//! A [`ScheduleFile`] yields a [`Plan`]; running that gives an [`Execution`] or an [`Obstacle`].
 
 mod background;
 pub mod catalogue;

@@ -1,4 +1,4 @@
-//! `model`: which model a schedule runs in.
+//! Resolves a schedule's `model` key: a built-in name, or a path relative to the schedule.
 
 use std::path::Path;
 
@@ -9,8 +9,6 @@ use fencepost_loader::ModelFile;
 
 use crate::catalogue;
 
-/// Reads the model: a name of the catalogue, or the path of a file, beginning at the directory of the
-/// schedule.
 pub(super) fn read(
     field: &Field<'_>,
     directory: Option<&Path>,

@@ -1,4 +1,4 @@
-//! Why a world does not allow what a schedule says.
+//! Errors of schedule execution: why the model rejects a step, with messages and suggested fixes.
 
 use std::fmt;
 
@@ -9,78 +9,63 @@ use fencepost_semantics::interpreter::{Event, ModelError, Product};
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::{Trace, describe_event};
 
-/// What keeps a schedule from being a path of its world.
+/// The reason why a schedule is not a path of its model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Obstacle {
-    /// The client that cannot do what is written; the first, if it is about none.
+    /// The client concerned, or 0 if there is none.
     pub client: ClientId,
-    /// The absolute tick at which it shows.
+    /// The tick at which execution failed.
     pub tick: u64,
-    /// What of the schedule is wrong.
+    /// The offending part of the schedule.
     pub spot: SchedulePart,
     pub(super) trouble: Trouble,
-    /// The last thing that the client did before.
+    /// The client's last step.
     pub(super) last: Option<String>,
 }
 
-/// A part of a client's course.
+/// A reference to part of a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SchedulePart {
     /// The client as a whole.
     Client,
-    /// The pause with this position.
+    /// The pause at this index.
     Pause(usize),
-    /// The written step with this position.
+    /// The scheduled step at this index.
     Step(usize),
-    /// What happens without a step of a client: the happening with this position.
+    /// The `happens` entry at this index.
     Happening(usize),
 }
 
-/// What the trouble is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Trouble {
-    /// Another step is next in the client's program.
     NotNext { step: String, next: String },
-    /// The client does something else than what is written in the words of a timeline: one of these.
+    /// The step description matches none of the enabled steps, `others`.
     DoesOther {
         what: String,
         next: String,
         others: Box<[String]>,
     },
-    /// In this world the client arrives at this later tick.
     ArrivesLater(u64),
-    /// In this world the client has arrived already, and must act or be paused.
+    /// The client has already arrived, so it must act or be paused.
     HasArrived,
-    /// In this world the client begins another round at once.
     BeginsAgain,
-    /// In this world the client has no round left.
     RoundsAreOver,
-    /// The client has not asked for the lock yet.
     PausedBeforeArrival,
-    /// The client has finished.
     PausedAfterEnd,
-    /// The client is never paused in this world.
     NotPausable,
-    /// There are no more pauses in this world.
     NoPausesLeft,
-    /// The world ends the pause before the schedule does.
+    /// The model ends the pause before the schedule does.
     TooLong,
-    /// Somebody asks for ever.
     NoEnd,
-    /// The client waits for an answer.
     Waits,
-    /// The client waits until this tick, as its program says.
     WaitsUntil(u64),
-    /// The client has crashed.
     IsDown,
-    /// This cannot happen then, and these can.
+    /// The event is not enabled; `others` are.
     CannotHappen { what: String, others: Vec<String> },
-    /// The model makes a mistake on the way.
     Mistake(String),
 }
 
 impl Obstacle {
-    /// The model makes a mistake while these events are replayed.
     pub(super) fn of_model(model: &Model, events: &[Event], error: &ModelError) -> Obstacle {
         let checked = Product::new(&model.program, PropertySet::EMPTY);
         let ticks = Trace::replay(&checked, &events[..events.len().saturating_sub(1)], None);
@@ -96,7 +81,6 @@ impl Obstacle {
         }
     }
 
-    /// "tick 12: B asks and is denied": what the client did last on this path.
     pub(super) fn last_deed(model: &Model, path: &[Event], client: ClientId) -> Option<String> {
         let checked = Product::new(&model.program, PropertySet::EMPTY);
         let trace = Trace::replay(&checked, path, None).ok()?;
@@ -108,7 +92,7 @@ impl Obstacle {
         Some(format!("tick {}: {deed}", trace.steps[position].tick))
     }
 
-    /// What is wrong, in one line without a full stop.
+    /// A one-line message without a full stop.
     #[must_use]
     pub fn title(&self, model: &Model) -> String {
         let name = model.client_name(self.client);
@@ -169,7 +153,6 @@ impl Obstacle {
         }
     }
 
-    /// What to say beneath the underlined words.
     pub(super) fn label(&self) -> String {
         match (&self.trouble, self.spot) {
             (Trouble::NotNext { next, .. } | Trouble::DoesOther { next, .. }, _) => {
@@ -189,7 +172,6 @@ impl Obstacle {
         }
     }
 
-    /// Ways out.
     pub(super) fn help(&self, model: &Model) -> Option<String> {
         let name = model.client_name(self.client);
         match &self.trouble {
@@ -234,10 +216,9 @@ impl Obstacle {
     }
 }
 
-/// So many things are named that could happen instead of what is written.
 const MOST_OTHERS: usize = 6;
 
-/// The first of these, each in full: they are there to be written down.
+/// Alternatives are never abbreviated, so that they can be pasted into the schedule.
 fn first_of(others: &[String]) -> String {
     let first = others.iter().take(MOST_OTHERS);
     let first: Vec<String> = first.map(|other| format!("`{other}`")).collect();

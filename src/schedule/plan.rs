@@ -1,36 +1,35 @@
-//! What a schedule says, without the words in which it says it.
+//! The parsed form of a schedule, and the action that it prescribes for each client at each tick.
 
 use fencepost_language::program::ClientId;
 
-/// A written schedule for one world. Ticks are absolute, from 0.
+/// A schedule for one model. Ticks are absolute, from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// Who goes first within a tick: every client of the world once.
+    /// The order in which clients act within a tick. Lists every client once.
     pub order: Vec<ClientId>,
-    /// What each client does, in the order of the world's clients.
+    /// Each client's schedule, indexed by client id.
     pub courses: Vec<ClientSchedule>,
-    /// What happens without a step of a client, in the order in which it is written.
+    /// Events other than client steps, in source order.
     pub happens: Vec<ScheduledEvent>,
     /// The run covers the ticks `[0, until)`. Without it the run ends when every client has finished.
     pub until: Option<u64>,
 }
 
-/// A crash, a message that arrives, a clock that jumps: whatever is no step of a client.
+/// An event other than a client step, such as a crash, a delivery or a clock jump.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScheduledEvent {
     /// The tick in which it happens.
     pub tick: u64,
-    /// What happens, as a timeline or the Explorer says it: "store crashes", "A's write arrives".
+    /// The event as timelines describe it: "store crashes", "A's write arrives".
     pub what: String,
 }
 
 impl ScheduledEvent {
-    /// Whether a sentence about an event says this, and perhaps more: what came of it.
     pub(super) fn is(&self, sentence: &str) -> bool {
         says(sentence, &self.what)
     }
 
-    /// Whether it is about the message of which a sentence says that it arrives.
+    /// Whether this entry delivers or loses the message in the description `arrives`.
     pub(super) fn is_about(&self, arrives: &str) -> bool {
         let of_message = arrives.split_once(" arrives").map(|(message, _)| message);
         let says = |message: &str| {
@@ -41,20 +40,20 @@ impl ScheduledEvent {
     }
 }
 
-/// Whether a sentence says what is written, and perhaps more.
+/// Prefix match that ends at a word boundary.
 pub(super) fn says(sentence: &str, what: &str) -> bool {
     let rest = sentence.strip_prefix(what);
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ',', ':', ';']))
 }
 
-/// What one client does.
+/// The schedule of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientSchedule {
-    /// It never comes.
+    /// The client never arrives.
     Away,
-    /// It takes a step in every tick from its arrival on, except in its pauses.
+    /// After arriving, the client steps in every tick outside its pauses.
     Free(FreeRunning),
-    /// It takes these steps at these ticks, which rise, and is paused in between and after the last.
+    /// The client takes these steps, at increasing ticks, and is paused between and after them.
     Steps(Vec<ScheduledStep>),
 }
 
@@ -72,7 +71,7 @@ pub struct FreeRunning {
 /// A pause: the client takes no step in the ticks `[from, to)`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pause {
-    /// The first tick that the client loses.
+    /// The first paused tick.
     pub from: u64,
     /// The tick in which it acts again; `None` if it never does.
     pub to: Option<u64>,
@@ -83,27 +82,25 @@ pub struct Pause {
 pub struct ScheduledStep {
     /// The tick in which it is taken.
     pub tick: u64,
-    /// The label of the step, or what the client does in it as a timeline says it: "sends save".
+    /// The step's label, or its timeline description, such as "sends save".
     pub step: String,
 }
 
-/// What a client is meant to do in one tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Intent {
-    /// Nothing: it has not come yet, or has finished.
+    /// The client has not arrived, or has finished.
     Absent,
-    /// The pause with this position covers the tick.
+    /// The pause at this index covers the tick.
     Asleep(usize),
-    /// Nothing is written for this tick: a client in the middle of its program is paused.
+    /// No step is scheduled, so a client in mid-program is paused.
     Gap,
     /// Its next step, whichever that is.
     Act,
-    /// The written step with this position.
+    /// The scheduled step at this index.
     Take(usize),
 }
 
 impl ClientSchedule {
-    /// What the client is meant to do at this tick, after so many rounds.
     pub(super) fn intent(&self, tick: u64, rounds_done: u16) -> Intent {
         match self {
             ClientSchedule::Away => Intent::Absent,
@@ -112,7 +109,6 @@ impl ClientSchedule {
         }
     }
 
-    /// Whether nothing is left for the client to do from this tick on.
     pub(super) fn is_over(&self, tick: u64, rounds_done: u16) -> bool {
         match self {
             ClientSchedule::Away => true,

@@ -1,4 +1,4 @@
-//! `steps`: the steps of a client, each with its tick.
+//! Parses a client's `steps` list. Ticks must be strictly increasing.
 
 use fencepost_language::document::fields::{Field, must_be};
 use fencepost_language::document::node::Node;
@@ -8,10 +8,8 @@ use fencepost_language::program::{ClientId, Program};
 
 use super::plan::ScheduledStep;
 
-/// The latest tick that can be written.
 pub(super) const LATEST: u16 = 10_000;
 
-/// Reads the steps, whose ticks have to rise, each with its place.
 pub(super) fn read_all(
     field: &Field<'_>,
     program: &Program,
@@ -63,7 +61,7 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledSte
 
 fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<String, SpecError> {
     let labels = labels(program, client);
-    // No label has a space. Whether the client can do what is said here shows when the schedule runs.
+    // Labels have no spaces, so text with one is a description, which execution validates.
     if labels.iter().any(|label| label == name) || name.contains(' ') {
         return Ok(name.to_string());
     }
@@ -73,7 +71,7 @@ fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<
         .chain(LIBRARY.iter().map(ToString::to_string))
         .collect();
     if all.iter().any(|label| label == name) {
-        // The label of a step that is not in this client's program: the run will say so at its tick.
+        // A known label that this client lacks: execution reports it with its tick.
         return Ok(name.to_string());
     }
     let known = if labels.iter().all(|label| LIBRARY.contains(&label.as_str())) {

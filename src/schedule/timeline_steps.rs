@@ -1,4 +1,4 @@
-//! Steps that are written as a timeline says them.
+//! Matches scheduled steps given by timeline description ("sends save") against enabled events.
 
 use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
@@ -8,8 +8,7 @@ use super::plan::{ClientSchedule, says};
 use super::walk::Walk;
 
 impl Walk<'_> {
-    /// The next step of a client that does what is written at this position, in the words of a timeline. `None` if
-    /// it is written with its label, or cannot be.
+    /// Returns `None` if the step is given by label, or nothing matches.
     pub(super) fn as_a_timeline_says(&self, client: ClientId, position: usize) -> Option<Event> {
         let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return None;
@@ -23,7 +22,6 @@ impl Walk<'_> {
         what.contains(' ').then(|| acts.into_iter().find(is_told))?
     }
 
-    /// What the client could do next in the words of a timeline, each once.
     pub(super) fn next_in_words(&self, client: ClientId) -> Vec<String> {
         let acts = self.acts_of(client).into_iter();
         let mut told: Vec<String> = acts

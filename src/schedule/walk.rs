@@ -1,4 +1,4 @@
-//! A path of the world that is being walked along a plan.
+//! The state of a schedule in execution: current model state, path so far and each client's progress.
 
 use fencepost_language::program::{ClientId, Machine, PauseTarget, Sender, ThreadId};
 use fencepost_loader::Model;
@@ -7,20 +7,17 @@ use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState
 use super::obstacle::{Obstacle, SchedulePart, Trouble};
 use super::plan::{Intent, Plan};
 
-/// Where the walk is, and how it came there.
 pub(super) struct Walk<'a> {
     pub(super) model: &'a Model,
     pub(super) checked: Product,
     pub(super) plan: &'a Plan,
     pub(super) node: ProductState,
     pub(super) tick: u64,
-    /// How many rounds each client has finished.
     pub(super) rounds_done: Vec<u16>,
-    /// For each happening whether it has.
+    /// Indexed like `Plan::happens`.
     pub(super) has_happened: Vec<bool>,
-    /// What could have happened in this tick instead of what is written and cannot.
+    /// Events that were enabled in this tick, to suggest if a scheduled one is not.
     pub(super) could: Vec<String>,
-    /// Which clients were paused when the last tick ended.
     pub(super) was_paused: Vec<bool>,
     pub(super) events: Vec<Event>,
 }
@@ -60,7 +57,6 @@ impl Walk<'_> {
         self.node.state.is_up(Machine::Node(node))
     }
 
-    /// Whether the client has sent something and waits for the answer.
     pub(super) fn is_in_a_call(&self, client: ClientId) -> bool {
         let own = self.thread_of(client);
         let links = self.model.program.network.links.iter();
@@ -70,7 +66,6 @@ impl Walk<'_> {
         own.any(|(_, letters)| letters.iter().any(|letter| letter.is_awaited))
     }
 
-    /// The label of the first step that a client takes when it comes.
     pub(super) fn label_after_arrival(&self, client: ClientId) -> String {
         let program = &self.model.program;
         let code = program.threads[usize::from(self.thread_of(client))].code;
@@ -107,7 +102,7 @@ impl Walk<'_> {
         let was_under_way =
             client.is_some_and(|client| self.is_at_first_step(client) == Some(false));
         let mut seen = Vec::new();
-        // An event that is possible can be an error of the model; the replay says so.
+        // The later replay reports any model error in this step.
         if let Ok(told) = self.checked.step_for_people(&self.node, &event, &mut seen) {
             self.node = told.node;
         }
@@ -119,8 +114,7 @@ impl Walk<'_> {
         for client in &rested {
             self.rounds_done[usize::from(*client)] += 1;
         }
-        // A client that never waits begins its next round where the last one ended; that one rests which wants
-        // nothing is not seen.
+        // A round can end without a `Rests` observation, if the client never waits or requests no lock.
         if let Some(client) = client
             && !rested.contains(&client)
             && was_under_way
@@ -132,7 +126,7 @@ impl Walk<'_> {
         self.events.push(event);
     }
 
-    /// Whether the next step of the client is the first of a round; nothing if it has to come yet.
+    /// Returns `None` if the client has not arrived or has finished.
     fn is_at_first_step(&self, client: ClientId) -> Option<bool> {
         match self.stands(client) {
             ThreadStatus::Next(label) => Some(label == self.label_after_arrival(client)),
@@ -155,7 +149,6 @@ impl Walk<'_> {
         }
     }
 
-    /// When the client last did something, and what.
     fn last_deed(&self, client: ClientId) -> Option<String> {
         Obstacle::last_deed(self.model, &self.events, client)
     }

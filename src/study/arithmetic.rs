@@ -1,4 +1,4 @@
-//! Section 6.2: why every number of the run has to be what it is.
+//! Study guide 6.2: a tick-by-tick table of the baseline run, and the arithmetic behind its lease intervals.
 
 use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
@@ -24,7 +24,6 @@ pub(super) fn tell() -> Result<String, StudyError> {
     Ok(format!("{ticks}\n{sums}\n{}", paragraph(&said)))
 }
 
-/// The ticks in which somebody takes a step, and those at the end of A's lease.
 fn by_tick(ran: &Execution) -> Vec<Vec<String>> {
     let end = ran.lease(A).and_then(|lease| lease.end);
     let is_told = |tick: u64| Some(tick) == end || Some(tick + 1) == end;
@@ -41,7 +40,6 @@ fn by_tick(ran: &Execution) -> Vec<Vec<String>> {
         .collect()
 }
 
-/// The steps of clients in this tick, and the leases that end at its beginning, as sentences.
 fn deeds(trace: &Trace, tick: u64) -> Vec<String> {
     let told = trace
         .steps
@@ -79,7 +77,6 @@ fn written(ran: &Execution, client: ClientId) -> Result<u64, StudyError> {
         .ok_or_else(|| StudyError::defect("a write is missing"))
 }
 
-/// The sums that lead from the numbers of the model to those of the run.
 fn sums(ran: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
     let none = || StudyError::defect("a lease is missing");
     let (a, b) = (

@@ -1,4 +1,4 @@
-//! Section 6.1: the run that corrupts the value.
+//! Study guide 6.1: the baseline run, in which a paused client overwrites a newer holder's write.
 
 use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;

@@ -1,4 +1,4 @@
-//! Why a section cannot be told.
+//! The error type for computing a study-guide section.
 
 use std::fmt;
 
@@ -8,12 +8,12 @@ use fencepost_search::{Failure, Limit};
 
 use crate::schedule::Obstacle;
 
-/// Why a section cannot be told.
+/// Why a section could not be computed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StudyError {
-    /// A built-in schedule or model did not work: a defect of Fencepost.
+    /// Internal error: a built-in schedule or model failed.
     Defect(String),
-    /// A search was cut off, so that what the section says is unknown.
+    /// A limit stopped a search, so the section's result is unknown.
     CutOff(Limit),
 }
 

@@ -1,4 +1,4 @@
-//! The run of section 6.1, and the same run with something changed.
+//! A builder for variations of the study guide's baseline run (section 6.1).
 
 use std::sync::LazyLock;
 
@@ -13,10 +13,9 @@ use crate::schedule::{ClientSchedule, Execution, Pause, Plan, ScheduleFile, cata
 /// The client that is paused.
 pub const A: ClientId = 0;
 
-/// The client that comes during the pause.
+/// The client that arrives during the pause.
 pub const B: ClientId = 1;
 
-/// The built-in schedule of section 6.1.
 static GUIDE: LazyLock<Result<ScheduleFile, SpecError>> =
     LazyLock::new(|| catalogue::resolve_built_in("study-guide").map_err(first));
 
@@ -28,10 +27,10 @@ pub struct Experiment {
 }
 
 impl Experiment {
-    /// The run as the guide has it.
+    /// The unmodified baseline run.
     ///
     /// # Errors
-    /// If the built-in schedule does not work.
+    /// If the built-in schedule is invalid.
     pub fn guide() -> Result<Experiment, StudyError> {
         let file = file()?;
         Ok(Experiment {
@@ -40,7 +39,7 @@ impl Experiment {
         })
     }
 
-    /// With another value of a key of the model, which is a plain word or number.
+    /// Overrides a model key.
     #[must_use]
     pub fn with(mut self, key: &str, value: impl ToString) -> Experiment {
         self.overrides
@@ -48,8 +47,7 @@ impl Experiment {
         self
     }
 
-    /// With A paused for these ticks, the second of each pair excluded; without end if it is `None`. A
-    /// pause without length is left out.
+    /// Sets A's pauses as half-open tick intervals. `None` never ends; empty intervals are dropped.
     #[must_use]
     pub fn a_paused(mut self, pauses: &[(u64, Option<u64>)]) -> Experiment {
         let stops = pauses.iter().map(|(from, to)| Pause {
@@ -62,7 +60,7 @@ impl Experiment {
         self
     }
 
-    /// With A running its program so many times.
+    /// Sets how many rounds A runs.
     #[must_use]
     pub fn a_rounds(mut self, rounds: u16) -> Experiment {
         if let ClientSchedule::Free(free) = &mut self.plan.courses[usize::from(A)] {
@@ -71,7 +69,7 @@ impl Experiment {
         self
     }
 
-    /// With B coming at this tick.
+    /// Sets B's arrival tick.
     #[must_use]
     pub fn b_arrives(mut self, tick: u64) -> Experiment {
         if let ClientSchedule::Free(free) = &mut self.plan.courses[usize::from(B)] {
@@ -80,25 +78,24 @@ impl Experiment {
         self
     }
 
-    /// Without B.
+    /// Removes B.
     #[must_use]
     pub fn without_b(mut self) -> Experiment {
         self.plan.courses[usize::from(B)] = ClientSchedule::Away;
         self
     }
 
-    /// Cut off before this tick.
+    /// Ends the run before this tick.
     #[must_use]
     pub fn until(mut self, tick: u64) -> Experiment {
         self.plan.until = Some(tick);
         self
     }
 
-    /// The pause of A in the run as the guide has it: the tick it begins in, and the one in which A
-    /// acts again.
+    /// A's first pause, as a half-open tick interval.
     ///
     /// # Errors
-    /// If the built-in schedule has no such pause.
+    /// If A has no finite first pause.
     pub fn pause_of_a(&self) -> Result<(u64, u64), StudyError> {
         let missing = || StudyError::defect("A is not paused");
         match &self.plan.courses[usize::from(A)] {
@@ -123,7 +120,7 @@ impl Experiment {
     /// # Errors
     /// If the model does not allow it.
     pub fn run(&self) -> Result<Execution, StudyError> {
-        // The guide tells of grants and of effects; what clients believe in between it leaves to its text.
+        // The guide's tables cover grants and effects, not beliefs.
         let told = |property: &Property| property.level() != Level::Beliefs;
         let properties = Property::ALL.into_iter().filter(told);
         Ok(Execution::watched(self.model()?, &self.plan, properties)?)

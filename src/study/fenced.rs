@@ -1,4 +1,4 @@
-//! Section 6.3: the same schedule, and a resource that compares tokens.
+//! Study guide 6.3: compares the baseline run with and without fencing, event by event.
 
 use fencepost_trace::describe_event;
 
@@ -8,7 +8,6 @@ use super::table::{paragraph, timeline_of};
 use crate::report::human::ReportOptions;
 use crate::schedule::Execution;
 
-/// A line for each event of the run: its tick, and the event as a sentence.
 #[must_use]
 pub(super) fn log(ran: &Execution) -> Vec<String> {
     let steps = ran.trace.steps.iter().enumerate();
@@ -20,7 +19,6 @@ pub(super) fn log(ran: &Execution) -> Vec<String> {
         .collect()
 }
 
-/// The places at which two logs differ.
 pub(super) fn differences(one: &[String], other: &[String]) -> Vec<usize> {
     let longest = one.len().max(other.len());
     (0..longest)

@@ -1,4 +1,4 @@
-//! The lengths of A's pause against the lengths of a lease: written runs, a closed form, and a search.
+//! The study guide's grid of pause length against lease length, by single runs, by search and in closed form.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
@@ -14,14 +14,14 @@ pub const TTLS: [u16; 10] = [1, 3, 5, 10, 13, 15, 17, 25, 40, 1000];
 /// The lengths of A's pause in the guide's grid, in ticks.
 pub const PAUSES: [u16; 14] = [2, 5, 8, 11, 14, 17, 20, 23, 26, 29, 32, 35, 38, 41];
 
-/// What becomes of the value.
+/// The effect on the protected value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// Nothing is lost.
     Clean,
-    /// An update is lost, although no write lands on that of a newer grant. The guide calls it clean.
+    /// An update is lost without a stale overwrite. The guide counts this as clean.
     LostUpdate,
-    /// A write lands on that of a newer grant. The guide calls it corrupt.
+    /// A write overwrites that of a newer grant. The guide counts this as corrupt.
     StaleOverwrite,
 }
 
@@ -32,7 +32,7 @@ pub struct Cell {
     pub ttl: u16,
     /// The length of A's pause, in ticks; where all schedules are searched, the longest.
     pub pause: u16,
-    /// What becomes of the value.
+    /// The effect on the protected value.
     pub outcome: Outcome,
 }
 
@@ -50,7 +50,7 @@ pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Execution, StudyErr
         .run()
 }
 
-/// The guide's grid: one written run for each cell, row by row.
+/// The guide's grid in row-major order, from one scheduled run per cell.
 ///
 /// # Errors
 /// As [`run`].
@@ -62,11 +62,11 @@ pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
     })
 }
 
-/// The same grid with every schedule searched: A is paused once, anywhere and for at most so long, and
-/// within a tick either client can be first. B comes when it comes in the guide and is never paused.
+/// The grid by exhaustive search. A pauses once, anywhere, for up to the cell's length, and either
+/// client may go first in a tick. B arrives as in the guide and never pauses.
 ///
 /// # Errors
-/// If the built-in model does not work, or a search is cut off.
+/// If the built-in model fails, or a search is cut off.
 pub fn searched(fencing: Fencing, effort: &SearchOptions<'_>) -> Result<Vec<Cell>, StudyError> {
     cells(|ttl, pause| search(ttl, pause, fencing, effort))
 }
@@ -86,7 +86,6 @@ pub fn search(
     Ok(outcome(|property| found.violations.contains_key(&property)))
 }
 
-/// The world of one cell of [`searched`].
 pub(super) fn question(ttl: u16, pause: u16, fencing: Fencing) -> Question {
     Question::variant("idle-competitor", "competitor-comes")
         .with("lock.ttl", ttl)
@@ -104,15 +103,13 @@ pub fn b_comes() -> Result<u64, StudyError> {
     asked.ok_or_else(|| StudyError::defect("B does not come"))
 }
 
-/// The guide's inequality for its grid (section 6.5): the pause outlasts both the lease and the time
-/// until B comes.
+/// The guide's inequality (section 6.5): the pause outlasts both the lease and B's arrival time.
 #[must_use]
 pub fn is_corrupt(ttl: u16, pause: u16, b_comes: u64) -> bool {
     u64::from(pause) > b_comes.max(u64::from(ttl))
 }
 
-/// Whether some schedule has a stale write: as [`is_corrupt`], and the boundary belongs to it, because
-/// B can be first within the tick.
+/// Whether some schedule has a stale write: [`is_corrupt`] plus its boundary, since B can go first in a tick.
 #[must_use]
 pub fn can_be_stale(ttl: u16, pause: u16, b_comes: u64) -> bool {
     u64::from(pause) >= b_comes.max(u64::from(ttl))

@@ -1,4 +1,4 @@
-//! Section 6.5: other lengths of the lease and of the pause.
+//! Study guide 6.5: varies lease and pause lengths, and compares the guide's grid with exhaustive search.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::interpreter::Product;
@@ -12,7 +12,7 @@ use super::search::SearchOptions;
 use super::table::{or_none, paragraph, table, write_of, yes};
 use crate::schedule::Execution;
 
-/// The lengths of a lease in the first table: the guide's, and those in between where it matters.
+/// The guide's lease lengths, plus those around the threshold.
 const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];
 
 pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
@@ -43,7 +43,6 @@ pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     Ok(parts.join("\n"))
 }
 
-/// The guide's run with this lease.
 fn run(ttl: u16) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.ttl", ttl).run()
 }
@@ -77,7 +76,6 @@ fn by_ttl() -> Result<String, StudyError> {
     Ok(table(&titles, rows))
 }
 
-/// The grid: a row for each lease, a column for each pause.
 fn drawn(cells: &[Cell]) -> String {
     let titles: Vec<_> = std::iter::once("ttl \\ pause".to_string())
         .chain(PAUSES.iter().map(ToString::to_string))
@@ -103,7 +101,6 @@ fn symbol(outcome: Outcome) -> char {
     }
 }
 
-/// In how many cells the formula tells what the cell says.
 fn agreeing(
     cells: &[Cell],
     formula: impl Fn(&Cell) -> bool,
@@ -113,7 +110,6 @@ fn agreeing(
     cells.iter().filter(agrees).count()
 }
 
-/// The guide's inequality, held against each cell.
 fn formula(written: &[Cell]) -> Result<String, StudyError> {
     let comes = grid::b_comes()?;
     let agreeing = agreeing(
@@ -131,7 +127,6 @@ fn formula(written: &[Cell]) -> Result<String, StudyError> {
     )))
 }
 
-/// The inequalities of the searched grid, held against each cell.
 fn boundaries(searched: &[Cell]) -> Result<String, StudyError> {
     let comes = grid::b_comes()?;
     let stale = agreeing(
@@ -152,7 +147,6 @@ fn boundaries(searched: &[Cell]) -> Result<String, StudyError> {
     )))
 }
 
-/// The cells in which the guide sees nothing wrong and the search does.
 fn difference(written: &[Cell], searched: &[Cell]) -> String {
     let named: Vec<_> = written
         .iter()
@@ -177,7 +171,6 @@ fn difference(written: &[Cell], searched: &[Cell]) -> String {
     format!("{}{}", paragraph(&said), named.concat())
 }
 
-/// How many cells of each kind there are under each rule.
 fn by_rule(
     written: &[Cell],
     searched: &[Cell],
@@ -211,7 +204,6 @@ fn by_rule(
     Ok(format!("{}\n{}", table(&titles, rows), paragraph(said)))
 }
 
-/// The first cell in which only an update is lost, told with fencing on.
 fn boundary(searched: &[Cell], effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let only_lost = |cell: &&Cell| cell.outcome == Outcome::LostUpdate && cell.ttl == 10;
     let Some(cell) = searched.iter().find(only_lost) else {

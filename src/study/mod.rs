@@ -1,11 +1,7 @@
-//! The study guide, section by section: what it claims, computed.
+//! Reproduces the study guide on leases and fencing tokens, with one module per section.
 //!
-//! The runs of the guide are written schedules ([`crate::schedule`]), executed as paths of the world
-//! that `check` searches. Where the guide stops at a table, a search says what the table could not
-//! see. No number in the output is typed in: each is read off a run or a search.
-//!
-//! Reading order: `lab` (the run of section 6.1 and how to change it), then one file a section, and
-//! [`grid`] for the lengths of leases and pauses.
+//! The guide's runs are [schedules](crate::schedule), varied by [`experiment`]; exhaustive searches add
+//! the cases that they miss. Every result in the output is computed from a run or a search.
 
 mod arithmetic;
 mod corrupted;

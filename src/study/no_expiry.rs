@@ -1,4 +1,4 @@
-//! Section 5.1: with the clause that ends a lease, and without.
+//! Study guide 5.1: lease expiry trades a stuck lock for stale writes.
 
 use fencepost_semantics::property::Property;
 
@@ -8,10 +8,9 @@ use super::search::{Question, SearchOptions};
 use super::table::{NONE, or_none, paragraph, table, yes};
 use crate::schedule::Execution;
 
-/// Where a run is cut off in which somebody asks for ever.
+/// The tick at which a run that retries forever is stopped.
 const CUT: u64 = 100;
 
-/// The run of 6.1 with leases that expire or never do, and with A coming back or not.
 fn run(expires: bool, a_returns: bool) -> Result<Execution, StudyError> {
     let guide = Experiment::guide()?;
     let (from, to) = guide.pause_of_a()?;
@@ -73,7 +72,6 @@ fn times(count: usize) -> String {
     }
 }
 
-/// What every schedule of the two worlds says.
 fn searched(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [
         Property::StaleOverwrite,

@@ -1,4 +1,4 @@
-//! Section 9: the seven questions, with answers that are computed.
+//! Study guide 9: computes the answers to its seven review questions.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::interpreter::Observation;
@@ -26,7 +26,6 @@ pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     Ok(answers.join("\n"))
 }
 
-/// What stands before every line of an answer.
 const INDENT: &str = "   ";
 
 fn indented(text: &str) -> String {
@@ -35,7 +34,6 @@ fn indented(text: &str) -> String {
         .collect()
 }
 
-/// A question, and what there is to say.
 fn answered(question: &str, answer: &str) -> String {
     format!(
         "{}\n{}",
@@ -67,7 +65,6 @@ fn holder() -> Result<String, StudyError> {
     ))
 }
 
-/// How many requests to the lock service A makes between its grant and its write at this tick.
 fn asks_after(ran: &Execution, tick: u64) -> usize {
     let steps = ran.trace.steps.iter();
     let program = &ran.model.program;
@@ -108,7 +105,6 @@ fn half_open() -> Result<String, StudyError> {
     ))
 }
 
-/// Whether some lease begins when another of its server ends.
 fn touches(trace: &Trace) -> bool {
     trace.leases.iter().any(|lease| {
         let begins_there = |other: &&fencepost_trace::LeaseInterval| {
@@ -210,7 +206,6 @@ fn perfect_lock(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     ))
 }
 
-/// The rules a store can have, and what they come to.
 fn without_tokens(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let mut rows = Vec::new();

@@ -1,4 +1,4 @@
-//! Section 7.2: ask the lock service once more before the write.
+//! Study guide 7.2: rechecking the lock before a write fails if a pause follows the check.
 
 use fencepost_semantics::interpreter::{Observation, Response};
 use fencepost_semantics::property::Property;
@@ -10,11 +10,10 @@ use super::search::{Question, SearchOptions};
 use super::table::{NONE, paragraph, table, write_of, yes};
 use crate::schedule::Execution;
 
-/// The ticks at which A asks: the guide's, and the first at which its lease is over.
+/// The guide's recheck ticks, plus the first tick after A's lease expires.
 const CHECKS: [u64; 5] = [2, 5, 9, 10, 16];
 
-/// The run of 6.1 with A asking at this tick, which lies between its read and its write. The pause is
-/// cut in two by the step it takes to ask; what comes after the answer comes when the pause is over.
+/// The baseline run with a recheck at tick `check`, which splits A's pause in two.
 pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
     let guide = Experiment::guide()?;
     let (from, to) = guide.pause_of_a()?;
@@ -29,7 +28,6 @@ pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
         .run()
 }
 
-/// What the lock service answered.
 pub(super) fn answer(ran: &Execution) -> Option<bool> {
     let program = &ran.model.program;
     let checks = |service: u8, operation: u8| {

@@ -1,4 +1,4 @@
-//! What an exhaustive search says of a world, where a section asks for it.
+//! Runs the study guide's exhaustive searches on built-in models, under shared limits.
 
 use std::cell::Cell;
 use std::time::Instant;
@@ -11,7 +11,6 @@ use fencepost_semantics::property::Property;
 use super::StudyError;
 use crate::catalogue;
 
-/// A model to be searched: a model of the catalogue, a variant of it, and changes.
 #[derive(Clone, Debug)]
 pub(super) struct Question {
     model: &'static str,
@@ -41,17 +40,16 @@ impl Question {
     }
 }
 
-/// How the searches of the sections are done, and when they stop.
+/// The engine and limits for the study guide's searches.
 pub struct SearchOptions<'a> {
     engine: &'a dyn Engine,
     limits: Limits,
-    /// How many states were found so far.
+    /// States counted by finished searches.
     found: Cell<usize>,
 }
 
 impl<'a> SearchOptions<'a> {
-    /// Searches with this engine. The limits are those of all searches together, and the time begins now
-    /// unless it has begun.
+    /// The limits cover all searches together. The timeout starts now unless it is already running.
     #[must_use]
     pub fn new(engine: &'a dyn Engine, limits: Limits) -> SearchOptions<'a> {
         SearchOptions {
@@ -61,7 +59,6 @@ impl<'a> SearchOptions<'a> {
         }
     }
 
-    /// Explores every schedule, with these properties. What was cut off says nothing.
     pub(super) fn explore(
         &self,
         question: &Question,
@@ -81,7 +78,6 @@ impl<'a> SearchOptions<'a> {
         }
     }
 
-    /// The verdict on each of these properties, as reports word it.
     pub(super) fn verdicts(
         &self,
         question: &Question,

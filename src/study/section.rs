@@ -1,4 +1,4 @@
-//! The sections that can be told.
+//! The table of study-guide sections: numbers, titles and dispatch to their renderers.
 
 use std::fmt;
 
@@ -67,7 +67,7 @@ impl Section {
         }
     }
 
-    /// What it is about.
+    /// The section's title.
     #[must_use]
     pub fn title(self) -> &'static str {
         match self {
@@ -121,10 +121,10 @@ pub fn heading(section: Section, look: &ReportOptions) -> String {
     format!("{}\n\n", paint.strong(&heading))
 }
 
-/// What a section says, below its heading: a table or timeline, and what it shows.
+/// Computes and renders the body of a section.
 ///
 /// # Errors
-/// If a built-in schedule or model does not work, or a search is cut off.
+/// If a built-in schedule or model fails, or a search is cut off.
 pub fn tell(
     section: Section,
     look: &ReportOptions,

@@ -1,4 +1,4 @@
-//! Section 6.4: the same schedule with one lock server and with many.
+//! Study guide 6.4: repeats the baseline run with 1 to 51 lock servers.
 
 use fencepost_semantics::property::Property;
 
@@ -10,7 +10,6 @@ use crate::schedule::Execution;
 /// The numbers of lock servers that are tried: those of the catalogue's `server-counts`.
 pub(super) const COUNTS: [u8; 6] = [1, 2, 3, 5, 9, 51];
 
-/// The run of 6.1 with so many lock servers.
 pub(super) fn run(servers: u8) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.servers", servers).run()
 }
@@ -49,7 +48,6 @@ pub(super) fn tell() -> Result<String, StudyError> {
     Ok(format!("{}\n{}", table(&titles, rows), paragraph(said)))
 }
 
-/// Everything about the run but the number of servers.
 fn outcome(ran: &Execution) -> Vec<String> {
     vec![
         lease_of(ran, A),

@@ -1,4 +1,4 @@
-//! Section 7.3: `<` or `<=` in the comparison of tokens.
+//! Study guide 7.3: compares `<` and `<=` as the test that rejects a token.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
@@ -8,7 +8,6 @@ use super::experiment::{A, Experiment};
 use super::table::{paragraph, table, yes};
 use crate::schedule::Execution;
 
-/// The run of 6.1 under this rule.
 pub(super) fn late_write(rule: Fencing) -> Result<Execution, StudyError> {
     Experiment::guide()?
         .with("resource.fencing", rule.name())

@@ -1,4 +1,4 @@
-//! Section 6.6: where the effect vanishes, and why that is no comfort.
+//! Study guide 6.6: stale writes vanish with fencing, and are merely hidden without contention.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
@@ -10,10 +10,8 @@ use super::table::{paragraph, timeline_of};
 use crate::report::human::ReportOptions;
 use crate::schedule::Execution;
 
-/// The tick in which B comes when nobody else wants the lock during A's pause.
 const LATE: u64 = 100;
 
-/// The run of 6.1 with B coming long after A has finished.
 pub(super) fn idle() -> Result<Execution, StudyError> {
     Experiment::guide()?.b_arrives(LATE).run()
 }

@@ -1,4 +1,4 @@
-//! An axis: a number of the model, and the values it takes.
+//! Parses and validates a sweep axis: a numeric model key and its range of values.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -9,7 +9,6 @@ use fencepost_language::document::{
 };
 use fencepost_loader::ModelFile;
 
-/// What an axis looks like, for messages.
 const SHAPE: &str = "an axis is KEY=FROM..TO or KEY=FROM..TO..STEP, with whole numbers";
 
 /// One axis of a sweep: `KEY=FROM..TO` or `KEY=FROM..TO..STEP`.
@@ -19,29 +18,26 @@ pub struct Axis {
     values: Vec<u16>,
     step: u16,
     text: Arc<SourceText>,
-    /// Where in the text the key stands.
     key_span: Range<usize>,
-    /// Where the numbers stand.
     range_span: Range<usize>,
 }
 
 impl Axis {
-    /// Whether a word of the command line is meant as an axis, and not as the name of a model.
+    /// Whether a command-line argument looks like an axis rather than a model.
     #[must_use]
     pub fn is_meant(word: &str) -> bool {
         word.contains('=') || word.contains("..") && !word.contains('/')
     }
 
-    /// Reads an axis. TO is part of it if a step leads there.
+    /// Parses an axis of a short-form model. TO is included if a step lands on it.
     ///
     /// # Errors
-    /// If it has another shape, if the key takes no number, or if the numbers are none that the key
-    /// takes, lead nowhere, or do not lead on.
+    /// If the syntax is wrong, the key is not numeric, the range is empty or out of bounds, or the step is 0.
     pub fn parse(argument: &str) -> Result<Axis, SpecError> {
         Axis::read(argument, &Numbers::of_short_form())
     }
 
-    /// Reads an axis of a model: its parameters are numbers too.
+    /// Parses an axis, which may also name a numeric parameter of `model`.
     ///
     /// # Errors
     /// As [`Axis::parse`].
@@ -75,13 +71,13 @@ impl Axis {
         &self.quantity.key
     }
 
-    /// What people call the key for short, such as `pause`. Formulas know both names.
+    /// The short alias, such as `pause`. Formulas accept both names.
     #[must_use]
     pub fn short(&self) -> &str {
         &self.quantity.short
     }
 
-    /// What the numbers are, in words: "longest pause, in ticks".
+    /// The display label, such as "longest pause, in ticks".
     #[must_use]
     pub fn label(&self) -> String {
         match self.quantity.unit {
@@ -90,19 +86,19 @@ impl Axis {
         }
     }
 
-    /// What the numbers are counted in; `None` for plain numbers.
+    /// The unit, or `None` for plain counts.
     #[must_use]
     pub fn unit(&self) -> Option<&'static str> {
         Some(self.quantity.unit).filter(|unit| !unit.is_empty())
     }
 
-    /// The values, rising; at least one.
+    /// The values in ascending order. Never empty.
     #[must_use]
     pub fn values(&self) -> &[u16] {
         &self.values
     }
 
-    /// From one value to the next, at least 1.
+    /// The distance between values, at least 1.
     #[must_use]
     pub fn step(&self) -> u16 {
         self.step
@@ -114,23 +110,19 @@ impl Axis {
         self.text.content.clone()
     }
 
-    /// The override that gives a world this value of the axis.
     pub(super) fn setting(&self, value: u16) -> Override {
         let place = Location::new(&self.text, self.range_span.clone());
         Override::number(self.key(), self.key_place(), value, place)
     }
 
-    /// Where the key was written.
     pub(super) fn key_place(&self) -> Location {
         Location::new(&self.text, self.key_span.clone())
     }
 }
 
-/// What can be an axis.
 struct Numbers<'a> {
-    /// The model, if it is in the long form; what the short form has is the same in every model.
+    /// `None` for short-form models, which all have the same keys.
     long: Option<&'a ModelFile>,
-    /// The whole keys.
     keys: Vec<String>,
 }
 
@@ -205,7 +197,6 @@ impl<'a> Reader<'a> {
         Location::new(self.text, span)
     }
 
-    /// The span without the blanks at its ends.
     fn trimmed(&self, span: Range<usize>) -> Range<usize> {
         let words = self.words(span.clone());
         let start = span.start + (words.len() - words.trim_start().len());
@@ -269,7 +260,6 @@ impl<'a> Reader<'a> {
         Ok(((from..=to).step_by(usize::from(step)).collect(), step))
     }
 
-    /// What stands between the dots.
     fn parts(&self, span: Range<usize>) -> Vec<Range<usize>> {
         let mut parts = Vec::new();
         let mut start = span.start;
@@ -280,7 +270,6 @@ impl<'a> Reader<'a> {
         parts
     }
 
-    /// One end of the range.
     fn end(&self, quantity: &Quantity, span: Range<usize>) -> Result<u16, SpecError> {
         let number: Option<u16> = self.words(span.clone()).parse().ok();
         let allowed = &quantity.range;

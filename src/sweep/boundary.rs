@@ -16,33 +16,33 @@ use fencepost_semantics::property::Property;
 use super::formula::name_of;
 use super::{Axis, Grid};
 
-/// What a sweep says of one property.
+/// The region of a sweep in which one property is violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Boundary {
     /// The property.
     pub property: Property,
-    /// In how many cells it is violated.
+    /// The number of violating cells.
     pub violated: usize,
-    /// In how many cells that is known.
+    /// The number of cells with a verdict.
     pub known: usize,
-    /// Where.
+    /// The shape of the region.
     pub shape: Shape,
 }
 
 /// Where a property is violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// In no cell that is known.
+    /// In no cell with a verdict.
     Nowhere,
-    /// In every cell that is known.
+    /// In every cell with a verdict.
     Everywhere,
-    /// In all those known cells, and only those, of which this formula is true.
+    /// In exactly those cells with a verdict that satisfy this formula.
     Where(String),
     /// No formula of the family matches.
     Irregular,
 }
 
-/// What the sweep says of each property that it is about.
+/// The boundary of each of [`Grid::topics`].
 #[must_use]
 pub fn boundaries(grid: &Grid) -> Vec<Boundary> {
     grid.topics()
@@ -51,7 +51,7 @@ pub fn boundaries(grid: &Grid) -> Vec<Boundary> {
         .collect()
 }
 
-/// What the sweep says of this property.
+/// Fits a boundary to the violations of one property.
 #[must_use]
 pub fn boundary(grid: &Grid, property: Property) -> Boundary {
     let found = grid
@@ -88,7 +88,7 @@ fn formula(grid: &Grid, property: Property) -> Option<String> {
     })
 }
 
-/// From the simplest on.
+/// Simplest first.
 const FORMS: [fn(&Profile) -> Option<String>; 6] = [
     constant,
     sum,
@@ -111,7 +111,7 @@ enum Extreme {
     Max,
 }
 
-/// What the cells demand of a threshold on one axis.
+/// The constraints on a threshold along one axis.
 struct Profile {
     /// The axis that has the threshold.
     subject: String,
@@ -130,7 +130,7 @@ struct Demand {
     high: i64,
 }
 
-/// Beyond every number of a model, and far from the ends of its type.
+/// Stands for infinity: above every model value, yet safe from overflow.
 const FAR: i64 = 1 << 40;
 
 fn profiles(grid: &Grid, property: Property) -> Vec<Profile> {
@@ -182,7 +182,7 @@ fn demand(
     cells: impl Iterator<Item = (i64, bool)>,
     direction: Direction,
 ) -> Option<Demand> {
-    // Everything at or below `low` must lie on one side, everything from `high` on upon the other.
+    // Values up to `low` lie on one side of the threshold, values from `high` on the other.
     let (mut low, mut high) = (-FAR, FAR);
     for (value, is_violated) in cells {
         if is_violated == (direction == Direction::Up) {
@@ -207,7 +207,7 @@ impl Profile {
         self.demands.iter().map(of).min().unwrap_or(FAR)
     }
 
-    /// Of the numbers in this range the one that is the value of a violating cell.
+    /// The end of the range that is the value of a violating cell.
     fn seen(&self, low: i64, high: i64) -> i64 {
         match self.direction {
             Direction::Up => high,
@@ -236,7 +236,7 @@ fn difference(profile: &Profile) -> Option<String> {
 
 fn product(profile: &Profile) -> Option<String> {
     let other = profile.other.as_ref()?;
-    // Nothing times any number is nothing: there the number does not matter.
+    // At 0 the product is 0 for every factor.
     let is_possible = |d: &Demand| d.at > 0 || d.at == 0 && d.low <= 0 && 0 <= d.high;
     if !profile.demands.iter().all(is_possible) {
         return None;
@@ -253,11 +253,10 @@ fn product(profile: &Profile) -> Option<String> {
     (low <= high).then(|| format!("{} * {other}", profile.seen(low, high)))
 }
 
-/// The greater or the lesser of a number and a shifted axis.
+/// Fits `max(c, b + d)` or, by negation, `min(c, b + d)`.
 ///
-/// For `max` neither part may ever exceed what is allowed, and at every value one of them has to reach
-/// it; for `min` the same upside down. So the shift is as near to zero as it can be with the number
-/// at the end of its range, and then the number is chosen.
+/// Neither term may exceed an upper bound, and one must reach each lower bound. Picks the `d` nearest
+/// zero that works with the largest `c`, then picks `c`.
 fn extreme(profile: &Profile, extreme: Extreme) -> Option<String> {
     let upright = Upright::of(profile, extreme);
     let most = upright.demands.iter().map(|d| d.high).min()?;
@@ -283,7 +282,7 @@ fn extreme(profile: &Profile, extreme: Extreme) -> Option<String> {
     (number.abs() < FAR).then(|| format!("{name}({number}, {other})"))
 }
 
-/// The demands as `max` sees them: for `min`, everything is turned upside down.
+/// Constraints in terms of `max`; negated for `min`.
 struct Upright {
     demands: Vec<Demand>,
 }
@@ -303,7 +302,7 @@ impl Upright {
         }
     }
 
-    /// The shift nearest to zero with which the demands are met, the number being `most`.
+    /// The feasible shift nearest zero when the constant is `max`.
     fn shift(&self, most: i64, most_shift: i64) -> Option<i64> {
         let meets = |shift: i64| self.demands.iter().all(|d| most.max(d.at + shift) >= d.low);
         let nearest = most_shift.min(0);
@@ -313,7 +312,7 @@ impl Upright {
         if most_shift <= 0 || most_shift >= FAR || !meets(most_shift) {
             return None;
         }
-        // A greater shift meets more demands, so the least that meets all can be bracketed.
+        // Feasibility is monotonic in the shift, so bisect.
         let (mut too_small, mut enough) = (nearest, most_shift);
         while enough - too_small > 1 {
             let middle = too_small + (enough - too_small) / 2;
@@ -326,7 +325,7 @@ impl Upright {
         Some(enough)
     }
 
-    /// The least number that meets what the shifted axis leaves unmet.
+    /// The smallest constant that meets the constraints which the shifted axis misses.
     fn least(&self, shift: i64) -> i64 {
         let unmet = self.demands.iter().filter(|d| d.at + shift < d.low);
         unmet.map(|d| d.low).max().unwrap_or(-FAR)
@@ -352,7 +351,6 @@ mod tests {
     use fencepost_semantics::property::PropertySet;
     use proptest::prelude::*;
 
-    /// A grid in which the property is violated where the function says so.
     fn grid(axes: &[&str], is_violated: impl Fn(&[i64]) -> Option<bool>) -> Grid {
         let axes: Vec<_> = axes.iter().map(|axis| Axis::parse(axis).unwrap()).collect();
         let file = catalogue::get("pause-against-lease").unwrap();
@@ -460,7 +458,6 @@ mod tests {
     proptest! {
         #![proptest_config(fencepost_test_support::effort::cases(4, 256))]
 
-        /// Whatever is proposed is true of every cell; and what lies in the family is found.
         #[test]
         fn a_proposal_matches_every_cell(
             c in 0..14_i64, d in -8..8_i64, form in 0..6_usize, up: bool, turned: bool,

@@ -1,4 +1,4 @@
-//! A formula held against every cell.
+//! Compares the predictions of `--formula` with the verdicts of a sweep.
 
 use fencepost_language::document::SpecError;
 use fencepost_semantics::property::PropertySet;
@@ -6,7 +6,7 @@ use fencepost_semantics::property::PropertySet;
 use super::plan::combinations;
 use super::{Formula, Grid, Plan};
 
-/// What a formula says of every cell of a plan, worked out before anything is computed.
+/// A formula's value in every cell, evaluated before the search starts.
 #[derive(Clone, Debug)]
 pub struct Prediction {
     formula: String,
@@ -32,15 +32,15 @@ pub struct Comparison {
 pub struct Difference {
     /// The values of the axes.
     pub values: Vec<u16>,
-    /// What the formula says. The search found the contrary.
+    /// The formula's value, which the search contradicts.
     pub predicted: bool,
 }
 
 impl Prediction {
-    /// Works out the formula for every cell.
+    /// Evaluates the formula in every cell.
     ///
     /// # Errors
-    /// If it has no answer for one of them, or if no client could violate what it is about.
+    /// If evaluation fails in a cell, or the predicted property does not apply to the model.
     pub fn new(formula: &Formula, plan: &Plan) -> Result<Prediction, SpecError> {
         if plan
             .topic()
@@ -60,7 +60,7 @@ impl Prediction {
         })
     }
 
-    /// Holds the prediction against a grid of the same plan.
+    /// Compares the prediction with a grid computed from the same plan.
     #[must_use]
     pub fn compare(&self, grid: &Grid) -> Comparison {
         let properties = self.properties;

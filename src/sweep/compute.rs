@@ -1,4 +1,7 @@
-//! The cells, explored on all cores. What is found does not depend on how many there are.
+//! Searches the cells of a sweep on a thread pool.
+//!
+//! The state limit is applied in cell order, so only time and memory limits or Ctrl-C make results
+//! depend on threads.
 
 use std::num::NonZeroUsize;
 use std::sync::OnceLock;
@@ -13,36 +16,36 @@ use fencepost_semantics::property::PropertySet;
 use super::grid::{Cell, Grid};
 use super::plan::Plan;
 
-/// How much may be spent on a sweep, and who is told how far it is.
+/// The engine, limits and progress callback of a sweep.
 pub struct SweepOptions<'a> {
-    /// How a cell is explored.
+    /// The engine that searches each cell.
     pub engine: &'a (dyn Engine + Sync),
-    /// When to stop, for all cells together; the verdicts are unknown of those that it comes to.
+    /// Limits for all cells together. Cells that they cut off are unknown.
     pub limits: Limits,
-    /// How many threads to use; `None` for one a core.
+    /// The number of threads, or `None` for one per core.
     pub threads: Option<NonZeroUsize>,
-    /// Once it is set no further cell is begun, and what was not begun is unknown.
+    /// Once set, no new cell is started and the rest are unknown.
     pub stop: &'a AtomicBool,
     /// Called after each cell.
     pub on_cell: &'a (dyn Fn() + Sync),
 }
 
-/// The model of a cell could not be explored: it makes a mistake, or the checker has a defect.
+/// A model error or internal error in one cell.
 #[derive(Debug)]
 pub struct CellFailure {
-    /// What happened.
+    /// The search failure.
     pub failure: Failure,
     /// The model of the cell.
     pub model: Box<Model>,
-    /// Which cell it is: "ttl=3, pause=2".
+    /// The cell's coordinates, such as "ttl=3, pause=2".
     pub cell: String,
 }
 
 impl Plan {
-    /// Explores every cell, or as many as there was time for.
+    /// Searches every cell, until a limit is reached.
     ///
     /// # Errors
-    /// If the world of a cell panics.
+    /// On a model error or an internal error in a cell.
     pub fn compute(&self, effort: &SweepOptions<'_>) -> Result<Grid, CellFailure> {
         let pool = Pool {
             plan: self,
@@ -55,7 +58,7 @@ impl Plan {
         };
         thread::scope(|scope| {
             for _ in 1..effort.thread_count() {
-                // A machine that refuses another thread is served by those there are.
+                // If spawning fails, the existing threads do the work.
                 let _ = thread::Builder::new().spawn_scoped(scope, || pool.work());
             }
             pool.work();
@@ -79,8 +82,7 @@ impl SweepOptions<'_> {
     }
 }
 
-/// The limit of states holds for the cells in their order, whoever has explored them: so what is unknown
-/// does not depend on how many threads there are. The first cell had it to itself.
+/// Applies the state limit in cell order, for determinism. The first cell's own search has applied it already.
 fn count_in_order(cells: &mut [Cell], limits: &Limits) {
     let mut found = 0_usize;
     for cell in cells {
@@ -101,17 +103,14 @@ struct Pool<'a> {
     plan: &'a Plan,
     effort: &'a SweepOptions<'a>,
     limits: Limits,
-    /// Why no further cell was begun, if that is so.
     stopped: OnceLock<Limit>,
-    /// The first cell that nobody has begun.
     next: AtomicUsize,
-    /// How many states were found in the cells that are done.
+    /// States counted by finished searches.
     found: AtomicUsize,
     done: Vec<OnceLock<Result<Cell, CellFailure>>>,
 }
 
 impl Pool<'_> {
-    /// Takes one cell after another until there is none, or time to stop.
     fn work(&self) {
         while self.over().is_none() {
             let number = self.next.fetch_add(1, Ordering::Relaxed);
@@ -123,7 +122,7 @@ impl Pool<'_> {
             let failed = cell.is_err();
             let states = cell.as_ref().map_or(0, |cell| cell.states);
             self.found.fetch_add(states, Ordering::Relaxed);
-            // Every number is handed out once, so the place is empty.
+            // Each index is claimed once, so the slot is empty.
             let _ = place.set(cell);
             (self.effort.on_cell)();
             if failed {
@@ -132,7 +131,6 @@ impl Pool<'_> {
         }
     }
 
-    /// Why no further cell is to be begun; `None` if one is.
     fn over(&self) -> Option<Limit> {
         let found = self.found.load(Ordering::Relaxed);
         let is_stopped = self.effort.stop.load(Ordering::Relaxed);

@@ -1,11 +1,11 @@
-//! The cells as a table, one line each. The columns are described in `docs/sweep.md`.
+//! CSV output of a sweep, one row per cell. `docs/sweep.md` describes the columns.
 
 use super::{Axis, Grid};
 
-/// The table with its heading.
+/// Renders the grid as CSV with a header row.
 ///
 /// # Errors
-/// If the CSV library refuses a value, which none of ours gives it reason to.
+/// If CSV serialisation fails.
 pub fn csv(grid: &Grid) -> Result<String, ::csv::Error> {
     let mut table = ::csv::Writer::from_writer(Vec::new());
     let mut heading: Vec<&str> = grid.axes().iter().map(Axis::key).collect();

@@ -1,12 +1,11 @@
-//! The numbers of a model that are the same in every cell.
+//! Lists the numeric settings that no axis varies, for the subtitle of a sweep's image.
 
 use fencepost_language::document::Quantity;
 use fencepost_loader::Model;
 
 use super::Axis;
 
-/// What no axis varies, as formulas would call it: "ttl = 10". What has no bound is no number and is
-/// not named.
+/// Entries look like "ttl = 10". Unbounded settings are omitted.
 pub(super) fn numbers(model: &Model, axes: &[Axis]) -> Vec<String> {
     let is_swept = |key: &str| axes.iter().any(|axis| Quantity::overlaps(key, axis.key()));
     let short = |key: &str| Quantity::named(key).map_or(key.to_string(), |known| known.short);

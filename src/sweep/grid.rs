@@ -1,4 +1,4 @@
-//! What was found: a cell for each combination of values.
+//! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
 
 use fencepost_language::document::wording::grouped;
 use fencepost_loader::Fencing;
@@ -8,14 +8,14 @@ use fencepost_semantics::property::{Property, PropertySet};
 use super::plan::{Plan, Subject, combinations};
 use super::{Axis, fixed};
 
-/// What is known of one world of a sweep.
+/// The verdicts for one combination of axis values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
-    /// The properties that were found violated; notes, that were reached.
+    /// Violated properties and reached notes.
     pub violated: PropertySet,
-    /// The properties that hold. What was asked and is in neither set is unknown.
+    /// Proved properties. A checked property in neither set is unknown.
     pub proved: PropertySet,
-    /// Whether what holds is proved within bounds.
+    /// Whether the proofs hold only within bounds.
     pub is_bounded: bool,
     /// How many states were explored; 0 if the sweep ended before this cell.
     pub states: usize,
@@ -23,10 +23,10 @@ pub struct Cell {
     pub cut_off: Option<Limit>,
 }
 
-/// The one thing to show of a cell.
+/// The category under which a cell is displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Kind {
-    /// Everything that was asked holds.
+    /// Every checked property holds.
     Clean,
     /// An update is lost, and nothing stale is written.
     LostUpdate,
@@ -34,7 +34,7 @@ pub enum Kind {
     StaleOverwrite,
     /// Another property is violated, and neither of those two.
     Other,
-    /// A limit or the end of the sweep came before the verdict.
+    /// The search reached no verdict.
     Unknown,
 }
 
@@ -48,7 +48,7 @@ impl Kind {
         Kind::Unknown,
     ];
 
-    /// The word for it in tables.
+    /// The name used in CSV and JSON.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -82,7 +82,7 @@ impl Cell {
         }
     }
 
-    /// The verdict on a property in one word, the same as everywhere.
+    /// The verdict on a property, as reports spell it.
     #[must_use]
     pub fn word(&self, property: Property) -> &'static str {
         match self.is_violated(property) {
@@ -101,7 +101,7 @@ impl Cell {
         if self.violated.contains(Property::StaleOverwrite) {
             Kind::StaleOverwrite
         } else if unknown {
-            // What is known to be violated is then not known to be all there is.
+            // There may be violations besides the known ones.
             Kind::Unknown
         } else if self.violated.contains(Property::LostUpdate) {
             Kind::LostUpdate
@@ -113,7 +113,7 @@ impl Cell {
     }
 }
 
-/// A sweep that was computed, as far as there was time.
+/// The cells of a sweep, which may be incomplete.
 #[derive(Clone, Debug)]
 pub struct Grid {
     pub(super) subject: Subject,
@@ -139,43 +139,43 @@ impl Grid {
         }
     }
 
-    /// The axes: across, then up if there is a second one.
+    /// The horizontal axis, then the vertical one if there is one.
     #[must_use]
     pub fn axes(&self) -> &[Axis] {
         &self.axes
     }
 
-    /// The axis whose values stand side by side.
+    /// The horizontal axis.
     #[must_use]
     pub fn across(&self) -> &Axis {
         &self.axes[0]
     }
 
-    /// The axis whose values stand one above the other.
+    /// The vertical axis.
     #[must_use]
     pub fn up(&self) -> Option<&Axis> {
         self.axes.get(1)
     }
 
-    /// How many cells stand side by side.
+    /// The number of columns.
     #[must_use]
     pub fn columns(&self) -> usize {
         self.across().values().len()
     }
 
-    /// How many stand one above the other.
+    /// The number of rows.
     #[must_use]
     pub fn rows(&self) -> usize {
         self.up().map_or(1, |axis| axis.values().len())
     }
 
-    /// The properties that were asked of every cell.
+    /// The properties checked in every cell.
     #[must_use]
     pub fn asked(&self) -> PropertySet {
         self.asked
     }
 
-    /// The properties that the sweep is about: those asked for by name, or the two corruptions.
+    /// The properties to summarise: those selected by name, otherwise `stale-overwrite` and `lost-update`.
     #[must_use]
     pub fn topics(&self) -> PropertySet {
         let corruption =
@@ -185,13 +185,13 @@ impl Grid {
             .collect()
     }
 
-    /// Every cell: row by row from the lowest, in each from the left.
+    /// All cells in row-major order, from the lower left.
     #[must_use]
     pub fn cells(&self) -> &[Cell] {
         &self.cells
     }
 
-    /// Every cell with its values, across and up.
+    /// All cells with their axis values.
     pub fn valued_cells(&self) -> impl Iterator<Item = (Vec<u16>, &Cell)> {
         combinations(&self.axes).into_iter().zip(&self.cells)
     }
@@ -205,13 +205,13 @@ impl Grid {
         self.cells.get(row * self.columns() + column)
     }
 
-    /// What to show of the cell in this column and row.
+    /// The category of the cell in this column and row.
     #[must_use]
     pub fn kind(&self, column: usize, row: usize) -> Option<Kind> {
         self.cell(column, row).map(|cell| self.kind_of(cell))
     }
 
-    /// What to show of a cell of this grid.
+    /// The category of a cell of this grid.
     #[must_use]
     pub fn kind_of(&self, cell: &Cell) -> Kind {
         cell.kind(self.asked)
@@ -242,7 +242,7 @@ impl Grid {
         stopped.or_else(|| self.cells.iter().find_map(|cell| cell.cut_off))
     }
 
-    /// What a kind means in this grid, for legends.
+    /// The legend text for a category.
     #[must_use]
     pub fn meaning(&self, kind: Kind) -> String {
         match kind {
@@ -258,7 +258,7 @@ impl Grid {
         }
     }
 
-    /// What a kind means in this grid, and how many cells are of it.
+    /// The legend text with the number of cells.
     #[must_use]
     pub fn legend_entry(&self, kind: Kind) -> String {
         let count = self.count(kind);
@@ -271,7 +271,6 @@ impl Grid {
         names.join(", ")
     }
 
-    /// The properties that are violated in cells of the kind [`Kind::Other`].
     fn other_names(&self) -> String {
         let other = |cell: &&Cell| self.kind_of(cell) == Kind::Other;
         let violated = self
@@ -287,7 +286,7 @@ impl Grid {
         names.join(", ")
     }
 
-    /// What is swept, in one line: the model, its variant, the fencing rule and what was set.
+    /// A one-line title: model, variant, fencing rule and overrides.
     #[must_use]
     pub fn title(&self) -> String {
         let subject = &self.subject;

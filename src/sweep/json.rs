@@ -1,4 +1,4 @@
-//! A sweep as another program reads it. The shape is described in `docs/sweep.md`.
+//! JSON output of a sweep, specified in `docs/sweep.md`. Field names are part of the format.
 
 use std::collections::BTreeMap;
 
@@ -8,14 +8,13 @@ use serde::Serialize;
 use super::boundary::{Shape, boundaries};
 use super::{Axis, Comparison, Grid, SweepReport};
 
-/// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
-/// not change it.
+/// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
 
-/// The whole sweep, indented, with a line break at its end.
+/// Renders the report as indented JSON with a trailing newline.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If JSON serialisation fails.
 pub fn json(measured: &SweepReport) -> Result<String, serde_json::Error> {
     let grid = &measured.grid;
     let subject = &grid.subject;
@@ -165,7 +164,6 @@ fn cell_views(grid: &Grid) -> Vec<CellView<'_>> {
     grid.valued_cells().map(view).collect()
 }
 
-/// The values by the keys of their axes.
 fn at<'a>(grid: &'a Grid, values: &[u16]) -> BTreeMap<&'a str, u16> {
     grid.axes()
         .iter()

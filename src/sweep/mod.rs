@@ -1,10 +1,8 @@
-//! Sweeps: one or two numbers of a model vary, and every cell of the grid gets its verdicts.
+//! Parameter sweeps: checks a model for every value of one or two numeric keys.
 //!
-//! [`Axis`] reads `lock.ttl=1..40`, [`Plan`] builds the world of every cell and finds what is wrong
-//! before anything is computed, [`Plan::compute`] explores the cells on all cores, and a [`Grid`]
-//! holds what was found. A grid can be drawn as text ([`Grid::draw_text`]) or as a picture
-//! ([`picture`]), written as a table ([`csv`], [`json`]), described by a [`boundary`], or held against
-//! a [`Formula`].
+//! [`Axis`] parses `lock.ttl=1..40`, [`Plan`] validates each cell's model, and [`Plan::compute`]
+//! searches the cells in parallel. The resulting [`Grid`] can be rendered ([`Grid::draw_text`],
+//! [`picture`], [`csv`], [`json`]), fitted with a [`boundary`], or compared with a [`Formula`].
 
 mod axis;
 pub mod boundary;
@@ -35,5 +33,5 @@ pub use plan::{MOST_CELLS, Plan};
 pub use report::{SweepReport, report};
 pub use target::{Target, TargetError};
 
-/// The model that a sweep is about when none is named.
+/// The model to sweep if none is named.
 pub const DEFAULT_MODEL: &str = "pause-against-lease";

@@ -1,4 +1,4 @@
-//! Which model each cell stands for. All of them are built, and so checked, before one is explored.
+//! Plans a sweep: validates the axes and every cell's model before any search starts.
 
 use std::time::Instant;
 
@@ -10,26 +10,23 @@ use fencepost_semantics::property::{Property, PropertySet};
 use super::Axis;
 use crate::check::{PlanError, one_world};
 
-/// The most cells of a sweep.
+/// The maximum number of cells in a sweep.
 pub const MOST_CELLS: usize = 100_000;
 
-/// A sweep that can be computed.
+/// A validated sweep.
 #[derive(Clone, Debug)]
 pub struct Plan {
     pub(super) subject: Subject,
     pub(super) axes: Vec<Axis>,
-    /// The properties asked of every cell.
     pub(super) asked: PropertySet,
     pub(super) asked_by_name: bool,
     /// The values of each cell; the first axis runs fastest.
     pub(super) cells: Vec<Vec<u16>>,
-    /// The model of the first cell.
     pub(super) first: Model,
     recipe: Recipe,
 }
 
-/// What makes the model of a cell. Each was made once, to be checked, and is made again when it is
-/// explored: all of them together would take more memory than most searches.
+/// Rebuilds a cell's model on demand: keeping all models would take more memory than most searches.
 #[derive(Clone, Debug)]
 struct Recipe {
     file: ModelFile,
@@ -45,7 +42,6 @@ impl Recipe {
     }
 }
 
-/// What is swept, apart from the axes.
 #[derive(Clone, Debug)]
 pub(super) struct Subject {
     pub model: String,
@@ -55,14 +51,15 @@ pub(super) struct Subject {
 }
 
 impl Plan {
-    /// Plans a sweep over one or two axes, the first across and the second up. Without properties
-    /// asked for by name all are asked that say something, notes excepted, and `belief-overlap` where
-    /// there is a resource that it could harm.
-    /// Once the limits are reached, no further cell is looked at: none is explored then either.
+    /// Plans a sweep over a horizontal and an optional vertical axis.
+    ///
+    /// Without `by_name`, checks all applicable properties except notes and, if the model has a
+    /// resource, `belief-overlap`. Validation stops once a limit is reached, since no cell will then be
+    /// searched.
     ///
     /// # Errors
-    /// If there are no axes or more than two, if they contradict each other or what is set, if there
-    /// are more than [`MOST_CELLS`] cells, or if the world of a cell is wrong.
+    /// Unless there are one or two axes; if they conflict with each other or an override; if there are
+    /// more than [`MOST_CELLS`] cells; or if a cell's model is invalid.
     pub fn new(
         file: &ModelFile,
         variant: Option<&str>,
@@ -95,8 +92,8 @@ impl Plan {
             return Err(SpecError::new("a sweep needs a cell").into());
         };
         if by_name.is_empty() {
-            // No axis changes the fencing rule, so what one cell notes they all do. That beliefs overlap
-            // would hide where it does harm: with leases and pauses no number avoids it.
+            // No axis changes the fencing rule, so all cells have the same notes. With leases and
+            // pauses, beliefs overlap at any values, which would hide the harmful cells.
             let has_resource = asked.contains(Property::StaleOverwrite);
             let hides = |property| has_resource && property == Property::BeliefOverlap;
             let is_told = |property: &Property| !(first.notes(*property) || hides(*property));
@@ -124,7 +121,6 @@ impl Plan {
         self.cells.len()
     }
 
-    /// The model of a cell. It was made before without a mistake.
     pub(super) fn model(&self, cell: usize) -> Option<Model> {
         let values = self.cells.get(cell)?;
         let settings = self.recipe.settings(&self.axes, values);
@@ -132,7 +128,6 @@ impl Plan {
         self.recipe.file.model(variant, &settings).ok()
     }
 
-    /// What makes this cell another than the others: "ttl=3, pause=2".
     pub(super) fn name_of(&self, cell: usize) -> String {
         let values = self.cells.get(cell).into_iter().flatten();
         let axes = self.axes.iter().zip(values);
@@ -140,7 +135,7 @@ impl Plan {
         settings.collect::<Vec<_>>().join(", ")
     }
 
-    /// The properties that a formula is about: those asked for by name, or `stale-overwrite`.
+    /// The properties that a formula predicts.
     pub(super) fn topic(&self) -> PropertySet {
         if self.asked_by_name {
             self.asked
@@ -149,14 +144,13 @@ impl Plan {
         }
     }
 
-    /// The axes: across, then up.
+    /// The horizontal axis, then the vertical one if there is one.
     #[must_use]
     pub fn axes(&self) -> &[Axis] {
         &self.axes
     }
 }
 
-/// The values of every cell, in the order of cells.
 pub(super) fn combinations(axes: &[Axis]) -> Vec<Vec<u16>> {
     match axes {
         [across, up] => {
@@ -187,7 +181,6 @@ fn one_or_two(axes: &[Axis]) -> Result<(), SpecError> {
     }
 }
 
-/// Two axes must not set the same number, and `--set` none that an axis sets.
 fn nothing_twice(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecError> {
     if let [one, other] = axes
         && Quantity::overlaps(one.key(), other.key())
@@ -200,7 +193,7 @@ fn nothing_twice(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecError>
         let overlaps = |set: &&Override| Quantity::overlaps(set.key(), axis.key());
         let whole_table =
             |set: &&Override| set.key().split('.').count() < axis.key().split('.').count();
-        // A whole table, such as all of `adversary.pauses`, is what an axis may then vary in part.
+        // An axis may vary one key of a table that `--set` replaces, such as `adversary.pauses`.
         if let Some(set) = overrides
             .iter()
             .find(|set| overlaps(set) && !whole_table(set))

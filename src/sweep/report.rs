@@ -1,4 +1,4 @@
-//! A sweep as a person reads it, and how it ended.
+//! The text report and exit status of a sweep.
 
 use std::fmt::Write as _;
 
@@ -8,17 +8,17 @@ use super::{Comparison, Grid, sentences};
 use crate::check::Conclusion;
 use crate::report::{Paint, WIDTH, wrapped};
 
-/// A sweep and what a formula said of it.
+/// The result of a sweep, with an optional formula comparison.
 #[derive(Clone, Debug)]
 pub struct SweepReport {
-    /// What was found.
+    /// The verdicts.
     pub grid: Grid,
     /// Where a formula differs from it, if there was one.
     pub comparison: Option<Comparison>,
 }
 
 impl SweepReport {
-    /// How it ended. A sweep measures, so violations do not fail it; a formula that is wrong does.
+    /// The overall result. A wrong formula fails a sweep; violations do not.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         let differs = |comparison: &Comparison| !comparison.differences.is_empty();
@@ -32,7 +32,7 @@ impl SweepReport {
     }
 }
 
-/// The grid, what it means, and what became of the formula.
+/// Renders the grid, its summary and the formula comparison.
 #[must_use]
 pub fn report(measured: &SweepReport, color: bool) -> String {
     let grid = &measured.grid;
@@ -59,7 +59,6 @@ pub fn report(measured: &SweepReport, color: bool) -> String {
     sentences::with_spaces(&text)
 }
 
-/// What was covered, and therefore what the verdicts claim.
 fn claim(grid: &Grid) -> String {
     let states: usize = grid.cells().iter().map(|cell| cell.states).sum();
     let cells = grid.cells().len();

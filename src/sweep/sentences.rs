@@ -1,4 +1,4 @@
-//! What a sweep has found, in sentences.
+//! Prose summaries of a sweep's boundaries and formula comparison, for text reports and image captions.
 
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
@@ -8,7 +8,6 @@ use super::boundary::{Boundary, Shape, boundaries};
 use super::{Comparison, Grid, Kind};
 use crate::report::advice;
 
-/// The sentences about a grid, one paragraph each.
 pub(super) fn about(grid: &Grid) -> Vec<String> {
     let mut paragraphs = verdicts(grid);
     paragraphs.extend(lost_without_stale(grid));
@@ -16,7 +15,6 @@ pub(super) fn about(grid: &Grid) -> Vec<String> {
     paragraphs
 }
 
-/// One sentence on each property that the sweep is about.
 pub(super) fn verdicts(grid: &Grid) -> Vec<String> {
     boundaries(grid)
         .iter()
@@ -51,7 +49,6 @@ fn verdict(grid: &Grid, found: &Boundary) -> String {
     }
 }
 
-/// The cells that a resource with fencing of writes would not save.
 fn lost_without_stale(grid: &Grid) -> Option<String> {
     let count = grid.count(Kind::LostUpdate);
     if count == 0 || !grid.asked().contains(Property::StaleOverwrite) {
@@ -72,7 +69,6 @@ fn lost_without_stale(grid: &Grid) -> Option<String> {
     }
 }
 
-/// The violations that the sentences above do not mention.
 fn others(grid: &Grid) -> Option<String> {
     let topics = grid.topics();
     let other = |cell: &&super::Cell| cell.violated.iter().any(|p| !topics.contains(p));
@@ -84,7 +80,6 @@ fn others(grid: &Grid) -> Option<String> {
     (!with_others.is_empty()).then(|| format!("{cells} something else is violated: {names}."))
 }
 
-/// What became of a formula, and then every cell in which it is wrong.
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {
     let formula = whole(&comparison.formula);
     let names = names(comparison.properties);
@@ -118,7 +113,7 @@ pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {
     paragraphs
 }
 
-/// The cells in which the formula errs in one of the two ways, those of a row together.
+/// False positives if `predicted`, otherwise false negatives, grouped by row.
 fn wrong_cells(grid: &Grid, comparison: &Comparison, predicted: bool) -> Vec<String> {
     let wrong = comparison
         .differences
@@ -156,7 +151,7 @@ fn wrong_cells(grid: &Grid, comparison: &Comparison, predicted: bool) -> Vec<Str
     [heading.to_string()].into_iter().chain(lines).collect()
 }
 
-/// "1, 3..7, 9": neighbours of an axis with this step stand together.
+/// Collapses consecutive axis values: "1, 3..7, 9".
 fn ranges(values: &[u16], step: u16) -> String {
     let neighbours = |one: &u16, other: &u16| other - one == step;
     let parts = values.chunk_by(neighbours).map(|run| match run {
@@ -169,12 +164,11 @@ fn ranges(values: &[u16], step: u16) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-/// A formula that is not broken where its line is.
 pub(super) fn whole(formula: &str) -> String {
     formula.replace(' ', NO_BREAK)
 }
 
-/// The text with ordinary spaces, once its lines are broken.
+/// Restores ordinary spaces after wrapping.
 pub(super) fn with_spaces(text: &str) -> String {
     text.replace(NO_BREAK, " ")
 }

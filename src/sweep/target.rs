@@ -1,4 +1,4 @@
-//! Where a result goes: a file that appears whole or not at all, or standard output.
+//! Output destinations of a sweep: an atomically replaced file, or standard output.
 
 use std::fmt;
 use std::fs::{self, OpenOptions};
@@ -11,7 +11,7 @@ use tempfile::NamedTempFile;
 
 use crate::report::files::place;
 
-/// Where a result goes.
+/// An output destination.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
     /// Standard output, written `-`.
@@ -36,7 +36,7 @@ impl fmt::Display for TargetError {
 }
 
 impl TargetError {
-    /// Why. What a library has wrapped may name a temporary file that nobody asked for.
+    /// Hides wrapped library errors, which may name a temporary file.
     fn reason(&self) -> String {
         match self.error.get_ref() {
             Some(inner) if !inner.is::<Mistake>() => self.error.kind().to_string(),
@@ -45,12 +45,9 @@ impl TargetError {
     }
 }
 
-/// What the system would not say, or not clearly.
 #[derive(Debug)]
 enum Mistake {
-    /// Two results were to go to the same place.
     Clash,
-    /// The directory in which the file is to be is not there.
     NoDirectory(PathBuf),
 }
 
@@ -76,7 +73,7 @@ impl std::error::Error for Mistake {}
 impl std::error::Error for TargetError {}
 
 impl Target {
-    /// What a word of the command line means.
+    /// Interprets a command-line argument.
     #[must_use]
     pub fn named(word: &str) -> Target {
         match word {
@@ -85,10 +82,10 @@ impl Target {
         }
     }
 
-    /// Finds out whether all of them could be written, and each without undoing another.
+    /// Checks that all targets are distinct and writable.
     ///
     /// # Errors
-    /// The first that could not.
+    /// For the first target that is not.
     pub fn all_apart<'a>(targets: impl IntoIterator<Item = &'a Target>) -> Result<(), TargetError> {
         let place = |target: &Target| match target {
             Target::Standard => None,
@@ -110,10 +107,10 @@ impl Target {
         Ok(())
     }
 
-    /// Finds out whether the file could be written, without leaving a trace.
+    /// Checks that the target is writable, without changing it.
     ///
     /// # Errors
-    /// If it could not.
+    /// If it is not.
     pub fn probe(&self) -> Result<(), TargetError> {
         self.with_file(|path| match Place::of(path)? {
             Place::Written(_) => Ok(()),
@@ -121,11 +118,10 @@ impl Target {
         })
     }
 
-    /// Writes the whole content: to a file beside the target, which then takes its place. A target
-    /// that is no ordinary file, such as a pipe, is written to. Standard output is left to the caller.
+    /// Replaces a file atomically, or writes directly to a pipe or device. Standard output is left to the caller.
     ///
     /// # Errors
-    /// If it cannot be written. A file that was there before is then as it was.
+    /// If writing fails. An existing file is then unchanged.
     pub fn write(&self, content: &[u8]) -> Result<(), TargetError> {
         self.with_file(|path| match Place::of(path)? {
             Place::Written(path) => OpenOptions::new()
@@ -153,12 +149,10 @@ impl Target {
     }
 }
 
-/// How a path is to be written.
 enum Place {
-    /// It is a pipe or a device, which another file must not replace. To open a pipe is to use it up,
-    /// so it is opened only to be written.
+    /// A pipe or device. It is never replaced, nor opened early: closing a pipe ends its reader's input.
     Written(PathBuf),
-    /// It is an ordinary file, or there is none yet. Links have been followed.
+    /// A regular or missing file, with symlinks resolved.
     Replaced(PathBuf),
 }
 
@@ -177,7 +171,7 @@ impl Place {
             }
             Err(error) => Err(error),
             Ok(metadata) if metadata.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
-            // Opening it shows whether its permissions allow to write.
+            // Opening it tests write permission.
             Ok(metadata) if metadata.is_file() => {
                 OpenOptions::new().append(true).open(path)?;
                 Ok(Place::Replaced(fs::canonicalize(path)?))
@@ -187,11 +181,11 @@ impl Place {
     }
 }
 
-/// A file in the same directory, so that it can be renamed. It is gone if it is dropped.
+/// In the same directory, so that the rename is atomic.
 fn beside(path: &Path) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".fencepost-");
-    // As readable for others as any new file; the user's mask is applied to it.
+    // The usual permissions of a new file, subject to the umask.
     #[cfg(unix)]
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
     builder.tempfile_in(directory_of(path))

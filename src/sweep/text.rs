@@ -1,4 +1,4 @@
-//! A grid in the terminal: one sign a cell.
+//! Draws a sweep as text, one character per cell. Kinds are distinguishable without colour.
 
 use std::fmt::Write as _;
 use std::ops::Range;
@@ -7,7 +7,6 @@ use super::ticks;
 use super::{Grid, Kind};
 use crate::report::Paint;
 
-/// The sign of a cell. The signs tell the kinds apart without colour.
 fn sign(kind: Kind) -> char {
     match kind {
         Kind::Clean => '·',
@@ -19,8 +18,7 @@ fn sign(kind: Kind) -> char {
 }
 
 impl Grid {
-    /// The grid in at most so many columns of text, at least 40, with the meaning of its signs below.
-    /// A grid that is too wide is folded.
+    /// Draws the grid and legend in `width` columns (at least 40). A wider grid is split into blocks.
     #[must_use]
     pub fn draw_text(&self, width: usize, color: bool) -> String {
         let drawing = Drawing {
@@ -56,7 +54,7 @@ impl Grid {
             .map(|value| value.to_string().len())
             .max()
             .unwrap_or(0);
-        // A long name is not worth the room of the cells; the line above the grid has it in full.
+        // Truncate long names; the heading shows them in full.
         heads.min(8).max(numbers)
     }
 }
@@ -64,7 +62,7 @@ impl Grid {
 struct Drawing<'a> {
     grid: &'a Grid,
     paint: Paint,
-    /// How wide the numbers at the left are.
+    /// Width of the row labels.
     label: usize,
 }
 
@@ -78,7 +76,6 @@ impl Drawing<'_> {
         across + &up.unwrap_or_default()
     }
 
-    /// Some of the columns, all rows, and the numbers beside and below.
     fn block(&self, columns: Range<usize>, wide: bool) -> String {
         let mut text = String::new();
         let head = self.grid.up().map_or("", |axis| axis.short());
@@ -112,7 +109,6 @@ impl Drawing<'_> {
         }
     }
 
-    /// The axis below the cells, with the numbers that have room.
     fn below(&self, columns: Range<usize>, wide: bool) -> String {
         let cell = if wide { 2 } else { 1 };
         let values = &self.grid.across().values()[columns];

@@ -1,10 +1,9 @@
-//! Which values of an axis are written beside it, so that the numbers stand apart.
+//! Chooses the axis values to label, so that labels do not overlap.
 
-/// One value that is written, and its position on the axis, from 0.
+/// An index on the axis and its value.
 pub(super) type Tick = (usize, u16);
 
-/// Picks round values that are far enough apart: `fits` says whether a number has room beside the one
-/// before it, for the two ticks. The first value is among them if there is room for it.
+/// Prefers round values, plus the first value if it fits. `fits` tests whether two labels can be adjacent.
 pub(super) fn pick(values: &[u16], fits: impl Fn(Tick, Tick) -> bool) -> Vec<Tick> {
     let ticks = || (0..).zip(values.iter().copied());
     let apart = |picked: &[Tick]| picked.windows(2).all(|pair| fits(pair[0], pair[1]));
@@ -28,7 +27,6 @@ pub(super) fn pick(values: &[u16], fits: impl Fn(Tick, Tick) -> bool) -> Vec<Tic
     picked
 }
 
-/// Distances between values that people find round.
 const ROUND: [u16; 13] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
 #[cfg(test)]

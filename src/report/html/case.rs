@@ -1,5 +1,4 @@
-//! One counterexample: what went wrong, the drawing, the steps, the writes, the leases, and how to see
-//! it again.
+//! The HTML section for one counterexample: explanation, drawing, steps, and tables of writes and leases.
 
 use fencepost_trace::escape::markup;
 use fencepost_trace::svg::{self, Picture};
@@ -11,15 +10,13 @@ use super::parts::{cell, table, world_name};
 use crate::check::Status;
 use crate::report::{Case, Invocation, advice, finding, human};
 
-/// A drawing that is wider does not fit on a sheet of paper; the timeline in text stands in for it.
+/// Wider drawings are printed as a text timeline instead.
 const WIDEST_ON_PAPER: f64 = 1500.0;
 
-/// The drawing of this counterexample.
 pub(super) fn picture(case: &Case<'_>, id: &str) -> Picture {
     svg::picture(&case.trace, &format!("-{id}"))
 }
 
-/// The section about this counterexample.
 pub(super) fn section(
     case: &Case<'_>,
     id: &str,
@@ -78,13 +75,12 @@ fn drawing(case: &Case<'_>, picture: &Picture) -> String {
     )
 }
 
-/// Text of several lines: line breaks are kept.
 fn markup_lines(text: &str) -> String {
     let lines: Vec<_> = text.lines().map(markup).collect();
     lines.join("\n")
 }
 
-/// The steps as a list. The script makes each a button that leads to the state after it.
+/// The script turns each list item into a button that shows the resulting state.
 fn steps(case: &Case<'_>) -> String {
     let step = |(position, told): (usize, view::StepView)| {
         let step = &case.trace.steps[position];
@@ -157,7 +153,6 @@ fn writes(case: &Case<'_>) -> String {
     )
 }
 
-/// The audit of grants.
 fn leases(case: &Case<'_>) -> String {
     let rows: Vec<_> = audit::rows(&case.trace)
         .into_iter()

@@ -1,11 +1,7 @@
-//! All verdicts and counterexamples as one page that needs nothing but a browser.
+//! The self-contained HTML report, with all verdicts and counterexamples.
 //!
-//! Everything that can be read is written here, so that it is there without the script, in print and
-//! for search engines. The script (`page.js`) adds what moves: it shows one counterexample at a time and
-//! walks through its steps. The style is that of the Explorer's page, with what is special to this one.
-//!
-//! Text from a model is escaped on its way into the page, or as JSON into the script, which
-//! puts it into the page as text.
+//! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
+//! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
 mod case;
 mod moves;
@@ -26,10 +22,10 @@ const STYLE: &str = concat!(
 );
 const SCRIPT: &str = include_str!("page.js");
 
-/// The page of these runs.
+/// Renders the HTML report.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If JSON serialisation fails.
 pub fn page(runs: &[Run], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(runs);
     let mut worlds = String::new();
@@ -64,7 +60,7 @@ fn title(runs: &[Run]) -> String {
     markup(&models.join(", "))
 }
 
-/// The frame with these parts in it. It is cut at its own places only, so that no part can contain one.
+/// Substitutes placeholders in one pass, so inserted text is never expanded.
 fn filled(parts: &[(&str, &str)]) -> String {
     let mut page = String::new();
     for piece in FRAME.split("{{") {

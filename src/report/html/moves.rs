@@ -1,4 +1,4 @@
-//! What the script needs to walk through the steps of a counterexample.
+//! The JSON data with which `page.js` steps through a counterexample.
 
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_trace::state_tables::StateTables;
@@ -8,28 +8,26 @@ use serde::Serialize;
 
 use crate::report::Case;
 
-/// The steps of one counterexample and the states between them.
 #[derive(Serialize)]
 pub(super) struct Moves<'a> {
-    /// The element that shows it.
     id: &'a str,
     steps: Vec<Move>,
-    /// One more than there are steps: the first is the one before anything has happened.
+    /// The initial state, then the state after each step.
     states: Vec<StateTables>,
-    /// The position of the step that is shown first.
+    /// The initially selected state.
     shown: usize,
-    /// Where in the drawing the lanes begin and end.
+    /// The extent of the lanes in the drawing.
     lanes: (f64, f64),
 }
 
 #[derive(Serialize)]
 struct Move {
-    /// The tick in which it happens; for the end of a tick the one that begins.
+    /// For a tick event, the tick that begins.
     tick: u64,
     event: String,
-    /// What is to be said of it, as words to append.
+    /// A suffix that lists violations and notes.
     judged: String,
-    /// Where in the drawing it begins and ends.
+    /// The extent of the step in the drawing.
     place: (f64, f64),
 }
 
@@ -65,7 +63,6 @@ fn judged(violated: PropertySet) -> String {
     violated.iter().map(words).collect()
 }
 
-/// What is said of a step that violates the property.
 pub(super) fn mark(property: Property) -> String {
     let kind = if property.is_note() {
         "note"

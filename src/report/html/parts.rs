@@ -1,11 +1,10 @@
-//! What both parts of the page are made of.
+//! Table and title helpers shared by the sections of the HTML report.
 
 use fencepost_language::document::Override;
 use fencepost_trace::escape::markup;
 
 use crate::check::Run;
 
-/// What this world is called: the model, the variant, and what was set.
 pub(super) fn world_name(run: &Run) -> String {
     let variant = run.job.variant.as_ref();
     let variant = variant.map(|name| format!("variant {name}"));
@@ -16,7 +15,6 @@ pub(super) fn world_name(run: &Run) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-/// A cell of a table, with a class if there is one.
 pub(super) fn cell(text: &str, class: &str) -> String {
     let text = markup(text);
     match class {
@@ -25,7 +23,6 @@ pub(super) fn cell(text: &str, class: &str) -> String {
     }
 }
 
-/// A table that can be scrolled on a narrow screen.
 pub(super) fn table(caption: &str, titles: &[&str], rows: &[String]) -> String {
     let titles: String = titles
         .iter()

@@ -1,4 +1,4 @@
-//! The verdicts on one world as a table.
+//! The HTML section for one run: verdict table, assumptions and uncovered code.
 
 use fencepost_trace::escape::markup;
 
@@ -7,7 +7,7 @@ use crate::check::{Row, Run, Status};
 use crate::report::assumptions::Assumptions;
 use crate::report::{coverage, human, warning};
 
-/// The verdicts, each with a way to its counterexample. `ids` are the names of the counterexamples.
+/// `ids` holds the anchor of each row's counterexample.
 pub(super) fn table_of(run: &Run, ids: &[String]) -> String {
     let rows: Vec<_> = run
         .rows
@@ -18,7 +18,6 @@ pub(super) fn table_of(run: &Run, ids: &[String]) -> String {
     table("", &["Property", "Verdict", "In words"], &rows)
 }
 
-/// A section with the verdicts of this run.
 pub(super) fn section(run: &Run, ids: &[String]) -> String {
     let job = &run.job;
     let error = run
@@ -38,7 +37,6 @@ pub(super) fn section(run: &Run, ids: &[String]) -> String {
     )
 }
 
-/// What the search never took, as a list.
 fn never_taken(run: &Run) -> String {
     let lines = coverage::lines(run);
     if lines.is_empty() {

@@ -1,4 +1,4 @@
-//! A mistake in a formula, underlined where it is.
+//! Builds a diagnostic that underlines a span of a sweep formula.
 
 use std::ops::Range;
 use std::sync::Arc;

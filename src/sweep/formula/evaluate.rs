@@ -1,18 +1,16 @@
-//! A formula, worked out for one cell.
+//! Evaluates a sweep formula for one cell, with checked 64-bit arithmetic.
 
 use std::ops::Range;
 
 use super::tree::{Arithmetic, Comparison, Extreme, Truth, Whole, WholeWhat};
 
-/// Why there is no answer, and which part of the formula has none.
 #[derive(Debug)]
 pub(super) struct Fault {
     pub what: &'static str,
     pub span: Range<usize>,
 }
 
-/// Whether the statement is true of these values. Both sides of `and` and `or` are worked out, so
-/// that a mistake in one does not depend on the other.
+/// `and` and `or` do not short-circuit, so one operand cannot hide an error in the other.
 pub(super) fn truth(truth: &Truth, values: &[u16]) -> Result<bool, Fault> {
     let inner = |part| self::truth(part, values);
     Ok(match truth {
@@ -62,7 +60,6 @@ fn whole(part: &Whole, values: &[u16]) -> Result<i64, Fault> {
     number.ok_or_else(|| fault("a number leaves the range of 64 bits", part))
 }
 
-/// The quotient rounded down, also below zero.
 fn floor_division(left: i64, right: i64) -> Option<i64> {
     let quotient = left.checked_div(right)?;
     let is_too_high = left % right != 0 && (left < 0) != (right < 0);

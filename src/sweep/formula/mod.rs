@@ -1,8 +1,7 @@
-//! Formulas: a closed form that says of every cell whether a property is violated.
+//! The expression language of `--formula`, which predicts the cells that violate a property.
 //!
-//! `pause >= max(12, ttl) and not ttl = 1`: whole numbers, names of axes, `+ - * /`, `min`, `max`,
-//! comparisons, `and`, `or`, `not` and parentheses. Nothing else, so that a formula is about the axes
-//! and always ends. See `docs/sweep.md`.
+//! It has integers, axis names, `+ - * /`, `min`, `max`, comparisons, `and`, `or`, `not` and
+//! parentheses, so evaluation always terminates. See `docs/sweep.md`.
 
 mod error;
 mod evaluate;
@@ -18,7 +17,6 @@ use super::Axis;
 use error::mistake;
 use tree::Truth;
 
-/// The longest formula, in bytes.
 const LONGEST: usize = 1000;
 
 /// A formula over the axes of a sweep.
@@ -29,10 +27,10 @@ pub struct Formula {
 }
 
 impl Formula {
-    /// Reads a formula over these axes.
+    /// Parses a formula over these axes.
     ///
     /// # Errors
-    /// If it is no formula, if it names what is no axis, or if it is a number and no statement.
+    /// On a syntax error, an unknown axis or a type error.
     pub fn parse(argument: &str, axes: &[Axis]) -> Result<Formula, SpecError> {
         let text = SourceText::argument("--formula", argument);
         if argument.len() > LONGEST {
@@ -44,10 +42,10 @@ impl Formula {
         Ok(Formula { text, truth })
     }
 
-    /// Whether it is true of these values, one for each axis in their order.
+    /// Evaluates the formula, given one value per axis.
     ///
     /// # Errors
-    /// If it divides by zero, or if a number in between leaves the range of 64 bits.
+    /// On division by zero or 64-bit overflow.
     pub fn holds(&self, values: &[u16]) -> Result<bool, SpecError> {
         evaluate::truth(&self.truth, values).map_err(|fault| {
             let title = format!("{} in this cell: {values:?}", fault.what);
@@ -62,7 +60,7 @@ impl Formula {
     }
 }
 
-/// How a formula names an axis: by its short name, in quotes if a sign in it would mean something else.
+/// The axis's short name, quoted unless it is a plain identifier.
 pub(super) fn name_of(axis: &Axis) -> String {
     let name = axis.short();
     if parse::is_plain_name(name) {
@@ -221,7 +219,6 @@ mod tests {
             }
         }
 
-        /// What is read is what stands there: written out with all its parentheses it says the same.
         #[test]
         fn a_formula_written_out_says_the_same(
             text in any_formula(), pause in 0..50_u16, ttl in 0..50_u16,

@@ -1,4 +1,4 @@
-//! From text to tree.
+//! Recursive-descent parser for sweep formulas, built on `winnow`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -19,16 +19,11 @@ use super::tree::{Arithmetic, Comparison, Extreme, Part, What};
 type Input<'a> = LocatingSlice<&'a str>;
 type Error = ErrMode<ContextError>;
 
-/// Words that are no names of axes.
 const RESERVED: [&str; 5] = ["and", "or", "not", "min", "max"];
 
-/// The most parentheses inside one another. A person needs few; the reader needs stack for each.
+/// Bounds the parser's recursion.
 const DEEPEST: usize = 50;
 
-/// Reads a formula.
-///
-/// # Errors
-/// If it is none.
 pub(super) fn parse(text: &Arc<SourceText>) -> Result<Part, SpecError> {
     if let Some(at) = too_deep(&text.content) {
         let title = format!("parentheses are nested more than {DEEPEST} deep");
@@ -56,7 +51,6 @@ pub(super) fn parse(text: &Arc<SourceText>) -> Result<Part, SpecError> {
         })
 }
 
-/// Whether a name can stand in a formula without quotes.
 pub(super) fn is_plain_name(text: &str) -> bool {
     !RESERVED.contains(&text) && plain_name.parse(LocatingSlice::new(text)).is_ok()
 }
@@ -90,7 +84,7 @@ fn label(error: &ContextError) -> String {
 
 const OPERAND: &str = "a number, the name of an axis, `min(`, `max(`, `not` or `(`";
 
-/// A token, its place, and the blanks behind it.
+/// Adds the span and skips trailing whitespace.
 fn token<'a, O>(
     parser: impl Parser<Input<'a>, O, Error>,
 ) -> impl Parser<Input<'a>, (O, Range<usize>), Error> {
@@ -101,7 +95,6 @@ fn sign<'a>(sign: &'static str) -> impl Parser<Input<'a>, (&'a str, Range<usize>
     token(sign)
 }
 
-/// One of the reserved words, not merely the beginning of a longer one.
 fn keyword<'a>(word: &'static str) -> impl Parser<Input<'a>, (&'a str, Range<usize>), Error> {
     token(plain_name.verify(move |name: &str| name == word))
 }
@@ -131,7 +124,7 @@ fn negation(input: &mut Input<'_>) -> Result<Part, Error> {
     Ok(wrapped(words, inner, What::Not))
 }
 
-/// The part with a sign or word before it for each of these places.
+/// Applies a prefix operator once per span.
 fn wrapped(places: Vec<Range<usize>>, inner: Part, make: fn(Box<Part>) -> What) -> Part {
     places.into_iter().rev().fold(inner, |inner, place| Part {
         span: place.start..inner.span.end,
@@ -227,7 +220,6 @@ fn name(input: &mut Input<'_>) -> Result<Part, Error> {
         .parse_next(input)
 }
 
-/// Words of letters, digits and `_` with dots between them, the first one beginning with a letter.
 fn plain_name<'a>(input: &mut Input<'a>) -> Result<&'a str, Error> {
     let is_letter = |c: char| c.is_ascii_alphanumeric() || c == '_';
     let first = take_while(1.., is_letter)
@@ -257,7 +249,6 @@ fn extreme(input: &mut Input<'_>) -> Result<Part, Error> {
     })
 }
 
-/// A part in parentheses; its place is that of the parentheses.
 fn parentheses(input: &mut Input<'_>) -> Result<Part, Error> {
     let close = cut_err(sign(")")).context(expected("an operator or `)`"));
     let inner = (sign("("), cut_err(either), close);

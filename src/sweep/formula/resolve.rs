@@ -1,5 +1,4 @@
-//! From what was read to what can be worked out: names become axes, and numbers and statements stand
-//! where they belong.
+//! Name resolution and type checking of sweep formulas.
 
 use std::sync::Arc;
 
@@ -10,7 +9,6 @@ use super::Axis;
 use super::error::mistake;
 use super::tree::{Part, Truth, What, Whole, WholeWhat};
 
-/// The part as a statement about cells.
 pub(super) fn truth(
     text: &Arc<SourceText>,
     axes: &[Axis],
@@ -78,7 +76,6 @@ impl Resolver<'_> {
         })
     }
 
-    /// The position of the axis that this name means.
     fn axis(&self, name: &str, part: &Part) -> Result<usize, SpecError> {
         let is_whole_name = |axis: &Axis| axis.key() == name || axis.short() == name;
         if let Some(position) = self.axes.iter().position(is_whole_name) {

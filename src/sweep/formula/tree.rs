@@ -1,16 +1,14 @@
-//! What a formula is made of: as it was read, and as it is worked out.
+//! Syntax trees of sweep formulas: untyped ([`Expr`]) and type-checked ([`IntExpr`], [`BoolExpr`]).
 
 use std::fmt;
 use std::ops::Range;
 
-/// A part of a formula as it was read: a number and a statement look alike until they are used.
 #[derive(Clone, Debug)]
 pub(super) struct Part {
     pub span: Range<usize>,
     pub what: What,
 }
 
-/// The kinds of parts.
 #[derive(Clone, Debug)]
 pub(super) enum What {
     Literal(i64),
@@ -24,14 +22,12 @@ pub(super) enum What {
     Either(Box<Part>, Box<Part>),
 }
 
-/// A number that can be worked out for a cell, and where it stands.
 #[derive(Clone, Debug)]
 pub(super) struct Whole {
     pub span: Range<usize>,
     pub what: WholeWhat,
 }
 
-/// The kinds of numbers.
 #[derive(Clone, Debug)]
 pub(super) enum WholeWhat {
     Literal(i64),
@@ -39,11 +35,10 @@ pub(super) enum WholeWhat {
     Axis(usize, String),
     Negative(Box<Whole>),
     Arithmetic(Box<Whole>, Arithmetic, Box<Whole>),
-    /// At least one number.
+    /// Has at least one operand.
     Extreme(Extreme, Vec<Whole>),
 }
 
-/// A statement about a cell.
 #[derive(Clone, Debug)]
 pub(super) enum Truth {
     Comparison(Whole, Comparison, Whole),
@@ -78,7 +73,6 @@ pub(super) enum Comparison {
 }
 
 impl Part {
-    /// A part that begins where the first of two does and ends where the second does.
     pub(super) fn over(
         first: Part,
         second: Part,

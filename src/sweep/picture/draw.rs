@@ -1,4 +1,4 @@
-//! The drawing: cells, boundaries, axes, legend, caption.
+//! Draws a sweep's cells, boundaries, axes, legend and caption on any `plotters` backend.
 
 use plotters::backend::DrawingBackend;
 use plotters::element::{PathElement, Rectangle};
@@ -9,10 +9,9 @@ use super::paint::{self, Anchor, BODY, INK, PAPER, TEXT, TITLE, ground, letters,
 use super::signs::{Area, Drawn, sign};
 use crate::sweep::{Grid, Kind, ticks};
 
-/// Cells smaller than this, in pixels, have no room for a sign of their own; one stands for several.
+/// Cells smaller than this, in pixels, share a marker with their neighbours.
 const SMALLEST_WITH_SIGN: i32 = 9;
 
-/// Draws the whole picture.
 pub(super) fn draw<B: DrawingBackend>(area: &Area<B>, grid: &Grid, layout: &Layout) -> Drawn<B> {
     area.fill(&PAPER)?;
     let picture = Picture { area, grid, layout };
@@ -61,7 +60,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
         Ok(())
     }
 
-    /// The colours of the cells; neighbours of one kind in one piece.
+    /// Merges adjacent cells of one kind into a single rectangle.
     fn grounds(&self) -> Drawn<B> {
         for row in 0..self.grid.rows() {
             let columns: Vec<usize> = (0..self.grid.columns()).collect();
@@ -81,7 +80,6 @@ impl<B: DrawingBackend> Picture<'_, B> {
         Ok(())
     }
 
-    /// Fine lines between the cells, where there is room for them.
     fn mesh(&self) -> Drawn<B> {
         if self.layout.cell() < 6 {
             return Ok(());
@@ -119,7 +117,6 @@ impl<B: DrawingBackend> Picture<'_, B> {
         Ok(())
     }
 
-    /// A line along every boundary between kinds.
     fn boundaries(&self) -> Drawn<B> {
         let (columns, rows) = (self.grid.columns(), self.grid.rows());
         let border = line(INK, if self.layout.cell() < 6 { 1 } else { 2 });
@@ -218,7 +215,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
     }
 }
 
-/// The stretches of neighbours of which something is true: each from its first to behind its last.
+/// The maximal half-open ranges on which the predicate holds.
 fn runs(length: usize, is_true: impl Fn(usize) -> bool) -> Vec<(usize, usize)> {
     let mut runs: Vec<(usize, usize)> = Vec::new();
     for position in (0..length).filter(|position| is_true(*position)) {

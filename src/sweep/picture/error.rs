@@ -1,8 +1,8 @@
-//! Why there is no picture.
+//! The error type for rendering a sweep image.
 
 use std::fmt;
 
-/// The picture could not be drawn or encoded: a defect, since neither depends on the grid.
+/// Drawing or encoding failed. This is an internal error, since no grid should cause it.
 #[derive(Debug)]
 pub struct PictureError(String);
 
@@ -14,7 +14,6 @@ impl fmt::Display for PictureError {
 
 impl std::error::Error for PictureError {}
 
-/// What went wrong inside the libraries.
 pub(super) fn failed(error: impl fmt::Display) -> PictureError {
     PictureError(error.to_string())
 }

@@ -1,35 +1,28 @@
-//! Where everything lies, in pixels from the upper left corner.
+//! Geometry of a sweep image, in pixels from the upper left corner.
 
 use fencepost_language::document::harmless;
 
 use super::paint::{BODY, TITLE};
 use crate::sweep::{Axis, Grid, Kind, sentences};
 
-/// A point, in pixels.
 pub(super) type Point = (i32, i32);
 
 const WIDTH: i32 = 800;
 const MARGIN: i32 = 20;
-/// Room at the left of the cells, for the numbers and the name of the axis.
+/// Space for the axis's tick labels and name.
 const LEFT: i32 = 92;
-/// Room between the cells and what is below them, for the numbers and the name of the axis.
+/// Space for the axis's tick labels and name.
 const BELOW: i32 = 62;
-/// From one line of text to the next, in letters.
+/// Line height as a multiple of the font size.
 const LEADING: f64 = 1.45;
-/// The widest and highest cells that still look like a grid.
 const LARGEST_CELL: i32 = 64;
-/// The most room for all rows together.
 const TALLEST: i32 = 600;
 
-/// The places of a picture.
 pub(super) struct Layout {
-    /// The lines of the title.
     pub title: Vec<String>,
-    /// The lines below it: what is the same in every cell.
+    /// The subtitle, which lists the fixed settings.
     pub fixed: Vec<String>,
-    /// The kinds in the legend.
     pub legend: Vec<Kind>,
-    /// The lines below the legend.
     pub caption: Vec<String>,
     columns: i32,
     rows: i32,
@@ -67,7 +60,6 @@ impl Layout {
         }
     }
 
-    /// Width and height of the picture.
     pub(super) fn size(&self) -> (u32, u32) {
         let height = self.caption_line(self.caption.len()) + MARGIN / 2;
         (WIDTH.unsigned_abs(), height.unsigned_abs())
@@ -78,12 +70,12 @@ impl Layout {
         (self.x(column), self.y(row + 1))
     }
 
-    /// The left edge of a column; that of the column after the last is the right end of the cells.
+    /// The left edge of a column. One past the last column gives the plot's right edge.
     pub(super) fn x(&self, column: usize) -> i32 {
         LEFT + share(self.plot.0, column, self.columns)
     }
 
-    /// The lower edge of a row; that of the row after the last is the upper end of the cells.
+    /// The lower edge of a row. One past the last row gives the plot's top edge.
     pub(super) fn y(&self, row: usize) -> i32 {
         self.top + self.plot.1 - share(self.plot.1, row, self.rows)
     }
@@ -97,68 +89,57 @@ impl Layout {
         (MARGIN, MARGIN + text_height(line, TITLE) + TITLE / 2)
     }
 
-    /// Where a line below the title begins, half-way up.
     pub(super) fn fixed_line(&self, line: usize) -> Point {
         let top = fixed_top(self.title.len());
         (MARGIN, top + text_height(line, BODY) + BODY / 2)
     }
 
-    /// Where the name of the axis across stands.
     pub(super) fn name_across(&self) -> Point {
         (LEFT + self.plot.0 / 2, self.y(0) + 32)
     }
 
-    /// Where the name of the axis up stands.
     pub(super) fn name_up(&self) -> Point {
         (MARGIN + BODY / 2, self.top + self.plot.1 / 2)
     }
 
-    /// The upper left corner of a line of the legend.
     pub(super) fn legend_line(&self, line: usize) -> Point {
         (MARGIN, self.y(0) + BELOW + text_height(line, BODY + 4))
     }
 
-    /// The top of a line of the caption.
     pub(super) fn caption_line(&self, line: usize) -> i32 {
         let legend = self.legend_line(self.legend.len()).1;
         legend + MARGIN / 2 + text_height(line, BODY)
     }
 
-    /// Where a line of the caption begins, half-way up.
     pub(super) fn caption_point(&self, line: usize) -> Point {
         (MARGIN, self.caption_line(line) + BODY / 2)
     }
 }
 
-/// What is swept: "Sweep of pause-against-lease, fencing off".
 pub(super) fn heading(grid: &Grid) -> String {
     format!("Sweep of {}", grid.title())
 }
 
-/// "The same in every cell: servers = 5, ttl = 10"; `None` if there is no such number.
 fn fixed(grid: &Grid) -> Option<String> {
-    // A name and its number stay in one line.
+    // Keep each name on the same line as its value.
     let numbers: Vec<_> = grid.fixed.iter().map(|one| sentences::whole(one)).collect();
     (!numbers.is_empty()).then(|| format!("The same in every cell: {}", numbers.join(", ")))
 }
 
-/// The top of the lines below a title of so many lines.
 fn fixed_top(title: usize) -> i32 {
     MARGIN + text_height(title, TITLE)
 }
 
-/// How high the cells must be together, so that the name of the axis beside them has room.
+/// The plot height that the vertical axis's name needs.
 fn room_for_name(grid: &Grid) -> i32 {
     let letters = grid.up().map_or(0, |axis| axis_name(axis).chars().count());
     i32::try_from(letters).unwrap_or(0) * BODY * 6 / 10
 }
 
-/// What is written along an axis: "longest pause, in ticks (pause)".
 pub(super) fn axis_name(axis: &Axis) -> String {
     format!("{} ({})", axis.label(), axis.short())
 }
 
-/// The pixels that so many of all the parts take of a length.
 fn share(length: i32, parts: usize, all: i32) -> i32 {
     let parts = i64::try_from(parts).unwrap_or(i64::MAX);
     let pixels = i64::from(length).saturating_mul(parts) / i64::from(all);
@@ -167,7 +148,6 @@ fn share(length: i32, parts: usize, all: i32) -> i32 {
 
 fn text_height(lines: usize, size: i32) -> i32 {
     let lines = i32::try_from(lines).unwrap_or(i32::MAX / size / 2);
-    // Sizes of letters are small, and so is the product.
     #[allow(
         clippy::cast_possible_truncation,
         reason = "some thousand pixels at most"
@@ -176,7 +156,7 @@ fn text_height(lines: usize, size: i32) -> i32 {
     height
 }
 
-/// The text in lines that fit the picture. Letters are taken to be a little wider than they mostly are.
+/// Wraps text to the image width, slightly overestimating glyph widths.
 fn lines(text: &str, size: i32) -> Vec<String> {
     let letters = (WIDTH - 2 * MARGIN) * 100 / (size * 58);
     let options = textwrap::Options::new(usize::try_from(letters).unwrap_or(40))

@@ -1,8 +1,7 @@
-//! A grid as a picture, 800 pixels wide: one drawing, as SVG and as PNG.
+//! Renders a sweep as an SVG or PNG image, 800 pixels wide.
 //!
-//! Nothing is said by colour alone: each kind of cell has its own sign, the kinds differ in lightness,
-//! and a line runs along every boundary between them. Letters come with the program, so that a machine
-//! without fonts draws the same picture.
+//! Cell kinds differ in marker and lightness as well as colour, and boundaries are outlined. The font is
+//! embedded, so rendering does not depend on installed fonts.
 
 mod draw;
 mod error;
@@ -19,10 +18,10 @@ pub use error::PictureError;
 use error::failed;
 use layout::{Layout, axis_name, heading};
 
-/// The picture as an SVG document.
+/// Renders the grid as SVG.
 ///
 /// # Errors
-/// If the drawing library refuses.
+/// If drawing fails.
 pub fn svg(grid: &Grid) -> Result<String, PictureError> {
     paint::register_font()?;
     let layout = Layout::of(grid);
@@ -35,8 +34,7 @@ pub fn svg(grid: &Grid) -> Result<String, PictureError> {
     described(&svg, grid).ok_or_else(|| failed("it has no root element"))
 }
 
-/// The document with a title, which browsers show and screen readers say, and with what was found: the
-/// letters of the drawing are scattered over it.
+/// Adds `<title>` and `<desc>` for screen readers, which cannot follow the scattered labels.
 fn described(svg: &str, grid: &Grid) -> Option<String> {
     let root = svg.find("<svg ")?;
     let end = root + svg[root..].find('>')?;
@@ -50,16 +48,15 @@ fn described(svg: &str, grid: &Grid) -> Option<String> {
     ))
 }
 
-/// What is swept, and over what: "Sweep of my-lock, fencing off: longest pause, in ticks (pause)".
 fn spoken(grid: &Grid) -> String {
     let axes = grid.axes().iter().map(axis_name).collect::<Vec<_>>();
     format!("{}: {}", heading(grid), axes.join(" against "))
 }
 
-/// The picture as the bytes of a PNG file.
+/// Renders the grid as PNG.
 ///
 /// # Errors
-/// If the drawing library or the encoder refuses.
+/// If drawing or encoding fails.
 pub fn png(grid: &Grid) -> Result<Vec<u8>, PictureError> {
     paint::register_font()?;
     let layout = Layout::of(grid);

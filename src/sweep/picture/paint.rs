@@ -1,4 +1,4 @@
-//! Colours and letters.
+//! Colours, font and text styles of sweep images.
 
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{
@@ -9,19 +9,18 @@ use plotters::style::{
 use super::error::{PictureError, failed};
 use crate::sweep::Kind;
 
-/// The family by which an SVG names its font. Where it is drawn elsewhere, any sans-serif will do.
+/// A generic family, so that any SVG viewer has a matching font.
 const FAMILY: &str = "sans-serif";
 
 pub(super) const PAPER: RGBColor = RGBColor(255, 255, 255);
 pub(super) const TEXT: RGBColor = RGBColor(26, 26, 26);
-/// The lines between cells of different kinds, and the signs.
 pub(super) const INK: RGBColor = RGBColor(0, 0, 0);
 
-/// Sizes of letters, in pixels.
+/// Font sizes, in pixels.
 pub(super) const TITLE: i32 = 21;
 pub(super) const BODY: i32 = 16;
 
-/// The ground of a cell: Okabe and Ito's colours, which differ in lightness too.
+/// From the Okabe-Ito palette; the colours differ in lightness too.
 pub(super) fn ground(kind: Kind) -> RGBColor {
     match kind {
         Kind::Clean => RGBColor(240, 240, 236),
@@ -32,13 +31,12 @@ pub(super) fn ground(kind: Kind) -> RGBColor {
     }
 }
 
-/// Makes the compiled-in font known to the drawing library.
 pub(super) fn register_font() -> Result<(), PictureError> {
     register(FAMILY, FontStyle::Normal, dejavu::sans::regular())
         .map_err(|_| failed("its font is broken"))
 }
 
-/// Where a text stands relative to its point.
+/// How text is positioned relative to its anchor point.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Anchor {
     /// The point is at its left, half-way up.
@@ -47,7 +45,7 @@ pub(super) enum Anchor {
     Right,
     /// The point is above it.
     Below,
-    /// It is turned, reads upwards, and the point is its centre.
+    /// Rotated to read upwards, and centred on the point.
     Upwards,
 }
 

@@ -1,4 +1,4 @@
-//! The signs of cells, which tell the kinds apart without colour.
+//! The markers that distinguish cell kinds in a sweep image without colour.
 
 use plotters::backend::DrawingBackend;
 use plotters::coord::Shift;
@@ -13,7 +13,6 @@ use crate::sweep::Kind;
 pub(super) type Area<B> = DrawingArea<B, Shift>;
 pub(super) type Drawn<B> = Result<(), DrawingAreaErrorKind<<B as DrawingBackend>::ErrorType>>;
 
-/// Draws the sign of a kind around this point, so many pixels to each side.
 pub(super) fn sign<B: DrawingBackend>(
     area: &Area<B>,
     kind: Kind,
