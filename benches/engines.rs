@@ -1,6 +1,6 @@
-//! The engines on worlds that take less than a second, by divan: `cargo bench --bench engines`.
+//! Divan benchmarks of the engines on sub-second models: `cargo bench --bench engines`.
 //!
-//! For large worlds, and for peak memory, see `search.rs` beside this.
+//! `search.rs` covers large models and peak memory.
 
 #![allow(missing_docs, reason = "each function is one benchmark")]
 

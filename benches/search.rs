@@ -1,10 +1,9 @@
-//! Engines against each other on the same worlds: time, and peak memory.
+//! Compares the engines' run time and peak memory on the same models.
 //!
-//! Peak memory belongs to a process, so every run is a process of its own: this program starts itself
-//! again for each. The engines take turns, round by round, so that a machine which is slower for a
-//! while is slower for all; a ratio is the median of the ratios within a round.
+//! Each run is a child process, since peak memory is measured per process. Engines alternate within each round so
+//! that load affects all alike; a reported ratio is the median of the per-round ratios.
 //!
-//! `cargo bench --bench search -- [WORDS]` runs the worlds whose names contain all words.
+//! `cargo bench --bench search -- [WORDS]` runs the models whose names contain all the words.
 
 #![allow(
     missing_docs,

@@ -67,11 +67,11 @@ fn from_catalogue(name: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
         .find(|(known, _)| *known == name);
     match entry {
         Some((name, text)) => Ok(vec![catalogue::parse(name, text)?]),
-        None => Err(vec![nothing(name)]),
+        None => Err(vec![not_found(name)]),
     }
 }
 
-fn nothing(name: &str) -> SpecError {
+fn not_found(name: &str) -> SpecError {
     let names = || catalogue::entries().iter().map(|(name, _)| *name);
     let stem = name.strip_suffix(".toml").unwrap_or(name);
     let stem = stem.rsplit(['/', '\\']).next().unwrap_or(stem);

@@ -1,4 +1,4 @@
-//! The models that are measured.
+//! The models shared by the benchmarks.
 
 #![allow(unreachable_pub, reason = "each benchmark is a program of its own")]
 

@@ -1,6 +1,6 @@
 //! The check pipeline: from model files to verdicts and an exit code.
 //!
-//! [`plan`] expands a model file into [`Job`]s, one per configuration (a variant plus overrides).
+//! [`plan()`] expands a model file into [`Job`]s, one per configuration (a variant plus overrides).
 //! [`Run::of`] searches one job, has the oracle confirm its counterexamples, and applies the job's
 //! [`PassCriterion`] to each verdict.
 
@@ -50,7 +50,7 @@ pub struct Row {
 pub enum Status {
     /// The property holds, or the verdict is the expected one.
     Good,
-    /// A required property is violated.
+    /// A deciding property is violated.
     Violated,
     /// A violation outside the fencing rule's guarantees: reported, but not a failure.
     Finding,
@@ -67,11 +67,11 @@ pub enum Status {
 /// The overall result of a check, ordered by severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Conclusion {
-    /// Every required property holds, or every expectation is met.
+    /// Every deciding property holds, or every expectation is met.
     Holds,
     /// A limit stopped a search before a verdict.
     Unknown,
-    /// A required property is violated, an expectation is not met, or [nothing was checked](Run::empty_check).
+    /// A deciding property is violated, an expectation is not met, or [nothing was checked](Run::empty_check).
     Fails,
     /// A model has a runtime error.
     Mistaken,
@@ -169,8 +169,8 @@ impl Run {
     #[must_use]
     pub fn trace(&self, found: &Counterexample) -> Trace {
         let asked = self.job.asked.iter().copied().collect();
-        let checked = Product::new(&self.job.model.program, asked);
-        Trace::of_choices(&checked, &found.choices, found.loop_from)
+        let product = Product::new(&self.job.model.program, asked);
+        Trace::of_choices(&product, &found.choices, found.loop_from)
     }
 
     /// Whether the row would fail the check, but is only a warning because its property is newer than the

@@ -43,9 +43,9 @@ pub struct Job {
 pub enum PassCriterion {
     /// Every verdict matches the model file's expectation.
     Expectations(BTreeMap<Property, Expected>),
-    /// No required property is violated.
+    /// No deciding property is violated.
     Properties {
-        /// The required properties: those selected by name, otherwise the fencing rule's guarantees.
+        /// The deciding properties: those selected by name, otherwise the fencing rule's guarantees.
         deciding: PropertySet,
     },
 }
@@ -57,7 +57,9 @@ pub enum PlanError {
     Spec(Vec<SpecError>),
     /// A property selected by name does not apply to the model.
     Vacuous {
+        /// The name of the model.
         model: String,
+        /// The selected property.
         property: Property,
         /// Why the property cannot be violated.
         reason: String,
@@ -137,10 +139,10 @@ pub fn plan(
         by_name,
         one_world: false,
     }
-    .expected_worlds()
+    .all_variants()
 }
 
-/// Plans a single configuration, which passes if no required property is violated.
+/// Plans a single configuration, which passes if no deciding property is violated.
 ///
 /// # Errors
 /// As [`plan`].
@@ -170,7 +172,7 @@ struct Request<'a> {
 impl Request<'_> {
     fn one_world(&self, variant: Option<&str>) -> Result<Job, PlanError> {
         let model = self.file.model(variant, self.overrides)?;
-        let asked = self.asked_of(&model)?;
+        let asked = self.applicable_properties(&model)?;
         let decides = |property: &Property| {
             !property.is_note() && (!self.by_name.is_empty() || model.decides(*property))
         };
@@ -183,12 +185,12 @@ impl Request<'_> {
         ))
     }
 
-    fn expected_worlds(&self) -> Result<Vec<Job>, PlanError> {
+    fn all_variants(&self) -> Result<Vec<Job>, PlanError> {
         let mut jobs = Vec::new();
-        let mut says_nothing = None;
+        let mut inapplicable = None;
         for variant in &self.file.variants {
             let model = self.file.model(Some(&variant.name), &[])?;
-            match self.asked_of(&model) {
+            match self.applicable_properties(&model) {
                 Ok(asked) => {
                     let judge = PassCriterion::Expectations(variant.expect.clone());
                     jobs.push(Job {
@@ -196,26 +198,26 @@ impl Request<'_> {
                         ..self.job(Some(&variant.name), model, asked, judge)
                     });
                 }
-                Err(vacuous) => says_nothing = Some(vacuous),
+                Err(vacuous) => inapplicable = Some(vacuous),
             }
         }
-        match says_nothing {
+        match inapplicable {
             Some(vacuous) if jobs.is_empty() => Err(vacuous),
             _ => Ok(jobs),
         }
     }
 
     /// The applicable properties, restricted to the selected ones if there are any.
-    fn asked_of(&self, model: &Model) -> Result<Vec<Property>, PlanError> {
-        let says_something = |property: &Property| model.not_asked(*property).is_none();
+    fn applicable_properties(&self, model: &Model) -> Result<Vec<Property>, PlanError> {
+        let applies = |property: &Property| model.not_asked(*property).is_none();
         let wanted = if self.by_name.is_empty() {
             &Property::ALL[..]
         } else {
             self.by_name
         };
-        let asked: Vec<_> = wanted.iter().copied().filter(says_something).collect();
-        let silent = |property: &Property| Some((*property, model.not_asked(*property)?));
-        match self.by_name.iter().find_map(silent) {
+        let asked: Vec<_> = wanted.iter().copied().filter(applies).collect();
+        let with_reason = |property: &Property| Some((*property, model.not_asked(*property)?));
+        match self.by_name.iter().find_map(with_reason) {
             Some((property, reason)) if asked.is_empty() || self.one_world => {
                 let model = self.file.name.clone();
                 Err(PlanError::Vacuous {

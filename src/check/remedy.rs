@@ -66,27 +66,27 @@ impl<'a> VariantVerdicts<'a> {
     /// Only changes that break the fewest other properties are returned.
     #[must_use]
     pub fn remedies(&self, property: Property, others: &[VariantVerdicts]) -> Vec<Remedy> {
-        let is_closed = |other: &&VariantVerdicts| {
+        let is_fixed = |other: &&VariantVerdicts| {
             other.holds.contains(property) || !other.asked.contains(property)
         };
         let remedy = |other: &VariantVerdicts| {
             let mut changes = self.settings.changes_to(other.settings);
             let change = changes.pop_if(|change| !change.is_of_faults())?;
             changes.is_empty().then(|| Remedy {
-                price: self.lost_in(other),
+                price: self.newly_violated_in(other),
                 change,
             })
         };
-        let mut ways: Vec<_> = others.iter().filter(is_closed).filter_map(remedy).collect();
-        ways.sort();
-        ways.dedup();
-        let prices = ways.iter().map(|way| &way.price);
+        let mut fixes: Vec<_> = others.iter().filter(is_fixed).filter_map(remedy).collect();
+        fixes.sort();
+        fixes.dedup();
+        let prices = fixes.iter().map(|fix| &fix.price);
         let least = prices.min_by_key(|price| price.len()).cloned();
-        ways.retain(|way| Some(&way.price) == least.as_ref());
-        ways
+        fixes.retain(|fix| Some(&fix.price) == least.as_ref());
+        fixes
     }
 
-    fn lost_in(&self, other: &VariantVerdicts) -> Vec<Property> {
+    fn newly_violated_in(&self, other: &VariantVerdicts) -> Vec<Property> {
         let lost = self.holds.iter();
         lost.filter(|it| other.violated.contains(*it)).collect()
     }

@@ -23,25 +23,25 @@ impl RuntimeError {
         if failure.cause != Cause::Model {
             return None;
         }
-        let checked = Product::new(&model.program, PropertySet::EMPTY);
-        let (error, path) = match follow(&checked, &failure.choices) {
+        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let (error, path) = match replay(&product, &failure.choices) {
             End::Failed(event, error) => {
-                let mut path = describe(&checked, &failure.choices);
-                path.push(attempted(model, &event));
-                (shown(&error, model), path)
+                let mut path = describe(&product, &failure.choices);
+                path.push(describe_failing_event(model, &event));
+                (diagnostic(&error, model), path)
             }
             End::Stopped(stopped) => {
                 let mut path =
-                    describe(&checked, &[&failure.choices[..], &stopped.choices].concat());
+                    describe(&product, &[&failure.choices[..], &stopped.choices].concat());
                 path.push(match stopped.choices.len() - stopped.loop_from {
                     1 => "the last step repeats forever".to_string(),
                     steps => format!("the last {steps} steps repeat forever"),
                 });
-                (shown(&stopped.error, model), path)
+                (diagnostic(&stopped.error, model), path)
             }
             End::Unexplained => (
                 SpecError::new(&*failure.message),
-                describe(&checked, &failure.choices),
+                describe(&product, &failure.choices),
             ),
         };
         Some(RuntimeError { error, path })
@@ -66,34 +66,34 @@ enum End {
     Unexplained,
 }
 
-fn follow(checked: &Product, choices: &[usize]) -> End {
+fn replay(product: &Product, choices: &[usize]) -> End {
     // Errors quote real counter values, but a cycle only closes on renamed ones.
-    let (mut real, mut renamed) = (checked.initial(), checked.initial());
+    let (mut real, mut normalised) = (product.initial(), product.initial());
     for choice in choices {
-        let Some(event) = checked.events(&real).into_iter().nth(*choice) else {
+        let Some(event) = product.events(&real).into_iter().nth(*choice) else {
             return End::Unexplained;
         };
         match (
-            checked.step_for_people(&real, &event, &mut Vec::new()),
-            checked.step(&real, &event),
+            product.step_for_people(&real, &event, &mut Vec::new()),
+            product.step(&real, &event),
         ) {
-            (Ok(told), Ok(node)) => (real, renamed) = (told.node, node),
+            (Ok(result), Ok(node)) => (real, normalised) = (result.node, node),
             (Err(error), _) | (_, Err(error)) => return End::Failed(event, error),
         }
     }
-    checked
-        .stopped_time(&renamed)
+    product
+        .stopped_time(&normalised)
         .map_or(End::Unexplained, End::Stopped)
 }
 
-fn describe(checked: &Product, choices: &[usize]) -> Vec<String> {
-    let trace = Trace::of_choices(checked, choices, None);
+fn describe(product: &Product, choices: &[usize]) -> Vec<String> {
+    let trace = Trace::of_choices(product, choices, None);
     (0..trace.steps.len())
         .map(|position| describe_event(&trace, position))
         .collect()
 }
 
-fn shown(found: &ModelError, model: &Model) -> SpecError {
+fn diagnostic(found: &ModelError, model: &Model) -> SpecError {
     let source = found.at.and_then(|(code, _)| {
         let code = &model.program.codes[usize::from(code)];
         model.sources.get(usize::from(code.source))
@@ -105,7 +105,7 @@ fn shown(found: &ModelError, model: &Model) -> SpecError {
     error.help(found.way_out)
 }
 
-fn attempted(model: &Model, event: &Event) -> String {
+fn describe_failing_event(model: &Model, event: &Event) -> String {
     let program = &model.program;
     let who = match event {
         Event::Act { thread, .. } => format!("the next step of {}", program.thread_name(*thread)),
@@ -163,13 +163,13 @@ mod tests {
         let asked = [Property::GrantOverlap].into_iter().collect();
         let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default());
         let failure = found.expect_err("it makes a mistake");
-        let told = RuntimeError::of(&failure, &model).expect("it is the model's");
-        let told = told.render(false);
+        let result = RuntimeError::of(&failure, &model).expect("it is the model's");
+        let result = result.render(false);
         for words in [
             "`line` holds 2 at most",
             "raise the `at most` of its declaration",
         ] {
-            assert!(told.contains(words), "{told}");
+            assert!(result.contains(words), "{result}");
         }
     }
 }

@@ -6,19 +6,19 @@ use fencepost::check::{Conclusion, Job, Run, plan};
 use fencepost::report::human;
 use fencepost_semantics::property::Property;
 
-use super::errors::{all_wrong, wrong_plan};
+use super::errors::{plan_error, spec_errors};
 use super::invocation::invocation;
-use super::model_args::WorldArgs;
+use super::model_args::ModelArgs;
 use super::output::{emit, painted, wants_color};
 use super::outputs::Outputs;
 use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// Check a model's properties over all schedules
 ///
 /// By default, checks every variant against the verdicts that its file expects. With --fencing, --set or
-/// --variant, checks that one configuration and exits with 1 if a required property is violated: one
+/// --variant, checks that one configuration and exits with 1 if a deciding property is violated: one
 /// that the fencing rule guarantees, or one selected with --property.
 #[derive(Args)]
 #[command(after_help = "Examples:
@@ -38,7 +38,7 @@ pub(super) struct Check {
     models: Vec<String>,
 
     #[command(flatten)]
-    world: WorldArgs,
+    model_args: ModelArgs,
 
     /// Check only this property, and require it under any fencing rule (repeatable)
     #[arg(long, value_name = "NAME", value_parser = properties())]
@@ -59,33 +59,33 @@ pub(super) fn properties() -> PossibleValuesParser {
 }
 
 impl Check {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         let jobs = self.jobs()?;
         let is_one = jobs.len() == 1 && self.property.len() == 1;
         let destinations = self.trace.destinations(is_one)?;
         let outputs = match destinations.take_standard_output() {
-            true => self.outputs.off_screen()?,
+            true => self.outputs.without_stdout()?,
             false => self.outputs.clone(),
         };
         outputs.check_files(&jobs)?;
         let search = self.search.search()?;
-        let look = human::ReportOptions {
+        let options = human::ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };
         let mut runs: Vec<Run> = Vec::new();
         for job in jobs {
-            let Some(run) = search.reported(job)? else {
+            let Some(run) = search.run_job_keeping_errors(job)? else {
                 continue; // Another process of the cluster reports.
             };
-            if outputs.tell_on_screen() {
-                emit(painted(&look, |look| {
-                    human::next_run(&run, runs.last(), look)
+            if outputs.streams_text() {
+                emit(painted(&options, |options| {
+                    human::next_run(&run, runs.last(), options)
                 }))?;
             }
             runs.push(run);
         }
-        if search.is_helper() {
+        if search.is_worker() {
             return search.wait_for_report();
         }
         let conclusion = runs
@@ -93,13 +93,13 @@ impl Check {
             .map(Run::conclusion)
             .max()
             .unwrap_or(Conclusion::Holds);
-        outputs.write(&runs, conclusion, &look)?;
-        destinations.write(&runs, conclusion, &look.invocation)?;
-        search.tell(conclusion.exit_code())
+        outputs.write(&runs, conclusion, &options)?;
+        destinations.write(&runs, conclusion, &options.invocation)?;
+        search.finish(conclusion.exit_code())
     }
 
-    fn jobs(&self) -> Result<Vec<Job>, Stop> {
-        let overrides = self.world.overrides()?;
+    fn jobs(&self) -> Result<Vec<Job>, CliError> {
+        let overrides = self.model_args.overrides()?;
         let properties: Vec<_> = self
             .property
             .iter()
@@ -113,10 +113,10 @@ impl Check {
         };
         let mut jobs = Vec::new();
         for argument in models {
-            for file in fencepost::resolve(argument).map_err(all_wrong)? {
-                let variant = self.world.variant.as_deref();
+            for file in fencepost::resolve(argument).map_err(spec_errors)? {
+                let variant = self.model_args.variant.as_deref();
                 let planned = plan(&file, variant, &overrides, &properties);
-                jobs.extend(planned.map_err(wrong_plan)?);
+                jobs.extend(planned.map_err(plan_error)?);
             }
         }
         Ok(jobs)

@@ -4,7 +4,7 @@ use clap::{Args, Command};
 use clap_complete::Shell;
 
 use super::output::emit;
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// Print a shell completion script
 ///
@@ -21,12 +21,12 @@ pub(super) struct Completions {
 }
 
 impl Completions {
-    pub(super) fn run(&self, mut command: Command) -> Outcome {
+    pub(super) fn run(&self, mut command: Command) -> CliResult {
         let name = command.get_name().to_string();
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut command, name, &mut script);
-        let script =
-            String::from_utf8(script).map_err(|error| Stop::Defect(format!("error: {error}")))?;
+        let script = String::from_utf8(script)
+            .map_err(|error| CliError::Internal(format!("error: {error}")))?;
         emit(&script).map(|()| 0)
     }
 }

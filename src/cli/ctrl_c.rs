@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use super::output::complain;
+use super::output::emit_stderr;
 
 /// 128 + SIGINT, by shell convention.
 const INTERRUPTED: i32 = 130;
@@ -19,7 +19,7 @@ static RUNNING: Mutex<Option<Running>> = Mutex::new(None);
 static IS_HANDLED: AtomicBool = AtomicBool::new(false);
 
 /// Makes the next Ctrl-C set `stop` and print `note`. Replaces any earlier registration.
-pub(super) fn sets(stop: Arc<AtomicBool>, note: Option<&'static str>) {
+pub(super) fn register(stop: Arc<AtomicBool>, note: Option<&'static str>) {
     if let Ok(mut running) = RUNNING.lock() {
         *running = Some(Running {
             stop,
@@ -40,7 +40,7 @@ fn pressed() {
             running.was_pressed = true;
             running.stop.store(true, Ordering::Relaxed);
             if let Some(note) = running.note {
-                complain(note);
+                emit_stderr(note);
             }
         }
         _ => std::process::exit(INTERRUPTED),

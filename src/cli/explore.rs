@@ -14,12 +14,12 @@ use fencepost_trace::explanation;
 use tempfile::TempDir;
 
 use super::check::properties;
-use super::errors::wrong_plan;
+use super::errors::plan_error;
 use super::invocation::{default_address, invocation};
-use super::model_args::{WorldArgs, one_model};
-use super::output::{complain, emit};
+use super::model_args::{ModelArgs, one_model};
+use super::output::{emit, emit_stderr};
 use super::search_args::SearchArgs;
-use super::{Outcome, Stop, ctrl_c};
+use super::{CliError, CliResult, ctrl_c};
 
 /// Browse a model's states and counterexamples
 ///
@@ -36,7 +36,7 @@ pub(super) struct Explore {
     model: String,
 
     #[command(flatten)]
-    world: WorldArgs,
+    model_args: ModelArgs,
 
     /// Check only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = properties())]
@@ -57,19 +57,19 @@ pub(super) struct Explore {
 }
 
 impl Explore {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         let job = self.job()?;
         let server = Server::listen(&self.addr)
-            .map_err(|error| Stop::WrongInput(format!("error: {error}")))?;
+            .map_err(|error| CliError::InvalidInput(format!("error: {error}")))?;
         let addr = server.addr();
-        let search = self.search.alone("explore")?;
-        let Some(run) = search.explored(job)? else {
+        let search = self.search.local_search("explore")?;
+        let Some(run) = search.run_job(job)? else {
             return Ok(0);
         };
         if run.outcome.cut_off == Some(Limit::Interrupted) {
             // After Ctrl-C, report partial results and do not serve.
-            let look = human::ReportOptions::plain(invocation());
-            emit(&human::report(std::slice::from_ref(&run), &look))?;
+            let options = human::ReportOptions::plain(invocation());
+            emit(&human::report(std::slice::from_ref(&run), &options))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
         let explain = |property, found: &fencepost_search::Counterexample| {
@@ -79,49 +79,55 @@ impl Explore {
         let listing = Listing::new(model.line(), model, &run.outcome, explain);
         let _directory = enter_empty_directory()?;
         let stateright = Stateright::start(model, &run.outcome, &listing).map_err(|error| {
-            Stop::Defect(format!(
+            CliError::Internal(format!(
                 "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
             ))
         })?;
         if !addr.ip().is_loopback() {
-            complain(&format!(
+            emit_stderr(&format!(
                 "note: {addr} can be reached from other machines; anybody there can read this model"
             ));
         }
         // From here on, Ctrl-C stops the server.
         let stop = Arc::new(AtomicBool::new(false));
-        ctrl_c::sets(Arc::clone(&stop), None);
-        let mut look = human::ReportOptions::plain(invocation());
-        look.invocation.explorer = addr;
+        ctrl_c::register(Arc::clone(&stop), None);
+        let mut options = human::ReportOptions::plain(invocation());
+        options.invocation.explorer = addr;
         // Keep serving even if standard output is closed.
-        let _ = emit(&human::exploring(&run, &look));
+        let _ = emit(&human::exploring(&run, &options));
         if self.open {
             open_page(addr);
         }
         let served = server.serve_with(&stateright, &listing, &stop);
         served
             .map(|()| 0)
-            .map_err(|error| Stop::Defect(format!("error: {error}")))
+            .map_err(|error| CliError::Internal(format!("error: {error}")))
     }
 
-    fn job(&self) -> Result<Job, Stop> {
+    fn job(&self) -> Result<Job, CliError> {
         let file = one_model("explore", &self.model)?;
-        let overrides = self.world.overrides()?;
+        let overrides = self.model_args.overrides()?;
         let by_name: Vec<_> = self
             .property
             .iter()
             .filter_map(|name| Property::from_name(name))
             .collect();
-        one_world(&file, self.world.variant.as_deref(), &overrides, &by_name).map_err(wrong_plan)
+        one_world(
+            &file,
+            self.model_args.variant.as_deref(),
+            &overrides,
+            &by_name,
+        )
+        .map_err(plan_error)
     }
 }
 
 /// Leaves the user's directory, where stateright would serve files from `./ui` in place of its page.
-fn enter_empty_directory() -> Result<TempDir, Stop> {
+fn enter_empty_directory() -> Result<TempDir, CliError> {
     tempfile::tempdir()
         .and_then(|directory| std::env::set_current_dir(&directory).map(|()| directory))
         .map_err(|error| {
-            Stop::WrongInput(format!(
+            CliError::InvalidInput(format!(
                 "error: cannot create a temporary directory: {error}; set TMPDIR to a writable one"
             ))
         })
@@ -131,7 +137,7 @@ fn enter_empty_directory() -> Result<TempDir, Stop> {
 fn open_page(addr: SocketAddr) {
     std::thread::spawn(move || {
         if let Err(error) = open::that(explore::start(addr)) {
-            complain(&format!("note: no browser could be opened: {error}"));
+            emit_stderr(&format!("note: no browser could be opened: {error}"));
         }
     });
 }

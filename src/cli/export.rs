@@ -9,10 +9,10 @@ use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
 use fencepost_semantics::property::Property;
 
-use super::errors::wrong_plan;
-use super::model_args::{WorldArgs, one_model};
+use super::errors::plan_error;
+use super::model_args::{ModelArgs, one_model};
 use super::output::emit;
-use super::{Outcome, Stop, write};
+use super::{CliError, CliResult, write};
 
 /// Write a model for another tool
 ///
@@ -30,7 +30,7 @@ pub(super) struct Export {
     model: String,
 
     #[command(flatten)]
-    world: WorldArgs,
+    model_args: ModelArgs,
 
     /// Export only this property (repeatable) [default: all safety properties]
     #[arg(long, value_name = "NAME", value_parser = names())]
@@ -59,7 +59,7 @@ fn names() -> clap::builder::PossibleValuesParser {
 }
 
 impl Export {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         let file = one_model("export", &self.model)?;
         if let Some(out) = &self.out {
             check_file(out, Path::new(&file.origin))?;
@@ -72,16 +72,16 @@ impl Export {
         Ok(0)
     }
 
-    fn text(&self, file: &ModelFile) -> Result<String, Stop> {
+    fn text(&self, file: &ModelFile) -> Result<String, CliError> {
         let Format::Promela = self.format;
-        let overrides = self.world.overrides()?;
+        let overrides = self.model_args.overrides()?;
         let named: Vec<_> = self
             .property
             .iter()
             .filter_map(|name| Property::from_name(name))
             .collect();
-        let variant = self.world.variant.as_deref();
-        let job = one_world(file, variant, &overrides, &named).map_err(wrong_plan)?;
+        let variant = self.model_args.variant.as_deref();
+        let job = one_world(file, variant, &overrides, &named).map_err(plan_error)?;
         let asked = job.asked.into_iter();
         let head = Head {
             name: job.name,
@@ -95,13 +95,13 @@ impl Export {
                 .collect(),
             &head,
         )
-        .map_err(|error| Stop::WrongInput(format!("error: {error}")))
+        .map_err(|error| CliError::InvalidInput(format!("error: {error}")))
     }
 }
 
-fn check_file(out: &Path, model: &Path) -> Result<(), Stop> {
+fn check_file(out: &Path, model: &Path) -> Result<(), CliError> {
     if place(out) == place(model) {
-        return Err(Stop::WrongInput(format!(
+        return Err(CliError::InvalidInput(format!(
             "error: --out {} would overwrite the model; give it another name",
             out.display()
         )));

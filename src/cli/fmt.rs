@@ -8,11 +8,11 @@ use fencepost_language::document::read;
 use fencepost_loader::SpecError;
 use fencepost_loader::formatted::{self, Difference, Formatted};
 
-use super::errors::{all_wrong, wrong};
+use super::errors::{spec_error, spec_errors};
 use super::output::emit;
-use super::{Outcome, Stop, write};
+use super::{CliError, CliResult, write};
 
-const STANDARD: &str = "-";
+const STDIN: &str = "-";
 
 const WOULD_CHANGE: u8 = 1;
 
@@ -44,36 +44,38 @@ pub(super) struct Fmt {
 }
 
 impl Fmt {
-    pub(super) fn run(&self) -> Outcome {
-        if self.paths.iter().any(|path| path == Path::new(STANDARD)) {
-            return self.standard();
+    pub(super) fn run(&self) -> CliResult {
+        if self.paths.iter().any(|path| path == Path::new(STDIN)) {
+            return self.format_stdin();
         }
         let files = self.files()?;
-        let (texts, mistakes) = all(&files);
+        let (texts, errors) = format_all(&files);
         let changing: Vec<_> = texts
             .into_iter()
             .filter(|(_, text)| text.before != text.after)
             .collect();
         if self.check {
-            changing.iter().try_for_each(|(_, text)| tell(text))?;
+            changing
+                .iter()
+                .try_for_each(|(_, text)| print_difference(text))?;
         } else {
             replace(&changing)?;
         }
-        if !mistakes.is_empty() {
-            return Err(all_wrong(mistakes));
+        if !errors.is_empty() {
+            return Err(spec_errors(errors));
         }
         Ok(self.exit_code(changing.is_empty()))
     }
 
-    fn exit_code(&self, is_fine: bool) -> u8 {
-        if self.check && !is_fine {
+    fn exit_code(&self, is_formatted: bool) -> u8 {
+        if self.check && !is_formatted {
             WOULD_CHANGE
         } else {
             0
         }
     }
 
-    fn files(&self) -> Result<Vec<PathBuf>, Stop> {
+    fn files(&self) -> Result<Vec<PathBuf>, CliError> {
         let here = [PathBuf::from(".")];
         let paths = match &self.paths[..] {
             [] => &here[..],
@@ -81,7 +83,7 @@ impl Fmt {
         };
         let mut files: Vec<PathBuf> = Vec::new();
         for path in paths {
-            for file in formatted::files(path).map_err(wrong)? {
+            for file in formatted::files(path).map_err(spec_error)? {
                 let file = file
                     .strip_prefix(".")
                     .map_or(file.clone(), Path::to_path_buf);
@@ -93,50 +95,50 @@ impl Fmt {
         Ok(files)
     }
 
-    fn standard(&self) -> Outcome {
+    fn format_stdin(&self) -> CliResult {
         if self.paths.len() > 1 {
             let message = "error: `-` stands for standard input, and no other path beside it";
-            return Err(Stop::WrongInput(message.to_string()));
+            return Err(CliError::InvalidInput(message.to_string()));
         }
-        let text = read::standard_input().map_err(wrong)?;
-        let text = Formatted::of_text(read::STANDARD_INPUT, text).map_err(all_wrong)?;
-        let is_fine = text.before == text.after;
-        match (self.check, is_fine) {
+        let text = read::standard_input().map_err(spec_error)?;
+        let text = Formatted::of_text(read::STANDARD_INPUT, text).map_err(spec_errors)?;
+        let is_formatted = text.before == text.after;
+        match (self.check, is_formatted) {
             (false, _) => emit(unchanged(&text.after)?)?,
             (true, true) => {}
-            (true, false) => tell(&text)?,
+            (true, false) => print_difference(&text)?,
         }
-        Ok(self.exit_code(is_fine))
+        Ok(self.exit_code(is_formatted))
     }
 }
 
 /// An editor replaces its buffer with this output, so fail if sanitising would alter it.
-fn unchanged(text: &str) -> Result<Sanitised, Stop> {
+fn unchanged(text: &str) -> Result<Sanitised, CliError> {
     let shown = Sanitised::plain(text);
     if shown.as_str() == text {
         return Ok(shown);
     }
     let others = text.lines().zip(shown.as_str().lines());
     let line = others.take_while(|(one, other)| one == other).count() + 1;
-    Err(Stop::WrongInput(format!(
+    Err(CliError::InvalidInput(format!(
         "error: line {line} has a character or a word that a terminal or a CI system would obey, so it is not \
          written to standard output\n  take it out, or name the file: `fencepost fmt FILE` writes into it"
     )))
 }
 
-fn all(files: &[PathBuf]) -> (Vec<(&Path, Formatted)>, Vec<SpecError>) {
+fn format_all(files: &[PathBuf]) -> (Vec<(&Path, Formatted)>, Vec<SpecError>) {
     let mut texts = Vec::new();
-    let mut mistakes = Vec::new();
+    let mut errors = Vec::new();
     for file in files {
         match Formatted::read(file) {
             Ok(text) => texts.push((file.as_path(), text)),
-            Err(found) => mistakes.extend(found),
+            Err(found) => errors.extend(found),
         }
     }
-    (texts, mistakes)
+    (texts, errors)
 }
 
-fn replace(texts: &[(&Path, Formatted)]) -> Result<(), Stop> {
+fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
     let new = texts
         .iter()
         .map(|(path, text)| (path.to_path_buf(), text.after.clone()));
@@ -146,7 +148,7 @@ fn replace(texts: &[(&Path, Formatted)]) -> Result<(), Stop> {
         .try_for_each(|(_, text)| emit(&format!("{} is written anew\n", text.origin)))
 }
 
-fn tell(text: &Formatted) -> Result<(), Stop> {
+fn print_difference(text: &Formatted) -> Result<(), CliError> {
     let Some(difference) = text.difference() else {
         return Ok(());
     };

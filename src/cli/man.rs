@@ -6,7 +6,7 @@ use clap::{Args, Command};
 use clap_mangen::Man;
 
 use super::output::emit;
-use super::{Outcome, Stop, write};
+use super::{CliError, CliResult, write};
 
 /// Print a man page, or write all of them to a directory
 #[derive(Args)]
@@ -17,7 +17,7 @@ use super::{Outcome, Stop, write};
 pub(super) struct Manual {
     /// Command whose page to print [default: the main page]
     #[arg(value_name = "VERB", conflicts_with = "dir")]
-    verb: Option<String>,
+    subcommand: Option<String>,
 
     /// Write all pages to this directory
     #[arg(long, value_name = "DIR")]
@@ -25,26 +25,27 @@ pub(super) struct Manual {
 }
 
 impl Manual {
-    pub(super) fn run(&self, program: Command) -> Outcome {
+    pub(super) fn run(&self, program: Command) -> CliResult {
         let pages = pages(program);
         if let Some(directory) = &self.dir {
             return write_all(directory, pages);
         }
-        let wanted = match &self.verb {
+        let wanted = match &self.subcommand {
             None => "fencepost".to_string(),
-            Some(verb) => format!("fencepost-{verb}"),
+            Some(subcommand) => format!("fencepost-{subcommand}"),
         };
         let page = pages.iter().find(|(name, _)| *name == wanted);
-        let (_, page) = page.ok_or_else(|| no_verb(self.verb.as_deref(), &pages))?;
+        let (_, page) =
+            page.ok_or_else(|| unknown_subcommand(self.subcommand.as_deref(), &pages))?;
         emit(&rendered(page)?).map(|()| 0)
     }
 }
 
 fn pages(mut program: Command) -> Vec<(String, Man)> {
     program.build();
-    let verbs: Vec<Command> = program.get_subcommands().cloned().collect();
+    let subcommands: Vec<Command> = program.get_subcommands().cloned().collect();
     std::iter::once(program)
-        .chain(verbs)
+        .chain(subcommands)
         .map(|command| {
             let name = command.get_display_name().unwrap_or(command.get_name());
             let name = name.to_string();
@@ -57,14 +58,14 @@ fn pages(mut program: Command) -> Vec<(String, Man)> {
         .collect()
 }
 
-fn rendered(page: &Man) -> Result<String, Stop> {
+fn rendered(page: &Man) -> Result<String, CliError> {
     let mut text = Vec::new();
     page.render(&mut text)
-        .map_err(|error| Stop::Defect(format!("error: {error}")))?;
-    String::from_utf8(text).map_err(|error| Stop::Defect(format!("error: {error}")))
+        .map_err(|error| CliError::Internal(format!("error: {error}")))?;
+    String::from_utf8(text).map_err(|error| CliError::Internal(format!("error: {error}")))
 }
 
-fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> Outcome {
+fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> CliResult {
     let mut files = Vec::new();
     for (name, page) in pages {
         files.push((directory.join(format!("{name}.1")), rendered(&page)?));
@@ -75,14 +76,14 @@ fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> Outcome 
     write::replace(&files).map(|()| 0)
 }
 
-fn no_verb(verb: Option<&str>, pages: &[(String, Man)]) -> Stop {
-    let verbs: Vec<_> = pages
+fn unknown_subcommand(subcommand: Option<&str>, pages: &[(String, Man)]) -> CliError {
+    let subcommands: Vec<_> = pages
         .iter()
         .filter_map(|(name, _)| name.strip_prefix("fencepost-"))
         .collect();
-    Stop::WrongInput(format!(
+    CliError::InvalidInput(format!(
         "error: there is no verb `{}`; the verbs are {}",
-        verb.unwrap_or_default(),
-        verbs.join(", ")
+        subcommand.unwrap_or_default(),
+        subcommands.join(", ")
     ))
 }

@@ -12,10 +12,10 @@ mod man;
 mod model_args;
 mod models;
 mod new;
-mod outcome;
 mod output;
 mod outputs;
 mod progress;
+mod result;
 mod run;
 mod schema;
 mod search_args;
@@ -29,7 +29,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use outcome::{Outcome, Stop, WRONG_INPUT};
+use result::{CliError, CliResult, INVALID_INPUT};
 
 #[derive(Parser)]
 #[command(
@@ -51,11 +51,11 @@ Exit codes: 0 every deciding property holds, or every expectation is met; 1 one 
 )]
 struct Cli {
     #[command(subcommand)]
-    verb: Verb,
+    subcommand: Action,
 }
 
 #[derive(Subcommand)]
-enum Verb {
+enum Action {
     Check(check::Check),
     Explore(explore::Explore),
     Sweep(sweep::Sweep),
@@ -76,9 +76,9 @@ fn read() -> Result<Cli, clap::Error> {
     let mut command = Cli::command();
     let matches = command.try_get_matches_from_mut(std::env::args_os())?;
     Cli::from_arg_matches(&matches).map_err(|error| {
-        let verb = matches.subcommand_name().unwrap_or_default();
-        match command.find_subcommand_mut(verb) {
-            Some(verb) => error.format(verb),
+        let subcommand = matches.subcommand_name().unwrap_or_default();
+        match command.find_subcommand_mut(subcommand) {
+            Some(subcommand) => error.format(subcommand),
             None => error.format(&mut command),
         }
     })
@@ -86,36 +86,36 @@ fn read() -> Result<Cli, clap::Error> {
 
 pub(crate) fn main() -> ExitCode {
     output::silence_panics();
-    let verb = match read() {
-        Ok(cli) => cli.verb,
-        Err(error) => return output::refuse(&error),
+    let subcommand = match read() {
+        Ok(cli) => cli.subcommand,
+        Err(error) => return output::print_clap_error(&error),
     };
-    let outcome = std::panic::catch_unwind(|| match verb {
-        Verb::Check(check) => check.run(),
-        Verb::Explore(explore) => explore.run(),
-        Verb::Sweep(sweep) => sweep.run(),
-        Verb::Run(run) => run.run(),
-        Verb::Study(study) => study.run(),
-        Verb::Models(models) => models.run(),
-        Verb::New(new) => new.run(),
-        Verb::Fmt(fmt) => fmt.run(),
-        Verb::Export(export) => export.run(),
-        Verb::Schema(schema) => schema.run(),
-        Verb::Completions(completions) => completions.run(Cli::command()),
-        Verb::Manual(manual) => manual.run(Cli::command()),
+    let outcome = std::panic::catch_unwind(|| match subcommand {
+        Action::Check(check) => check.run(),
+        Action::Explore(explore) => explore.run(),
+        Action::Sweep(sweep) => sweep.run(),
+        Action::Run(run) => run.run(),
+        Action::Study(study) => study.run(),
+        Action::Models(models) => models.run(),
+        Action::New(new) => new.run(),
+        Action::Fmt(fmt) => fmt.run(),
+        Action::Export(export) => export.run(),
+        Action::Schema(schema) => schema.run(),
+        Action::Completions(completions) => completions.run(Cli::command()),
+        Action::Manual(manual) => manual.run(Cli::command()),
     });
-    match outcome.unwrap_or_else(|_| Err(Stop::Defect(output::defect()))) {
+    match outcome.unwrap_or_else(|_| Err(CliError::Internal(output::panic_message()))) {
         Ok(code) => ExitCode::from(code),
-        Err(Stop::WrongInput(message)) => {
-            output::complain(&message);
-            ExitCode::from(WRONG_INPUT)
+        Err(CliError::InvalidInput(message)) => {
+            output::emit_stderr(&message);
+            ExitCode::from(INVALID_INPUT)
         }
-        Err(Stop::Mistake(message)) => {
-            output::complain(message);
-            ExitCode::from(WRONG_INPUT)
+        Err(CliError::Diagnostic(message)) => {
+            output::emit_stderr(message);
+            ExitCode::from(INVALID_INPUT)
         }
-        Err(Stop::Defect(message)) => {
-            output::complain(&message);
+        Err(CliError::Internal(message)) => {
+            output::emit_stderr(&message);
             ExitCode::from(fencepost::check::Conclusion::Unknown.exit_code())
         }
     }

@@ -4,14 +4,14 @@ use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_loader::{Fencing, ModelFile, Override};
 
-use super::Stop;
-use super::errors::{all_wrong, wrong};
+use super::CliError;
+use super::errors::{spec_error, spec_errors};
 
 /// The key that `--fencing` sets. Long-form models map it to a parameter.
 const FENCING: &str = "resource.fencing";
 
 #[derive(Args)]
-pub(super) struct Changes {
+pub(super) struct OverrideArgs {
     /// Fencing rule of the resource
     ///
     /// off: accept everything. on (or writes): refuse a write whose token is below the highest seen.
@@ -26,9 +26,9 @@ pub(super) struct Changes {
 }
 
 #[derive(Args)]
-pub(super) struct WorldArgs {
+pub(super) struct ModelArgs {
     #[command(flatten)]
-    changes: Changes,
+    changes: OverrideArgs,
 
     /// Model variant to use
     #[arg(long, value_name = "NAME")]
@@ -44,15 +44,15 @@ fn rules() -> PossibleValuesParser {
     )
 }
 
-impl WorldArgs {
-    pub(super) fn overrides(&self) -> Result<Vec<Override>, Stop> {
+impl ModelArgs {
+    pub(super) fn overrides(&self) -> Result<Vec<Override>, CliError> {
         self.changes.overrides()
     }
 }
 
-impl Changes {
+impl OverrideArgs {
     /// `--fencing` first, then each `--set` in order. Setting a key twice is an error.
-    pub(super) fn overrides(&self) -> Result<Vec<Override>, Stop> {
+    pub(super) fn overrides(&self) -> Result<Vec<Override>, CliError> {
         let fencing = self
             .fencing
             .iter()
@@ -61,9 +61,9 @@ impl Changes {
         let overrides: Vec<_> = fencing
             .chain(set)
             .collect::<Result<_, _>>()
-            .map_err(wrong)?;
-        match twice(&overrides) {
-            Some(key) => Err(Stop::WrongInput(format!(
+            .map_err(spec_error)?;
+        match duplicate_key(&overrides) {
+            Some(key) => Err(CliError::InvalidInput(format!(
                 "error: `{key}` is set twice on the command line; leave one of the two out"
             ))),
             None => Ok(overrides),
@@ -71,7 +71,7 @@ impl Changes {
     }
 }
 
-fn twice(overrides: &[Override]) -> Option<String> {
+fn duplicate_key(overrides: &[Override]) -> Option<String> {
     let key = |set: &Override| {
         set.argument()
             .split('=')
@@ -85,12 +85,12 @@ fn twice(overrides: &[Override]) -> Option<String> {
     Some(repeated.clone())
 }
 
-pub(super) fn one_model(verb: &str, argument: &str) -> Result<ModelFile, Stop> {
-    let files = fencepost::resolve(argument).map_err(all_wrong)?;
+pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, CliError> {
+    let files = fencepost::resolve(argument).map_err(spec_errors)?;
     match <[ModelFile; 1]>::try_from(files) {
         Ok([file]) => Ok(file),
-        Err(files) => Err(Stop::WrongInput(format!(
-            "error: `{verb}` takes one model at a time, and {argument} has {}; name one of its files",
+        Err(files) => Err(CliError::InvalidInput(format!(
+            "error: `{subcommand}` takes one model at a time, and {argument} has {}; name one of its files",
             files.len()
         ))),
     }

@@ -8,10 +8,10 @@ use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::Property;
 
-use super::errors::{all_wrong, wrong};
-use super::model_args::{WorldArgs, one_model};
+use super::errors::{spec_error, spec_errors};
+use super::model_args::{ModelArgs, one_model};
 use super::output::emit;
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// List the built-in models, or show one of them
 ///
@@ -38,7 +38,7 @@ pub(super) struct Models {
     slots: bool,
 
     #[command(flatten)]
-    world: WorldArgs,
+    model_args: ModelArgs,
 
     /// Output format [default: human; with NAME, the model's source]
     #[arg(long, value_name = "FORMAT", value_enum)]
@@ -56,17 +56,17 @@ enum Format {
 }
 
 impl Models {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         if let Some(name) = self.name.as_deref().filter(|_| self.expanded || self.slots) {
-            return emit(&self.made_of(name)?).map(|()| 0);
+            return emit(&self.expanded_or_slots(name)?).map(|()| 0);
         }
         let text = match (self.name.as_deref(), self.format) {
-            (Some(name), None) => Sanitised::plain(catalogue::text(name).map_err(wrong)?),
-            (None, format) => told(&catalogue::models(), format.unwrap_or(Format::Human))?,
+            (Some(name), None) => Sanitised::plain(catalogue::text(name).map_err(spec_error)?),
+            (None, format) => render(&catalogue::models(), format.unwrap_or(Format::Human))?,
             (Some(name), Some(format)) => {
-                catalogue::text(name).map_err(wrong)?;
+                catalogue::text(name).map_err(spec_error)?;
                 let models: Vec<_> = catalogue::get(name).into_iter().collect();
-                told(&models, format)?
+                render(&models, format)?
             }
         };
         emit(text).map(|()| 0)
@@ -74,36 +74,36 @@ impl Models {
 }
 
 impl Models {
-    fn made_of(&self, name: &str) -> Result<String, Stop> {
+    fn expanded_or_slots(&self, name: &str) -> Result<String, CliError> {
         let file = one_model("models", name)?;
-        let variant = self.world.variant.as_deref();
-        let overrides = self.world.overrides()?;
+        let variant = self.model_args.variant.as_deref();
+        let overrides = self.model_args.overrides()?;
         if self.expanded {
             let is_changed = variant.is_some() || !overrides.is_empty();
             if is_changed && !file.is_short() {
-                return Err(Stop::WrongInput(format!(
+                return Err(CliError::InvalidInput(format!(
                     "error: {name} is in the long form already, and its text is printed as it stands\n\n\
                      Leave out --variant, --fencing and --set; `check` takes them with the model."
                 )));
             }
-            return file.expanded(variant, &overrides).map_err(all_wrong);
+            return file.expanded(variant, &overrides).map_err(spec_errors);
         }
-        let model = file.model(variant, &overrides).map_err(all_wrong)?;
+        let model = file.model(variant, &overrides).map_err(spec_errors)?;
         let asked = Property::ALL
             .into_iter()
             .filter(|property| !property.is_about_loops() && model.not_asked(*property).is_none());
         let compiled = Compiled::new(&model.program, asked.collect(), Options::default())
-            .map_err(|message| Stop::WrongInput(format!("error: {message}")))?;
+            .map_err(|message| CliError::InvalidInput(format!("error: {message}")))?;
         Ok(compiled.describe().text())
     }
 }
 
-fn told(models: &[ModelFile], format: Format) -> Result<Sanitised, Stop> {
+fn render(models: &[ModelFile], format: Format) -> Result<Sanitised, CliError> {
     match format {
         Format::Human => Ok(Sanitised::plain(&report::human(models))),
         Format::Markdown => Ok(Sanitised::plain(&report::markdown(models))),
         Format::Json => report::json(models)
             .map(|text| Sanitised::json(&text))
-            .map_err(|error| Stop::Defect(format!("error: {error}"))),
+            .map_err(|error| CliError::Internal(format!("error: {error}"))),
     }
 }

@@ -7,7 +7,7 @@ use clap::Args;
 use fencepost_loader::template;
 
 use super::output::emit;
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// Create a model file from a template
 ///
@@ -40,7 +40,7 @@ fn name(text: &str) -> Result<String, String> {
 }
 
 impl New {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         let path = PathBuf::from(format!("{}.toml", self.name));
         let shown = path.display();
         let mut file = std::fs::File::create_new(&path).map_err(|error| {
@@ -48,11 +48,11 @@ impl New {
                 std::io::ErrorKind::AlreadyExists => "it is there already".to_string(),
                 _ => error.to_string(),
             };
-            Stop::WrongInput(format!("error: {shown} cannot be written: {reason}"))
+            CliError::InvalidInput(format!("error: {shown} cannot be written: {reason}"))
         })?;
         file.write_all(template::text(&self.name).as_bytes())
             .map_err(|error| {
-                Stop::WrongInput(format!("error: {shown} cannot be written: {error}"))
+                CliError::InvalidInput(format!("error: {shown} cannot be written: {error}"))
             })?;
         emit(&format!(
             "{shown} is written\n\nCheck it:  fencepost check {shown}\n"

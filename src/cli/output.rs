@@ -12,7 +12,7 @@ use anstream::{AutoStream, ColorChoice};
 use fencepost::report::human::ReportOptions;
 use fencepost::report::sanitise::Sanitised;
 
-use super::outcome::{Stop, WRONG_INPUT};
+use super::result::{CliError, INVALID_INPUT};
 
 /// Respects `NO_COLOR` and `CLICOLOR`.
 pub(super) fn wants_color() -> bool {
@@ -23,53 +23,56 @@ pub(super) fn wants_color_in_errors() -> bool {
     AutoStream::choice(&std::io::stderr()) != ColorChoice::Never
 }
 
-pub(super) fn is_watched() -> bool {
+pub(super) fn stderr_is_terminal() -> bool {
     std::io::stderr().is_terminal()
 }
 
-pub(super) fn painted(look: &ReportOptions, told: impl Fn(&ReportOptions) -> String) -> Sanitised {
+pub(super) fn painted(
+    options: &ReportOptions,
+    render: impl Fn(&ReportOptions) -> String,
+) -> Sanitised {
     let with = |color| ReportOptions {
         color,
-        ..look.clone()
+        ..options.clone()
     };
-    Sanitised::painted(look.color, |color| told(&with(color)))
+    Sanitised::painted(options.color, |color| render(&with(color)))
 }
 
 /// Writes to standard output. A broken pipe is ignored so that the exit code still reflects the verdict.
-pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), Stop> {
+pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), CliError> {
     write(text.into().as_str().as_bytes())
 }
 
-pub(super) fn emit_picture(bytes: &[u8]) -> Result<(), Stop> {
+pub(super) fn emit_picture(bytes: &[u8]) -> Result<(), CliError> {
     if std::io::stdout().is_terminal() {
-        return Err(Stop::WrongInput(
+        return Err(CliError::InvalidInput(
             "error: a terminal cannot show a picture; write it to a file".to_string(),
         ));
     }
     write(bytes)
 }
 
-fn write(bytes: &[u8]) -> Result<(), Stop> {
+fn write(bytes: &[u8]) -> Result<(), CliError> {
     let mut out = std::io::stdout().lock();
     match out.write_all(bytes).and_then(|()| out.flush()) {
         Ok(()) => Ok(()),
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
-        Err(error) => Err(Stop::WrongInput(format!(
+        Err(error) => Err(CliError::InvalidInput(format!(
             "error: cannot write the output: {error}"
         ))),
     }
 }
 
 /// Write errors are ignored: there is nowhere left to report them.
-pub(super) fn complain(message: impl Into<Sanitised>) {
+pub(super) fn emit_stderr(message: impl Into<Sanitised>) {
     let mut err = anstream::stderr().lock();
     let _ = writeln!(err, "{}", message.into().as_str().trim_end());
 }
 
 /// Prints clap's help or usage error and returns the exit code.
-pub(super) fn refuse(said: &clap::Error) -> ExitCode {
-    let text = said.render();
-    let color = match said.use_stderr() {
+pub(super) fn print_clap_error(usage: &clap::Error) -> ExitCode {
+    let text = usage.render();
+    let color = match usage.use_stderr() {
         true => wants_color_in_errors(),
         false => wants_color(),
     };
@@ -79,13 +82,13 @@ pub(super) fn refuse(said: &clap::Error) -> ExitCode {
         true => text.ansi().to_string(),
         false => text.to_string(),
     });
-    if said.use_stderr() {
-        complain(shown);
-    } else if let Err(Stop::WrongInput(message)) = emit(shown) {
-        complain(&message);
-        return ExitCode::from(WRONG_INPUT);
+    if usage.use_stderr() {
+        emit_stderr(shown);
+    } else if let Err(CliError::InvalidInput(message)) = emit(shown) {
+        emit_stderr(&message);
+        return ExitCode::from(INVALID_INPUT);
     }
-    ExitCode::from(u8::try_from(said.exit_code()).unwrap_or(WRONG_INPUT))
+    ExitCode::from(u8::try_from(usage.exit_code()).unwrap_or(INVALID_INPUT))
 }
 
 static LAST_PANIC: Mutex<Option<String>> = Mutex::new(None);
@@ -99,7 +102,7 @@ pub(super) fn silence_panics() {
     }));
 }
 
-pub(super) fn defect() -> String {
+pub(super) fn panic_message() -> String {
     let last = LAST_PANIC.lock().ok().and_then(|mut last| last.take());
     format!(
         "error: this is a defect of fencepost, please report it with the command that shows it\n  {}",

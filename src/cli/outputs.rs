@@ -10,7 +10,7 @@ use fencepost::report::sanitise::Sanitised;
 use fencepost::report::{github, human, json, junit};
 
 use super::output::{emit, painted};
-use super::{Stop, write};
+use super::{CliError, write};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -79,10 +79,10 @@ fn out() -> Arg {
 
 impl FromArgMatches for Outputs {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Outputs, clap::Error> {
-        let mut outputs: Vec<(usize, Output)> = placed::<Format>(matches, FORMAT)
+        let mut outputs: Vec<(usize, Output)> = indexed_values::<Format>(matches, FORMAT)
             .map(|(place, format)| (place, Output { format, file: None }))
             .collect();
-        for (place, file) in placed::<PathBuf>(matches, OUT) {
+        for (place, file) in indexed_values::<PathBuf>(matches, OUT) {
             let before = outputs.iter_mut().rfind(|(other, _)| *other < place);
             let (_, output) = before.ok_or_else(|| no_format(&file))?;
             match output.file.replace(file) {
@@ -91,7 +91,7 @@ impl FromArgMatches for Outputs {
             }
         }
         let outputs = outputs.into_iter().map(|(_, output)| output).collect();
-        Outputs::checked(outputs)
+        Outputs::validated(outputs)
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
@@ -100,7 +100,7 @@ impl FromArgMatches for Outputs {
     }
 }
 
-fn placed<T: Clone + Send + Sync + 'static>(
+fn indexed_values<T: Clone + Send + Sync + 'static>(
     matches: &ArgMatches,
     option: &str,
 ) -> impl Iterator<Item = (usize, T)> {
@@ -110,7 +110,7 @@ fn placed<T: Clone + Send + Sync + 'static>(
 }
 
 impl Outputs {
-    fn checked(mut outputs: Vec<Output>) -> Result<Outputs, clap::Error> {
+    fn validated(mut outputs: Vec<Output>) -> Result<Outputs, clap::Error> {
         if outputs.is_empty() {
             outputs.push(Output {
                 format: Format::Human,
@@ -118,12 +118,12 @@ impl Outputs {
             });
         }
         let together = |output: &Output| matches!(output.format, Format::Human | Format::Github);
-        let on_screen: Vec<_> = outputs.iter().filter(|one| one.file.is_none()).collect();
+        let on_stdout: Vec<_> = outputs.iter().filter(|one| one.file.is_none()).collect();
         if let (Some(alone), true) = (
-            on_screen.iter().find(|output| !together(output)),
-            on_screen.len() > 1,
+            on_stdout.iter().find(|output| !together(output)),
+            on_stdout.len() > 1,
         ) {
-            return Err(not_alone(alone.format));
+            return Err(stdout_conflict(alone.format));
         }
         let twice = |(place, one): (usize, &Output)| {
             let taken = outputs[..place]
@@ -132,21 +132,21 @@ impl Outputs {
             taken.then(|| one.clone())
         };
         match outputs.iter().enumerate().find_map(twice) {
-            Some(output) => Err(said_twice(&output)),
+            Some(output) => Err(duplicate_output(&output)),
             None => Ok(Outputs(outputs)),
         }
     }
 
     /// Drops the text report from standard output, to make way for a counterexample.
-    pub(super) fn off_screen(&self) -> Result<Outputs, Stop> {
+    pub(super) fn without_stdout(&self) -> Result<Outputs, CliError> {
         let others = self.0.iter().filter(|output| output.file.is_some());
-        let on_screen = self.0.iter().filter(|output| output.file.is_none());
-        match on_screen
+        let on_stdout = self.0.iter().filter(|output| output.file.is_none());
+        match on_stdout
             .map(|output| output.format)
             .find(|format| *format != Format::Human)
         {
             None => Ok(Outputs(others.cloned().collect())),
-            Some(format) => Err(Stop::WrongInput(format!(
+            Some(format) => Err(CliError::InvalidInput(format!(
                 "error: `--format {0}` and a counterexample both want standard output\n  give one of \
                  them a file: --format {0} --out FILE, or --trace-out FILE",
                 name(format)
@@ -154,16 +154,16 @@ impl Outputs {
         }
     }
 
-    pub(super) fn tell_on_screen(&self) -> bool {
-        self.on_screen(Format::Human)
+    pub(super) fn streams_text(&self) -> bool {
+        self.on_stdout(Format::Human)
     }
 
-    fn on_screen(&self, format: Format) -> bool {
+    fn on_stdout(&self, format: Format) -> bool {
         self.0.contains(&Output { format, file: None })
     }
 
     /// Checks, before a long search, that each file is writable and is neither a model nor another report.
-    pub(super) fn check_files(&self, jobs: &[Job]) -> Result<(), Stop> {
+    pub(super) fn check_files(&self, jobs: &[Job]) -> Result<(), CliError> {
         let mut taken: Vec<_> = jobs
             .iter()
             .map(|job| place(Path::new(&job.origin)))
@@ -171,7 +171,7 @@ impl Outputs {
         for file in self.0.iter().filter_map(|output| output.file.as_deref()) {
             let place = place(file);
             if taken.contains(&place) {
-                return Err(Stop::WrongInput(format!(
+                return Err(CliError::InvalidInput(format!(
                     "error: --out {} would overwrite a model that is checked, or another report; give \
                      it another name",
                     file.display()
@@ -189,9 +189,9 @@ impl Outputs {
         &self,
         runs: &[Run],
         conclusion: Conclusion,
-        look: &human::ReportOptions,
-    ) -> Result<(), Stop> {
-        let plain = human::ReportOptions::plain(look.invocation.clone());
+        options: &human::ReportOptions,
+    ) -> Result<(), CliError> {
+        let plain = human::ReportOptions::plain(options.invocation.clone());
         let mut files = Vec::new();
         for output in &self.0 {
             if let Some(file) = &output.file {
@@ -202,8 +202,8 @@ impl Outputs {
         write::replace(&files)?;
         for output in self.0.iter().filter(|output| output.file.is_none()) {
             match output.format {
-                Format::Human => emit(painted(look, |look| human::summary(runs, look)))?,
-                format => emit(report(format, runs, conclusion, look)?)?,
+                Format::Human => emit(painted(options, |options| human::summary(runs, options)))?,
+                format => emit(report(format, runs, conclusion, options)?)?,
             }
         }
         Ok(())
@@ -214,18 +214,19 @@ fn report(
     format: Format,
     runs: &[Run],
     conclusion: Conclusion,
-    look: &human::ReportOptions,
-) -> Result<Sanitised, Stop> {
-    let invocation = &look.invocation;
-    let defect = |error: &dyn std::fmt::Display| Stop::Defect(format!("error: {error}"));
+    options: &human::ReportOptions,
+) -> Result<Sanitised, CliError> {
+    let invocation = &options.invocation;
+    let internal_error =
+        |error: &dyn std::fmt::Display| CliError::Internal(format!("error: {error}"));
     match format {
-        Format::Human => Ok(painted(look, |look| human::report(runs, look))),
+        Format::Human => Ok(painted(options, |options| human::report(runs, options))),
         Format::Json => json::report(runs, conclusion, invocation)
             .map(|text| Sanitised::json(&text))
-            .map_err(|error| defect(&error)),
+            .map_err(|error| internal_error(&error)),
         Format::Junit => junit::report(runs, invocation)
             .map(|text| Sanitised::plain(&text))
-            .map_err(|error| defect(&error)),
+            .map_err(|error| internal_error(&error)),
         Format::Github => {
             let home = std::env::current_dir().unwrap_or_default();
             Ok(Sanitised::annotations(&github::report(
@@ -240,12 +241,12 @@ pub(super) fn name(value: impl ValueEnum) -> String {
     value.map_or_else(String::new, |value| value.get_name().to_string())
 }
 
-fn wrong(message: impl std::fmt::Display) -> clap::Error {
+fn conflict(message: impl std::fmt::Display) -> clap::Error {
     clap::Error::raw(ErrorKind::ArgumentConflict, message)
 }
 
 fn no_format(file: &Path) -> clap::Error {
-    wrong(format!(
+    conflict(format!(
         "`--out {}` has no --format before it\n  say first what to write, such as --format junit --out \
          {0}",
         file.display()
@@ -254,7 +255,7 @@ fn no_format(file: &Path) -> clap::Error {
 
 fn two_files(output: &Output, first: &Path) -> clap::Error {
     let second = output.file.as_deref().unwrap_or(first);
-    wrong(format!(
+    conflict(format!(
         "`--format {}` has two files, {} and {}\n  repeat --format before the second --out",
         name(output.format),
         first.display(),
@@ -262,18 +263,18 @@ fn two_files(output: &Output, first: &Path) -> clap::Error {
     ))
 }
 
-fn not_alone(format: Format) -> clap::Error {
+fn stdout_conflict(format: Format) -> clap::Error {
     let format = name(format);
-    wrong(format!(
+    conflict(format!(
         "`--format {format}` cannot share standard output with another format\n  give it a file: \
          --format {format} --out FILE"
     ))
 }
 
-fn said_twice(output: &Output) -> clap::Error {
+fn duplicate_output(output: &Output) -> clap::Error {
     match &output.file {
-        Some(file) => wrong(format!("two reports would go to {}", file.display())),
-        None => wrong(format!(
+        Some(file) => conflict(format!("two reports would go to {}", file.display())),
+        None => conflict(format!(
             "`--format {}` was said twice; give one of them a file with --out",
             name(output.format)
         )),

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use fencepost_search::{Limits, ProgressHandle};
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
-use super::output::is_watched;
+use super::output::stderr_is_terminal;
 
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
-const RENEWED_EVERY: Duration = Duration::from_millis(200);
+const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Shows progress until dropped.
 pub(super) struct Progress {
@@ -22,7 +22,7 @@ pub(super) struct Progress {
 impl Progress {
     pub(super) fn show(limits: &Limits) -> Progress {
         let is_over = Arc::new(AtomicBool::new(false));
-        let watch = limits.watch.clone().filter(|_| is_watched());
+        let watch = limits.watch.clone().filter(|_| stderr_is_terminal());
         let shown = watch.map(|watch| {
             let is_over = Arc::clone(&is_over);
             std::thread::spawn(move || follow(&watch, &is_over))
@@ -48,7 +48,7 @@ fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
         bar.set_style(style);
     }
     while !is_over.load(Ordering::Relaxed) {
-        std::thread::park_timeout(RENEWED_EVERY);
+        std::thread::park_timeout(REFRESH_INTERVAL);
         if begin.elapsed() >= SHOWN_AFTER {
             bar.set_message(line(watch, begin.elapsed()));
             bar.tick();

@@ -5,10 +5,10 @@ use fencepost::check::Conclusion;
 use fencepost::report::{human, schedule as report};
 use fencepost::schedule::catalogue;
 
-use super::Outcome;
-use super::errors::{all_wrong, wrong};
+use super::CliResult;
+use super::errors::{spec_error, spec_errors};
 use super::invocation::invocation;
-use super::model_args::Changes;
+use super::model_args::OverrideArgs;
 use super::output::{emit, painted, wants_color};
 
 /// Execute one schedule and report its violations
@@ -30,23 +30,24 @@ pub(super) struct Run {
     schedule: String,
 
     #[command(flatten)]
-    changes: Changes,
+    changes: OverrideArgs,
 }
 
 impl Run {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         let overrides = self.changes.overrides()?;
-        let file = catalogue::resolve(&self.schedule).map_err(all_wrong)?;
-        let ran = file.run(&overrides).map_err(all_wrong)?;
-        let look = human::ReportOptions {
+        let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
+        let execution = file.run(&overrides).map_err(spec_errors)?;
+        let options = human::ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };
-        let search = report::search(&file, &overrides, &ran, &look.invocation).map_err(wrong)?;
-        emit(painted(&look, |look| {
-            report::run(&self.schedule, &file, &search, &ran, look)
+        let search = report::search(&file, &overrides, &execution, &options.invocation)
+            .map_err(spec_error)?;
+        emit(painted(&options, |options| {
+            report::run(&self.schedule, &file, &search, &execution, options)
         }))?;
-        let conclusion = if ran.deciding_violations().is_empty() {
+        let conclusion = if execution.deciding_violations().is_empty() {
             Conclusion::Holds
         } else {
             Conclusion::Fails

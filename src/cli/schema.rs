@@ -4,7 +4,7 @@ use clap::Args;
 use fencepost_loader::schema;
 
 use super::output::emit;
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// Print the JSON Schema of model files, for editor completion and validation
 ///
@@ -16,8 +16,8 @@ use super::{Outcome, Stop};
 pub(super) struct Schema {}
 
 impl Schema {
-    pub(super) fn run(&self) -> Outcome {
-        let text = schema::text().map_err(|error| Stop::Defect(format!("error: {error}")))?;
+    pub(super) fn run(&self) -> CliResult {
+        let text = schema::text().map_err(|error| CliError::Internal(format!("error: {error}")))?;
         emit(&text).map(|()| 0)
     }
 }

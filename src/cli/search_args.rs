@@ -21,23 +21,23 @@ use fencepost_search::{
 };
 use fencepost_semantics::property::PropertySet;
 
-use super::output::complain;
+use super::output::emit_stderr;
 use super::outputs::name;
 use super::progress::Progress;
-use super::{Outcome, Stop, ctrl_c};
+use super::{CliError, CliResult, ctrl_c};
 
 #[derive(Args)]
 #[command(next_help_heading = "How to search")]
 pub(super) struct SearchArgs {
     /// Search engine; all give the same verdicts
-    #[arg(long, value_name = "ENGINE", value_enum, default_value_t = Kind::Fast)]
-    engine: Kind,
+    #[arg(long, value_name = "ENGINE", value_enum, default_value_t = EngineKind::Fast)]
+    engine: EngineKind,
 
     /// Number of search threads, 1 to 128 [default: one per core; 1 for the plain engine]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=128))]
     threads: Option<u8>,
 
-    /// Disable state-space reductions, including symmetry reduction over servers and identical clients
+    /// Disable symmetry reduction over servers and identical clients
     #[arg(long)]
     no_reductions: bool,
 
@@ -63,7 +63,7 @@ pub(super) struct SearchArgs {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum Kind {
+enum EngineKind {
     /// Parallel search over compressed states, with symmetry reduction
     Fast,
     /// Sequential breadth-first search over uncompressed states
@@ -79,43 +79,43 @@ pub(super) struct Search<'a> {
     limits: Limits,
     /// States counted by finished searches.
     found: Cell<usize>,
-    team: Option<ClusterSession>,
+    session: Option<ClusterSession>,
 }
 
 impl Search<'_> {
     /// Returns `None` if another process of the cluster writes the report.
-    pub(super) fn explored(&self, job: Job) -> Result<Option<Run>, Stop> {
+    pub(super) fn run_job(&self, job: Job) -> Result<Option<Run>, CliError> {
         let model = job.model.clone();
-        let told = |failure: Failure| told(&failure, &model);
-        let limits = self.left();
+        let search_error = |failure: Failure| search_error(&failure, &model);
+        let limits = self.remaining_limits();
         let _progress = Progress::show(&limits);
-        match &self.team {
-            Some(team) if !team.reports() => {
+        match &self.session {
+            Some(session) if !session.reports() => {
                 // Join every search that the reporting process runs.
                 let asked = job.asked.iter().copied().collect();
-                fencepost_search::explore(self, &model, asked, &limits).map_err(told)?;
+                fencepost_search::explore(self, &model, asked, &limits).map_err(search_error)?;
                 Ok(None)
             }
             _ => {
-                let run = Run::of(job, self, &limits).map_err(told)?;
+                let run = Run::of(job, self, &limits).map_err(search_error)?;
                 self.found.set(self.found.get() + run.outcome.states);
                 Ok(Some(run))
             }
         }
     }
 
-    pub(super) fn left(&self) -> Limits {
+    pub(super) fn remaining_limits(&self) -> Limits {
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
         limits
     }
 
     /// Records a model error in the run, so that later jobs still run. A cluster aborts instead.
-    pub(super) fn reported(&self, job: Job) -> Result<Option<Run>, Stop> {
-        if self.team.is_some() {
-            return self.explored(job);
+    pub(super) fn run_job_keeping_errors(&self, job: Job) -> Result<Option<Run>, CliError> {
+        if self.session.is_some() {
+            return self.run_job(job);
         }
-        let limits = self.left();
+        let limits = self.remaining_limits();
         let _progress = Progress::show(&limits);
         let failure = match Run::of(job.clone(), self, &limits) {
             Ok(run) => {
@@ -126,29 +126,31 @@ impl Search<'_> {
         };
         match RuntimeError::of(&failure, &job.model) {
             Some(mistake) => Ok(Some(Run::mistaken(job, mistake))),
-            None => Err(told(&failure, &job.model)),
+            None => Err(search_error(&failure, &job.model)),
         }
     }
 
-    pub(super) fn is_helper(&self) -> bool {
-        self.team.as_ref().is_some_and(|team| !team.reports())
+    pub(super) fn is_worker(&self) -> bool {
+        self.session
+            .as_ref()
+            .is_some_and(|session| !session.reports())
     }
 
     /// Sends the exit code to the other processes and returns it.
-    pub(super) fn tell(self, exit_code: u8) -> Outcome {
-        let Some(team) = self.team else {
+    pub(super) fn finish(self, exit_code: u8) -> CliResult {
+        let Some(session) = self.session else {
             return Ok(exit_code);
         };
-        team.finish(Some(exit_code)).map_err(unreached)
+        session.finish(Some(exit_code)).map_err(cluster_error)
     }
 
-    pub(super) fn wait_for_report(self) -> Outcome {
-        let Some(team) = self.team else {
+    pub(super) fn wait_for_report(self) -> CliResult {
+        let Some(session) = self.session else {
             return Ok(Conclusion::Holds.exit_code());
         };
-        let name = team.name();
-        let code = team.finish(None).map_err(unreached)?;
-        complain(&format!(
+        let name = session.name();
+        let code = session.finish(None).map_err(cluster_error)?;
+        emit_stderr(&format!(
             "{name} has done its part; process 0 has the report"
         ));
         Ok(code)
@@ -156,98 +158,106 @@ impl Search<'_> {
 }
 
 /// Settings for a sweep: `threads` single-threaded searches at a time, under shared limits.
-pub(super) struct Cells {
+pub(super) struct SweepSearch {
     pub(super) engine: Box<dyn Engine + Sync>,
     pub(super) limits: Limits,
     pub(super) threads: NonZero<usize>,
 }
 
 impl SearchArgs {
-    pub(super) fn search(&self) -> Result<Search<'_>, Stop> {
-        self.refuse_what_the_engine_cannot()?;
+    pub(super) fn search(&self) -> Result<Search<'_>, CliError> {
+        self.check_engine_options()?;
         let cluster = self.cluster()?;
         let interrupt = Arc::default();
-        ctrl_c::sets(Arc::clone(&interrupt), None);
+        ctrl_c::register(Arc::clone(&interrupt), None);
         let limits = self.limits(&interrupt);
         let meet =
-            |cluster: Cluster| cluster.meet(self.threads(), &limits, &|notice| complain(notice));
-        let team = cluster.map(meet).transpose().map_err(unreached)?;
+            |cluster: Cluster| cluster.meet(self.threads(), &limits, &|notice| emit_stderr(notice));
+        let session = cluster.map(meet).transpose().map_err(cluster_error)?;
         Ok(Search {
             args: self,
             limits,
             found: Cell::new(0),
-            team,
+            session,
         })
     }
 
-    pub(super) fn alone(&self, verb: &str) -> Result<Search<'_>, Stop> {
-        self.refuse_hosts(verb)?;
+    pub(super) fn local_search(&self, subcommand: &str) -> Result<Search<'_>, CliError> {
+        self.reject_hosts(subcommand)?;
         self.search()
     }
 
-    pub(super) fn cells(&self, verb: &str, stop: &Arc<AtomicBool>) -> Result<Cells, Stop> {
-        self.refuse_hosts(verb)?;
-        self.refuse_what_the_engine_cannot()?;
+    pub(super) fn cells(
+        &self,
+        subcommand: &str,
+        stop: &Arc<AtomicBool>,
+    ) -> Result<SweepSearch, CliError> {
+        self.reject_hosts(subcommand)?;
+        self.check_engine_options()?;
         let threads = NonZero::new(self.threads()).unwrap_or(NonZero::<usize>::MIN);
         let mut limits = self.limits(stop);
         limits.watch = None;
-        Ok(Cells {
+        Ok(SweepSearch {
             engine: self.engine(1),
             limits,
             threads,
         })
     }
 
-    fn refuse_hosts(&self, verb: &str) -> Result<(), Stop> {
+    fn reject_hosts(&self, subcommand: &str) -> Result<(), CliError> {
         if self.hosts.is_none() {
             return Ok(());
         }
-        Err(Stop::WrongInput(format!(
-            "error: `{verb}` searches on one machine only\n\nLeave out --hosts; `check` can search \
+        Err(CliError::InvalidInput(format!(
+            "error: `{subcommand}` searches on one machine only\n\nLeave out --hosts; `check` can search \
              together with other processes."
         )))
     }
 
     /// The other engines are cross-checks: they have no cluster mode or memory accounting, the plain one
     /// is sequential, and stateright counts its states only at the end.
-    fn refuse_what_the_engine_cannot(&self) -> Result<(), Stop> {
+    fn check_engine_options(&self) -> Result<(), CliError> {
         let is = |engine| self.engine == engine;
         let has_threads = self.threads.is_some_and(|threads| threads > 1);
         let given = [
-            ("--hosts", self.hosts.is_some(), is(Kind::Fast)),
-            ("--max-memory", self.max_memory.is_some(), is(Kind::Fast)),
+            ("--hosts", self.hosts.is_some(), is(EngineKind::Fast)),
+            (
+                "--max-memory",
+                self.max_memory.is_some(),
+                is(EngineKind::Fast),
+            ),
             (
                 "--max-states",
                 self.max_states.is_some(),
-                !is(Kind::Stateright),
+                !is(EngineKind::Stateright),
             ),
-            ("--threads", has_threads, !is(Kind::Plain)),
+            ("--threads", has_threads, !is(EngineKind::Plain)),
         ];
         let refused = given.iter().find(|(_, is_given, can)| *is_given && !can);
         let Some((option, _, _)) = refused else {
             return Ok(());
         };
         let engine = name(self.engine);
-        Err(Stop::WrongInput(format!(
+        Err(CliError::InvalidInput(format!(
             "error: --engine {engine} cannot do {option}\n\nThe fast engine can: leave --engine out, or leave {option} out."
         )))
     }
 
-    fn cluster(&self) -> Result<Option<Cluster>, Stop> {
+    fn cluster(&self) -> Result<Option<Cluster>, CliError> {
         let (Some(file), Some(process)) = (&self.hosts, self.process) else {
             return Ok(None);
         };
-        let wrong = |message: String| Stop::WrongInput(format!("error: {message}"));
-        let text = read::text(file, "the list of hosts").map_err(super::errors::wrong)?;
+        let wrong = |message: String| CliError::InvalidInput(format!("error: {message}"));
+        let text = read::text(file, "the list of hosts").map_err(super::errors::spec_error)?;
         let cluster = Cluster::from_list(&text, process);
         cluster.map(Some).map_err(|failure| wrong(failure.message))
     }
 
     fn limits(&self, interrupt: &Arc<AtomicBool>) -> Limits {
-        let most = |most: Option<u64>| most.and_then(|most| usize::try_from(most).ok());
+        let max = |max: Option<u64>| max.and_then(|max| usize::try_from(max).ok());
         Limits {
-            states: most(self.max_states),
-            memory: most(self.max_memory).map(|mib| mib.saturating_mul(1 << 20)),
+            states: max(self.max_states),
+            memory: max(self.max_memory).map(|mib| mib.saturating_mul(1 << 20)),
             time: self.timeout.map(Duration::from_secs),
             interrupt: Some(Arc::clone(interrupt)),
             watch: Some(Arc::default()),
@@ -270,9 +280,9 @@ impl SearchArgs {
 
     fn engine(&self, threads: usize) -> Box<dyn Engine + Sync> {
         match self.engine {
-            Kind::Plain => Box::new(Reference),
-            Kind::Stateright => Box::new(StaterightBfs { threads }),
-            Kind::Fast => Box::new(Fast {
+            EngineKind::Plain => Box::new(Reference),
+            EngineKind::Stateright => Box::new(StaterightBfs { threads }),
+            EngineKind::Fast => Box::new(Fast {
                 threads,
                 ..self.fast()
             }),
@@ -291,8 +301,8 @@ impl Engine for Search<'_> {
     }
 
     fn explore(&self, task: &Task, limits: &Limits) -> Result<fencepost_search::Outcome, Failure> {
-        match &self.team {
-            Some(team) => self.args.fast().explore_together(task, limits, team),
+        match &self.session {
+            Some(session) => self.args.fast().explore_together(task, limits, session),
             None => self.args.engine(self.args.threads()).explore(task, limits),
         }
     }
@@ -300,18 +310,18 @@ impl Engine for Search<'_> {
     fn explore_and_rule_out(
         &self,
         task: &Task,
-        endless: PropertySet,
+        liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(fencepost_search::Outcome, PropertySet), Failure> {
-        match &self.team {
-            Some(team) => {
+        match &self.session {
+            Some(session) => {
                 let fast = self.args.fast();
-                let outcome = fast.rule_out_together(task, endless, limits, team)?;
+                let outcome = fast.rule_out_together(task, liveness, limits, session)?;
                 Ok((outcome, PropertySet::EMPTY))
             }
             None => {
                 let engine = self.args.engine(self.args.threads());
-                engine.explore_and_rule_out(task, endless, limits)
+                engine.explore_and_rule_out(task, liveness, limits)
             }
         }
     }
@@ -325,17 +335,19 @@ pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     }
 }
 
-pub(super) fn told(failure: &Failure, model: &Model) -> Stop {
-    stop(failure.cause, human::failure(failure, model))
+pub(super) fn search_error(failure: &Failure, model: &Model) -> CliError {
+    classify(failure.cause, human::failure(failure, model))
 }
 
-fn unreached(failure: Failure) -> Stop {
-    stop(failure.cause, format!("error: {failure}"))
+fn cluster_error(failure: Failure) -> CliError {
+    classify(failure.cause, format!("error: {failure}"))
 }
 
-fn stop(cause: Cause, message: String) -> Stop {
+fn classify(cause: Cause, message: String) -> CliError {
     match cause {
-        Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => Stop::WrongInput(message),
-        Cause::World | Cause::Start | Cause::Stopped | Cause::Lost => Stop::Defect(message),
+        Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => {
+            CliError::InvalidInput(message)
+        }
+        Cause::World | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
     }
 }

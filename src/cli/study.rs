@@ -11,7 +11,7 @@ use super::invocation::invocation;
 use super::output::{emit, painted, wants_color};
 use super::progress::Progress;
 use super::search_args::SearchArgs;
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// Reproduce the study guide's claims and extend them by exhaustive search
 ///
@@ -34,33 +34,35 @@ pub(super) struct Study {
 }
 
 impl Study {
-    pub(super) fn run(&self) -> Outcome {
-        let look = human::ReportOptions {
+    pub(super) fn run(&self) -> CliResult {
+        let options = human::ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };
         let sections = self.sections()?;
-        let search = self.search.alone("study")?;
-        let limits = search.left();
-        let effort = SearchOptions::new(&search, limits.clone());
+        let search = self.search.local_search("study")?;
+        let limits = search.remaining_limits();
+        let searches = SearchOptions::new(&search, limits.clone());
         let mut code = Conclusion::Holds.exit_code();
         for (position, section) in sections.into_iter().enumerate() {
             if position > 0 {
                 emit("\n\n")?;
             }
             let progress = Progress::show(&limits);
-            let told = study::tell(section, &look, &effort);
+            let body = study::tell(section, &options, &searches);
             drop(progress);
-            if let Err(defect @ StudyError::Defect(_)) = &told {
-                return Err(Stop::Defect(defect.to_string()));
+            if let Err(defect @ StudyError::Defect(_)) = &body {
+                return Err(CliError::Internal(defect.to_string()));
             }
-            emit(painted(&look, |look| study::heading(section, look)))?;
-            match told {
-                Ok(told) => emit(Sanitised::ours(&told))?,
-                Err(untold) => {
-                    emit(&format!("{untold}.\n"))?;
+            emit(painted(&options, |options| {
+                study::heading(section, options)
+            }))?;
+            match body {
+                Ok(body) => emit(Sanitised::ours(&body))?,
+                Err(error) => {
+                    emit(&format!("{error}.\n"))?;
                     code = Conclusion::Unknown.exit_code();
-                    if is_for_all(&untold) {
+                    if stops_all_sections(&error) {
                         break;
                     }
                 }
@@ -69,19 +71,19 @@ impl Study {
         Ok(code)
     }
 
-    fn sections(&self) -> Result<Vec<Section>, Stop> {
+    fn sections(&self) -> Result<Vec<Section>, CliError> {
         match &self.section {
             None => Ok(Section::ALL.to_vec()),
             Some(number) => Section::find(number)
                 .map(|section| vec![section])
-                .map_err(|unknown| Stop::WrongInput(unknown.to_string())),
+                .map_err(|unknown| CliError::InvalidInput(unknown.to_string())),
         }
     }
 }
 
-fn is_for_all(untold: &StudyError) -> bool {
+fn stops_all_sections(error: &StudyError) -> bool {
     matches!(
-        untold,
+        error,
         StudyError::CutOff(Limit::Time(_) | Limit::Interrupted)
     )
 }

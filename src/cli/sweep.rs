@@ -12,12 +12,12 @@ use fencepost_search::Limits;
 use fencepost_semantics::property::Property;
 
 use super::check::properties;
-use super::errors::{wrong, wrong_plan};
-use super::model_args::{WorldArgs, one_model};
+use super::errors::{plan_error, spec_error};
+use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_picture, wants_color};
-use super::search_args::{self, Cells, SearchArgs};
+use super::search_args::{self, SearchArgs, SweepSearch};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
-use super::{Outcome, Stop};
+use super::{CliError, CliResult};
 
 /// Check a model for every value of one or two numeric parameters
 ///
@@ -44,10 +44,10 @@ and writes nothing.")]
 pub(super) struct Sweep {
     /// One or two axes, then a model file or built-in model name [default: pause-against-lease]
     #[arg(value_name = "KEY=FROM..TO[..STEP] | MODEL", required = true)]
-    words: Vec<String>,
+    arguments: Vec<String>,
 
     #[command(flatten)]
-    world: WorldArgs,
+    model_args: ModelArgs,
 
     /// Check only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = properties())]
@@ -81,7 +81,7 @@ pub(super) struct Sweep {
     search: SearchArgs,
 }
 
-type Form = fn(&SweepReport) -> Result<Content, String>;
+type Renderer = fn(&SweepReport) -> Result<Content, String>;
 
 enum Content {
     Text(Sanitised),
@@ -100,7 +100,7 @@ impl Content {
         }
     }
 
-    fn show(self) -> Result<(), Stop> {
+    fn show(self) -> Result<(), CliError> {
         match self {
             Content::Text(text) => emit(text),
             Content::Pixels(bytes) => emit_picture(&bytes),
@@ -109,17 +109,17 @@ impl Content {
 }
 
 impl Sweep {
-    pub(super) fn run(&self) -> Outcome {
+    pub(super) fn run(&self) -> CliResult {
         let stop = stopped_by_ctrl_c();
         let cells = self.search.cells("sweep", &stop)?;
         let targets = self.targets()?;
         let plan = self.plan(&cells.limits)?;
         let prediction = self.prediction(&plan)?;
-        let measured = self.computed(&plan, prediction.as_ref(), cells, &stop)?;
+        let result = self.compute(&plan, prediction.as_ref(), cells, &stop)?;
         let mut is_shown = false;
-        for (target, form) in targets {
+        for (target, render) in targets {
             let content =
-                form(&measured).map_err(|error| Stop::Defect(format!("error: {error}")))?;
+                render(&result).map_err(|error| CliError::Internal(format!("error: {error}")))?;
             match target {
                 Target::Standard => {
                     content.show()?;
@@ -130,38 +130,38 @@ impl Sweep {
         }
         if !is_shown {
             emit(Sanitised::painted(wants_color(), |color| {
-                sweep::report(&measured, color)
+                sweep::report(&result, color)
             }))?;
         }
-        Ok(measured.conclusion().exit_code())
+        Ok(result.conclusion().exit_code())
     }
 
-    fn plan(&self, limits: &Limits) -> Result<Plan, Stop> {
+    fn plan(&self, limits: &Limits) -> Result<Plan, CliError> {
         let (axes, models): (Vec<_>, Vec<_>) =
-            self.words.iter().partition(|word| Axis::is_meant(word));
+            self.arguments.iter().partition(|word| Axis::is_meant(word));
         let file = match models.as_slice() {
             [] => one_model("sweep", sweep::DEFAULT_MODEL)?,
             [model] => one_model("sweep", model)?,
             [_, second, ..] => {
-                return Err(Stop::WrongInput(format!(
+                return Err(CliError::InvalidInput(format!(
                     "error: `sweep` takes one model, and `{second}` would be another; an axis is \
                      KEY=FROM..TO"
                 )));
             }
         };
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
-        let axes = axes.collect::<Result<_, _>>().map_err(wrong)?;
-        let overrides = self.world.overrides()?;
+        let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
+        let overrides = self.model_args.overrides()?;
         let by_name: Vec<_> = self
             .property
             .iter()
             .filter_map(|name| Property::from_name(name))
             .collect();
-        let variant = self.world.variant.as_deref();
-        Plan::new(&file, variant, &overrides, axes, &by_name, limits).map_err(wrong_plan)
+        let variant = self.model_args.variant.as_deref();
+        Plan::new(&file, variant, &overrides, axes, &by_name, limits).map_err(plan_error)
     }
 
-    fn prediction(&self, plan: &Plan) -> Result<Option<Prediction>, Stop> {
+    fn prediction(&self, plan: &Plan) -> Result<Option<Prediction>, CliError> {
         let predict = |text: &String| -> Result<Prediction, fencepost_loader::SpecError> {
             Prediction::new(&Formula::parse(text, plan.axes())?, plan)
         };
@@ -169,75 +169,77 @@ impl Sweep {
             .as_ref()
             .map(predict)
             .transpose()
-            .map_err(wrong)
+            .map_err(spec_error)
     }
 
     /// Checks that the destinations are writable before any cell is computed.
-    fn targets(&self) -> Result<Vec<(Target, Form)>, Stop> {
-        let forms: [(&Option<String>, Form); 4] = [
-            (&self.svg, |measured| {
-                picture::svg(&measured.grid)
+    fn targets(&self) -> Result<Vec<(Target, Renderer)>, CliError> {
+        let renderers: [(&Option<String>, Renderer); 4] = [
+            (&self.svg, |result| {
+                picture::svg(&result.grid)
                     .map(Content::text)
-                    .map_err(told)
+                    .map_err(error_text)
             }),
-            (&self.png, |measured| {
-                picture::png(&measured.grid)
+            (&self.png, |result| {
+                picture::png(&result.grid)
                     .map(Content::Pixels)
-                    .map_err(told)
+                    .map_err(error_text)
             }),
-            (&self.csv, |measured| {
-                sweep::csv(&measured.grid).map(Content::text).map_err(told)
+            (&self.csv, |result| {
+                sweep::csv(&result.grid)
+                    .map(Content::text)
+                    .map_err(error_text)
             }),
-            (&self.json, |measured| {
-                sweep::json(measured)
+            (&self.json, |result| {
+                sweep::json(result)
                     .map(|text| Content::Text(Sanitised::json(&text)))
-                    .map_err(told)
+                    .map_err(error_text)
             }),
         ];
-        let asked = forms
+        let asked = renderers
             .into_iter()
-            .filter_map(|(word, form)| Some((Target::named(word.as_ref()?), form)));
+            .filter_map(|(word, render)| Some((Target::named(word.as_ref()?), render)));
         let targets: Vec<_> = asked.collect();
         Target::all_apart(targets.iter().map(|(target, _)| target)).map_err(unwritable)?;
         Ok(targets)
     }
 
-    fn computed(
+    fn compute(
         &self,
         plan: &Plan,
         prediction: Option<&Prediction>,
-        cells: Cells,
+        cells: SweepSearch,
         stop: &Arc<AtomicBool>,
-    ) -> Result<SweepReport, Stop> {
+    ) -> Result<SweepReport, CliError> {
         let progress = Progress::of(plan.cells());
-        let effort = SweepOptions {
+        let options = SweepOptions {
             engine: cells.engine.as_ref(),
             limits: cells.limits,
             threads: Some(cells.threads),
             stop,
             on_cell: &|| progress.step(),
         };
-        let grid = plan.compute(&effort);
+        let grid = plan.compute(&options);
         progress.finish();
-        let grid = grid.map_err(|wrong| failed(&wrong))?;
+        let grid = grid.map_err(|error| failed(&error))?;
         let comparison = prediction.map(|prediction| prediction.compare(&grid));
         Ok(SweepReport { grid, comparison })
     }
 }
 
-fn failed(wrong: &CellFailure) -> Stop {
-    let in_cell = |message: String| format!("in the cell {}:\n\n{message}", wrong.cell);
-    match search_args::told(&wrong.failure, &wrong.model) {
-        Stop::WrongInput(message) => Stop::WrongInput(in_cell(message)),
-        Stop::Defect(message) => Stop::Defect(in_cell(message)),
-        other @ Stop::Mistake(_) => other,
+fn failed(error: &CellFailure) -> CliError {
+    let in_cell = |message: String| format!("in the cell {}:\n\n{message}", error.cell);
+    match search_args::search_error(&error.failure, &error.model) {
+        CliError::InvalidInput(message) => CliError::InvalidInput(in_cell(message)),
+        CliError::Internal(message) => CliError::Internal(in_cell(message)),
+        other @ CliError::Diagnostic(_) => other,
     }
 }
 
-fn unwritable(error: impl std::fmt::Display) -> Stop {
-    Stop::WrongInput(error.to_string())
+fn unwritable(error: impl std::fmt::Display) -> CliError {
+    CliError::InvalidInput(error.to_string())
 }
 
-fn told(error: impl std::fmt::Display) -> String {
+fn error_text(error: impl std::fmt::Display) -> String {
     error.to_string()
 }

@@ -11,11 +11,11 @@ use super::ctrl_c;
 const STOPPING: &str = "note: stopping; the cells that are done are told";
 
 /// Redrawn on a timer, because one cell can take long.
-const RENEWED_EVERY: Duration = Duration::from_millis(200);
+const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 
 pub(super) fn stopped_by_ctrl_c() -> Arc<AtomicBool> {
     let stop = Arc::default();
-    ctrl_c::sets(Arc::clone(&stop), Some(STOPPING));
+    ctrl_c::register(Arc::clone(&stop), Some(STOPPING));
     stop
 }
 
@@ -30,7 +30,7 @@ impl Progress {
         if let Ok(style) = ProgressStyle::with_template(template) {
             bar.set_style(style);
         }
-        bar.enable_steady_tick(RENEWED_EVERY);
+        bar.enable_steady_tick(REFRESH_INTERVAL);
         Progress(bar)
     }
 

@@ -8,8 +8,8 @@ use fencepost::check::{Conclusion, Run};
 use fencepost::report::sanitise::Sanitised;
 use fencepost::report::{Invocation, TraceFormat, files};
 
-use super::Stop;
-use super::output::{complain, emit};
+use super::CliError;
+use super::output::{emit, emit_stderr};
 use super::write;
 
 const STANDARD_OUTPUT: &str = "-";
@@ -23,7 +23,7 @@ pub(super) struct TraceArgs {
     /// all verdicts and counterexamples. mermaid: a sequence diagram. itf: the Informal Trace Format of
     /// Apalache and Quint. json: every step and the resulting state. Without --trace-out, it replaces
     /// the report on standard output.
-    #[arg(long, value_name = "FORM", value_parser = forms())]
+    #[arg(long, value_name = "FORM", value_parser = formats())]
     trace_format: Option<String>,
 
     /// Write counterexamples to this file; `-` prints them instead of the report
@@ -45,8 +45,8 @@ pub(super) struct TraceArgs {
     report: Option<PathBuf>,
 }
 
-fn forms() -> PossibleValuesParser {
-    PossibleValuesParser::new(TraceFormat::ALL.iter().map(|form| form.name()))
+fn formats() -> PossibleValuesParser {
+    PossibleValuesParser::new(TraceFormat::ALL.iter().map(|format| format.name()))
 }
 
 /// Output destinations, validated before the search starts.
@@ -63,19 +63,19 @@ enum Target {
 
 impl TraceArgs {
     /// `is_one` means that there can be at most one counterexample.
-    pub(super) fn destinations(&self, is_one: bool) -> Result<Destinations, Stop> {
-        let trace = match (self.trace_out.as_deref(), self.form()?) {
+    pub(super) fn destinations(&self, is_one: bool) -> Result<Destinations, CliError> {
+        let trace = match (self.trace_out.as_deref(), self.format()?) {
             (None, None) => None,
-            (None | Some(STANDARD_OUTPUT), Some(form)) => Some((form, Target::StandardOutput)),
-            (Some(file), Some(form)) => {
+            (None | Some(STANDARD_OUTPUT), Some(format)) => Some((format, Target::StandardOutput)),
+            (Some(file), Some(format)) => {
                 let file = PathBuf::from(file);
                 write::check_file(&file)?;
                 Some((
-                    form,
-                    Target::File(file, is_one || form == TraceFormat::Html),
+                    format,
+                    Target::File(file, is_one || format == TraceFormat::Html),
                 ))
             }
-            (Some(file), None) => return Err(unknown_form(file)),
+            (Some(file), None) => return Err(unknown_format(file)),
         };
         if let Some(directory) = &self.report {
             write::check_directory(directory)?;
@@ -84,7 +84,7 @@ impl TraceArgs {
         Ok(Destinations { trace, report })
     }
 
-    fn form(&self) -> Result<Option<TraceFormat>, Stop> {
+    fn format(&self) -> Result<Option<TraceFormat>, CliError> {
         let named = self
             .trace_format
             .as_deref()
@@ -104,91 +104,92 @@ impl Destinations {
         runs: &[Run],
         conclusion: Conclusion,
         invocation: &Invocation,
-    ) -> Result<(), Stop> {
-        if let Some((form, target)) = &self.trace {
-            let drawn = files::in_form(*form, runs, invocation).map_err(defect)?;
+    ) -> Result<(), CliError> {
+        if let Some((format, target)) = &self.trace {
+            let drawn = files::in_form(*format, runs, invocation).map_err(internal_error)?;
             match target {
-                Target::StandardOutput => print(*form, &drawn)?,
-                Target::File(file, as_it_is) => put(*form, file, *as_it_is, drawn)?,
+                Target::StandardOutput => print(*format, &drawn)?,
+                Target::File(file, exact_name) => write_files(*format, file, *exact_name, drawn)?,
             }
         }
         if let Some(directory) = &self.report {
-            let files = files::everything(runs, conclusion, invocation).map_err(defect)?;
+            let files = files::everything(runs, conclusion, invocation).map_err(internal_error)?;
             write::into_directory(directory, &files)?;
         }
         Ok(())
     }
 }
 
-fn print(form: TraceFormat, drawn: &[files::File]) -> Result<(), Stop> {
+fn print(format: TraceFormat, drawn: &[files::File]) -> Result<(), CliError> {
     match drawn {
         [] => {
-            complain("note: there is no counterexample, so there is nothing to write");
+            emit_stderr("note: there is no counterexample, so there is nothing to write");
             Ok(())
         }
-        [one] => match form {
+        [one] => match format {
             TraceFormat::Json | TraceFormat::Itf => emit(Sanitised::json(&one.content)),
             _ => emit(&one.content),
         },
-        several => Err(Stop::WrongInput(format!(
+        several => Err(CliError::InvalidInput(format!(
             "error: `--trace-format {}` writes one counterexample to standard output, and there are \
              {}: {}\n  choose a world and a --property, or write to files with --trace-out FILE",
-            form.name(),
+            format.name(),
             several.len(),
-            stems(form, several).join(", ")
+            stems(format, several).join(", ")
         ))),
     }
 }
 
-fn put(
-    form: TraceFormat,
+fn write_files(
+    format: TraceFormat,
     file: &Path,
-    as_it_is: bool,
+    exact_name: bool,
     drawn: Vec<files::File>,
-) -> Result<(), Stop> {
+) -> Result<(), CliError> {
     if drawn.is_empty() {
-        complain(&format!(
+        emit_stderr(&format!(
             "note: there is no counterexample, so {} was not written",
             file.display()
         ));
     }
-    let stems = stems(form, &drawn);
-    let name = |stem: &String| match as_it_is {
+    let stems = stems(format, &drawn);
+    let name = |stem: &String| match exact_name {
         true => file.to_path_buf(),
-        false => beside(form, file, stem),
+        false => with_suffix(format, file, stem),
     };
     let names: Vec<_> = stems.iter().map(name).collect();
     let contents = drawn.into_iter().map(|file| file.content);
     write::replace(&names.into_iter().zip(contents).collect::<Vec<_>>())
 }
 
-fn stems(form: TraceFormat, files: &[files::File]) -> Vec<String> {
-    let stem = |file: &files::File| file.name.trim_end_matches(form.extension()).to_string();
+fn stems(format: TraceFormat, files: &[files::File]) -> Vec<String> {
+    let stem = |file: &files::File| file.name.trim_end_matches(format.extension()).to_string();
     files.iter().map(stem).collect()
 }
 
 /// `cex.svg` for `lost-update`: `cex-lost-update.svg`.
-fn beside(form: TraceFormat, file: &Path, stem: &str) -> PathBuf {
+fn with_suffix(format: TraceFormat, file: &Path, stem: &str) -> PathBuf {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    let end = if name.to_ascii_lowercase().ends_with(form.extension()) {
-        name.len() - form.extension().len()
+    let end = if name.to_ascii_lowercase().ends_with(format.extension()) {
+        name.len() - format.extension().len()
     } else {
         name.rfind('.').filter(|dot| *dot > 0).unwrap_or(name.len())
     };
     file.with_file_name(format!("{}-{stem}{}", &name[..end], &name[end..]))
 }
 
-fn unknown_form(file: &str) -> Stop {
-    let known = TraceFormat::ALL.map(|form| format!("{} for {}", form.extension(), form.name()));
-    Stop::WrongInput(format!(
+fn unknown_format(file: &str) -> CliError {
+    let known =
+        TraceFormat::ALL.map(|format| format!("{} for {}", format.extension(), format.name()));
+    CliError::InvalidInput(format!(
         "error: the name {file:?} does not say which form the counterexample is to have\n  \
          say it with --trace-format, or with the extension: {}",
         known.join(", ")
     ))
 }
 
-fn defect(error: serde_json::Error) -> Stop {
-    Stop::Defect(format!("error: {error}"))
+fn internal_error(error: serde_json::Error) -> CliError {
+    CliError::Internal(format!("error: {error}"))
 }
 
 #[cfg(test)]
@@ -197,20 +198,26 @@ mod tests {
 
     #[test]
     fn the_property_stands_before_the_extension() {
-        let beside = |form, file: &str| beside(form, Path::new(file), "lost-update");
+        let with_suffix = |format, file: &str| with_suffix(format, Path::new(file), "lost-update");
         assert_eq!(
-            beside(TraceFormat::Svg, "a/b.svg"),
+            with_suffix(TraceFormat::Svg, "a/b.svg"),
             Path::new("a/b-lost-update.svg")
         );
         assert_eq!(
-            beside(TraceFormat::Itf, "b.itf.json"),
+            with_suffix(TraceFormat::Itf, "b.itf.json"),
             Path::new("b-lost-update.itf.json")
         );
         assert_eq!(
-            beside(TraceFormat::Svg, "b.x"),
+            with_suffix(TraceFormat::Svg, "b.x"),
             Path::new("b-lost-update.x")
         );
-        assert_eq!(beside(TraceFormat::Svg, "b"), Path::new("b-lost-update"));
-        assert_eq!(beside(TraceFormat::Svg, ".b"), Path::new(".b-lost-update"));
+        assert_eq!(
+            with_suffix(TraceFormat::Svg, "b"),
+            Path::new("b-lost-update")
+        );
+        assert_eq!(
+            with_suffix(TraceFormat::Svg, ".b"),
+            Path::new(".b-lost-update")
+        );
     }
 }

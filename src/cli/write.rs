@@ -7,40 +7,42 @@ use std::path::{Path, PathBuf};
 use fencepost::report::files::{File, REPORT};
 use tempfile::NamedTempFile;
 
-use super::Stop;
+use super::CliError;
 
 /// Best-effort check that the file can be written.
-pub(super) fn check_file(file: &Path) -> Result<(), Stop> {
+pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     let directory = directory_of(file);
     if file.is_dir() {
-        return Err(cannot(file, "it is a directory"));
+        return Err(write_error(file, "it is a directory"));
     }
     if !directory.is_dir() {
-        return Err(cannot(
+        return Err(write_error(
             file,
             &format!("there is no directory {}", directory.display()),
         ));
     }
-    try_beside(file).map_err(|error| cannot(file, &error.to_string()))
+    probe(file).map_err(|error| write_error(file, &error.to_string()))
 }
 
-fn try_beside(file: &Path) -> io::Result<()> {
+fn probe(file: &Path) -> io::Result<()> {
     let file = fs::canonicalize(file).unwrap_or_else(|_| file.to_path_buf());
     if fs::metadata(&file).is_ok_and(|metadata| !metadata.is_file()) {
         return Ok(());
     }
-    readable_by_all().tempfile_in(directory_of(&file)).map(drop)
+    temp_file_builder()
+        .tempfile_in(directory_of(&file))
+        .map(drop)
 }
 
 /// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
-pub(super) fn check_directory(directory: &Path) -> Result<(), Stop> {
+pub(super) fn check_directory(directory: &Path) -> Result<(), CliError> {
     let entries = match fs::read_dir(directory) {
         Ok(mut entries) => entries.next().is_some(),
         Err(error) if error.kind() == io::ErrorKind::NotFound => false,
-        Err(error) => return Err(cannot(directory, &error.to_string())),
+        Err(error) => return Err(write_error(directory, &error.to_string())),
     };
     if entries && !has_report(directory) {
-        return Err(cannot(
+        return Err(write_error(
             directory,
             "it has files in it that are no report of fencepost; name a new or an empty directory",
         ));
@@ -51,22 +53,22 @@ pub(super) fn check_directory(directory: &Path) -> Result<(), Stop> {
 fn has_report(directory: &Path) -> bool {
     let report = fs::File::open(directory.join(REPORT)).map(io::BufReader::new);
     // Streamed: reports can be large, and other files fail at the first invalid byte.
-    report.is_ok_and(|report| serde_json::from_reader::<_, OfOurs>(report).is_ok())
+    report.is_ok_and(|report| serde_json::from_reader::<_, ReportHeader>(report).is_ok())
 }
 
 /// The fields that identify a Fencepost report.
 #[derive(serde::Deserialize)]
-struct OfOurs {
+struct ReportHeader {
     #[serde(rename = "fencepost")]
     _version: String,
     #[serde(rename = "runs")]
     _runs: Vec<serde::de::IgnoredAny>,
 }
 
-pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Stop> {
+pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), CliError> {
     check_directory(directory)?;
     let is_new = !directory.exists();
-    fs::create_dir_all(directory).map_err(|error| cannot(directory, &error.to_string()))?;
+    fs::create_dir_all(directory).map_err(|error| write_error(directory, &error.to_string()))?;
     let path = |file: &File| (directory.join(&file.name), file.content.clone());
     let files: Vec<_> = files.iter().map(path).collect();
     replace(&files).inspect_err(|_| {
@@ -78,15 +80,15 @@ pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Sto
 }
 
 /// Stages all files before replacing any.
-pub(super) fn replace(files: &[(PathBuf, String)]) -> Result<(), Stop> {
+pub(super) fn replace(files: &[(PathBuf, String)]) -> Result<(), CliError> {
     let mut staged = Vec::new();
     for (path, content) in files {
-        let stage = stage(path, content).map_err(|error| cannot(path, &error.to_string()))?;
+        let stage = stage(path, content).map_err(|error| write_error(path, &error.to_string()))?;
         staged.extend(stage);
     }
     for (file, path) in staged {
         file.persist(&path)
-            .map_err(|error| cannot(&path, &error.error.to_string()))?;
+            .map_err(|error| write_error(&path, &error.error.to_string()))?;
     }
     Ok(())
 }
@@ -99,13 +101,13 @@ fn stage(path: &Path, content: &str) -> io::Result<Option<(NamedTempFile, PathBu
         fs::write(&path, content)?;
         return Ok(None);
     }
-    let mut file = readable_by_all().tempfile_in(directory_of(&path))?;
+    let mut file = temp_file_builder().tempfile_in(directory_of(&path))?;
     file.write_all(content.as_bytes())?;
     Ok(Some((file, path)))
 }
 
 /// Temporary files default to private permissions, but these become ordinary files.
-fn readable_by_all() -> tempfile::Builder<'static, 'static> {
+fn temp_file_builder() -> tempfile::Builder<'static, 'static> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".fencepost-");
     #[cfg(unix)]
@@ -123,6 +125,6 @@ fn directory_of(file: &Path) -> &Path {
     }
 }
 
-fn cannot(path: &Path, why: &str) -> Stop {
-    Stop::WrongInput(format!("error: cannot write {}: {why}", path.display()))
+fn write_error(path: &Path, why: &str) -> CliError {
+    CliError::InvalidInput(format!("error: cannot write {}: {why}", path.display()))
 }

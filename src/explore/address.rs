@@ -33,8 +33,7 @@ pub fn start(addr: SocketAddr) -> String {
     format!("http://{}/", reachable(addr))
 }
 
-/// The address at which the page opens with this counterexample: its last step is selected, and if it
-/// is an infinite execution its loop is marked.
+/// The URL that opens a counterexample in the timeline, with its last step selected and any loop marked.
 ///
 /// ```
 /// use fencepost::{explore, search::Counterexample};

@@ -9,7 +9,7 @@ use std::str::FromStr;
 pub struct Address {
     name: String,
     port: u16,
-    pub(super) places: Vec<SocketAddr>,
+    pub(super) resolved: Vec<SocketAddr>,
 }
 
 impl FromStr for Address {
@@ -22,16 +22,16 @@ impl FromStr for Address {
         let port = port
             .parse()
             .map_err(|_| "behind the `:` stands the number of a port, 0 to 65535")?;
-        let places = text
+        let resolved = text
             .to_socket_addrs()
             .map_err(|_| "no machine is known under this name")?;
-        let mut places: Vec<_> = places.collect();
+        let mut resolved: Vec<_> = resolved.collect();
         // Prefer IPv4 for shorter URLs; browsers and `curl` try both.
-        places.sort_by_key(SocketAddr::is_ipv6);
+        resolved.sort_by_key(SocketAddr::is_ipv6);
         Ok(Address {
             name: name.to_string(),
             port,
-            places,
+            resolved,
         })
     }
 }
@@ -49,7 +49,7 @@ impl From<SocketAddr> for Address {
         Address {
             name: name.to_string(),
             port: place.port(),
-            places: vec![place],
+            resolved: vec![place],
         }
     }
 }
@@ -62,21 +62,21 @@ impl fmt::Display for Address {
 
 /// Without this list, a foreign site could point its own name at this machine and read the model.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Names {
+pub(super) struct AllowedHosts {
     given: String,
     at: IpAddr,
 }
 
-impl Names {
-    pub(super) fn new(address: &Address, at: IpAddr) -> Names {
-        Names {
+impl AllowedHosts {
+    pub(super) fn new(address: &Address, at: IpAddr) -> AllowedHosts {
+        AllowedHosts {
             given: address.name.clone(),
             at,
         }
     }
 
     /// Ignores the port, which forwarding may change.
-    pub(super) fn has(&self, host: &str) -> bool {
+    pub(super) fn allows(&self, host: &str) -> bool {
         let name = match host.rsplit_once(':') {
             Some((name, port)) if port.bytes().all(|digit| digit.is_ascii_digit()) => name,
             _ => host,
@@ -100,21 +100,21 @@ fn both_loopback(one: IpAddr, other: IpAddr) -> bool {
 mod tests {
     use super::*;
 
-    fn names(address: &str) -> Names {
+    fn names(address: &str) -> AllowedHosts {
         let address: Address = address.parse().unwrap();
-        let at = address.places[0].ip();
-        Names::new(&address, at)
+        let at = address.resolved[0].ip();
+        AllowedHosts::new(&address, at)
     }
 
     #[test]
     fn names_and_numbers_can_be_listened_on() {
-        let places = |text: &str| text.parse::<Address>().map(|address| address.places);
+        let resolved = |text: &str| text.parse::<Address>().map(|address| address.resolved);
         let local: SocketAddr = ([127, 0, 0, 1], 3000).into();
-        assert_eq!(places("127.0.0.1:3000"), Ok(vec![local]));
-        assert_eq!(places("localhost:3000").unwrap()[0].port(), 3000);
-        assert_eq!(places("[::1]:80").unwrap()[0].to_string(), "[::1]:80");
+        assert_eq!(resolved("127.0.0.1:3000"), Ok(vec![local]));
+        assert_eq!(resolved("localhost:3000").unwrap()[0].port(), 3000);
+        assert_eq!(resolved("[::1]:80").unwrap()[0].to_string(), "[::1]:80");
         for wrong in ["localhost", "localhost:x", "localhost:99999", "", ":"] {
-            assert!(places(wrong).is_err(), "{wrong}");
+            assert!(resolved(wrong).is_err(), "{wrong}");
         }
     }
 
@@ -127,7 +127,7 @@ mod tests {
             "LOCALHOST",
             "[::1]:8080",
         ] {
-            assert!(local.has(own), "{own}");
+            assert!(local.allows(own), "{own}");
         }
         for other in [
             "evil.example:3000",
@@ -138,10 +138,10 @@ mod tests {
             "[",
             "127.0.0.1.evil.example",
         ] {
-            assert!(!local.has(other), "{other}");
+            assert!(!local.allows(other), "{other}");
         }
         let open = names("0.0.0.0:3000");
-        assert!(open.has("192.0.2.1:3000"));
-        assert!(!open.has("evil.example:3000"));
+        assert!(open.allows("192.0.2.1:3000"));
+        assert!(!open.allows("evil.example:3000"));
     }
 }

@@ -65,8 +65,8 @@ impl Listing {
 
     /// Escaped so that text from the model cannot close the enclosing `<script>` element.
     pub(super) fn json(&self) -> serde_json::Result<String> {
-        let findings = self.findings.iter().map(Line::of).collect();
-        let json = serde_json::to_string(&Told {
+        let findings = self.findings.iter().map(FindingView::of).collect();
+        let json = serde_json::to_string(&ListingView {
             world: &self.world,
             findings,
         })?;
@@ -75,13 +75,13 @@ impl Listing {
 }
 
 #[derive(Serialize)]
-struct Told<'a> {
+struct ListingView<'a> {
     world: &'a str,
-    findings: Vec<Line<'a>>,
+    findings: Vec<FindingView<'a>>,
 }
 
 #[derive(Serialize)]
-struct Line<'a> {
+struct FindingView<'a> {
     property: &'static str,
     verdict: &'static str,
     meaning: String,
@@ -91,10 +91,10 @@ struct Line<'a> {
     explanation: Option<&'a str>,
 }
 
-impl Line<'_> {
-    fn of(finding: &Finding) -> Line<'_> {
+impl FindingView<'_> {
+    fn of(finding: &Finding) -> FindingView<'_> {
         let found = finding.verdict.counterexample();
-        Line {
+        FindingView {
             property: finding.property.name(),
             verdict: finding.verdict.word(),
             meaning: meaning(finding),
@@ -137,7 +137,7 @@ mod tests {
         };
         let json = listing.json().unwrap();
         assert!(!json.contains(['<', '>', '&']), "{json}");
-        let told: serde_json::Value = serde_json::from_str(&json).unwrap();
-        assert_eq!(told["world"], listing.world);
+        let view: serde_json::Value = serde_json::from_str(&json).unwrap();
+        assert_eq!(view["world"], listing.world);
     }
 }

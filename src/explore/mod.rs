@@ -5,7 +5,7 @@
 //!
 //! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
 //! forwards to a running [`Stateright`]. Inside, `http` is the transport, `routes` checks and dispatches
-//! requests, and `page`, `walk` and `account` make up the timeline.
+//! requests, and `page`, `navigation` and `path_view` make up the timeline.
 
 mod address;
 mod error;

@@ -8,17 +8,17 @@ use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_trace::Trace;
 use serde::Serialize;
 
-use super::path_view::{self, Account, Step};
+use super::path_view::{self, PathView, Step};
 
-pub(super) struct Walk {
-    checked: Product,
+pub(super) struct Navigator {
+    product: Product,
     /// Known lasso counterexamples.
     loops: Vec<Counterexample>,
 }
 
 #[derive(Debug, Serialize)]
-pub(super) struct Told {
-    account: Account,
+pub(super) struct Response {
+    account: PathView,
     moves: Vec<Move>,
     drawing: String,
 }
@@ -31,45 +31,45 @@ struct Move {
     step: Step,
 }
 
-impl Walk {
-    pub(super) fn new(checked: Product, loops: Vec<Counterexample>) -> Walk {
-        Walk { checked, loops }
+impl Navigator {
+    pub(super) fn new(product: Product, loops: Vec<Counterexample>) -> Navigator {
+        Navigator { product, loops }
     }
 
     /// Returns `None` if a choice is out of range or its step fails.
-    pub(super) fn told(&self, choices: &[usize]) -> Option<Told> {
-        let mut node = self.checked.initial();
-        let mut way = Vec::new();
+    pub(super) fn view(&self, choices: &[usize]) -> Option<Response> {
+        let mut node = self.product.initial();
+        let mut path = Vec::new();
         for choice in choices {
-            let event = self.checked.events(&node).get(*choice)?.clone();
-            let step = self.checked.step_for_people(&node, &event, &mut Vec::new());
+            let event = self.product.events(&node).get(*choice)?.clone();
+            let step = self.product.step_for_people(&node, &event, &mut Vec::new());
             node = step.ok()?.node;
-            way.push(event);
+            path.push(event);
         }
-        let next = (0..).zip(self.checked.events(&node));
+        let next = (0..).zip(self.product.events(&node));
         let moves = next.filter_map(|(choice, event)| {
-            let step = self.next(&way, event)?;
+            let step = self.next(&path, event)?;
             Some(Move { choice, step })
         });
-        Some(Told {
-            account: Account::of(&self.checked, &way),
+        Some(Response {
+            account: PathView::of(&self.product, &path),
             moves: moves.collect(),
-            drawing: self.drawn(choices, &way),
+            drawing: self.drawn(choices, &path),
         })
     }
 
-    fn next(&self, way: &[Event], event: Event) -> Option<Step> {
-        let mut way = way.to_vec();
-        way.push(event);
-        let trace = path_view::replayed(&self.checked, &way);
+    fn next(&self, path: &[Event], event: Event) -> Option<Step> {
+        let mut path = path.to_vec();
+        path.push(event);
+        let trace = path_view::replayed(&self.product, &path);
         let last = trace.steps.len().checked_sub(1)?;
         Some(path_view::step(&trace, last))
     }
 
-    fn drawn(&self, choices: &[usize], way: &[Event]) -> String {
+    fn drawn(&self, choices: &[usize], path: &[Event]) -> String {
         let known = self.loops.iter().find(|found| found.choices == choices);
         let loop_from = known.and_then(|found| found.loop_from);
-        let trace = Trace::replay(&self.checked, way, loop_from);
-        fencepost_trace::svg::draw(&trace.unwrap_or_else(|_| Trace::beginning(&self.checked)))
+        let trace = Trace::replay(&self.product, path, loop_from);
+        fencepost_trace::svg::draw(&trace.unwrap_or_else(|_| Trace::beginning(&self.product)))
     }
 }

@@ -16,7 +16,7 @@ const LISTING: &str = "{{listing}}";
 const HIDDEN: &str = "{{hidden}}";
 
 /// Route prefix of path queries; action indices follow.
-pub(super) const WAYS: &str = "/way";
+pub(super) const PATH_ROUTE: &str = "/way";
 
 pub(super) struct File {
     pub path: &'static str,

@@ -6,10 +6,10 @@ use fencepost_trace::Trace;
 use serde::Serialize;
 
 #[derive(Debug, Serialize)]
-pub(super) struct Account {
+pub(super) struct PathView {
     steps: Vec<Step>,
     /// The initial state, then the state after each step.
-    states: Vec<Situation>,
+    states: Vec<StateView>,
 }
 
 #[derive(Debug, Serialize)]
@@ -21,57 +21,57 @@ pub(super) struct Step {
 }
 
 #[derive(Debug, Serialize)]
-struct Situation {
+struct StateView {
     time: usize,
     table: String,
     /// Index of the first state on the path that equals this one after normalisation.
     same_as: usize,
 }
 
-impl Account {
-    pub(super) fn of(checked: &Product, way: &[Event]) -> Account {
-        let trace = replayed(checked, way);
-        let mut searched = vec![checked.initial()];
-        let mut account = Account {
+impl PathView {
+    pub(super) fn of(product: &Product, path: &[Event]) -> PathView {
+        let trace = replayed(product, path);
+        let mut normalised = vec![product.initial()];
+        let mut account = PathView {
             steps: Vec::new(),
-            states: vec![Situation::of(&trace, 0, &searched)],
+            states: vec![StateView::of(&trace, 0, &normalised)],
         };
         for (position, step) in trace.steps.iter().enumerate() {
             account.steps.push(self::step(&trace, position));
-            let next = searched
+            let next = normalised
                 .last()
-                .and_then(|last| checked.step(last, &step.event).ok());
-            searched.extend(next);
+                .and_then(|last| product.step(last, &step.event).ok());
+            normalised.extend(next);
             account
                 .states
-                .push(Situation::of(&trace, position + 1, &searched));
+                .push(StateView::of(&trace, position + 1, &normalised));
         }
         account
     }
 }
 
-impl Situation {
-    /// The state before step `position`. `searched` holds the normalised states up to and including it.
-    fn of(trace: &Trace, position: usize, searched: &[ProductState]) -> Situation {
-        let here = searched.len() - 1;
-        let before = &searched[..here];
+impl StateView {
+    /// The state before step `position`. `normalised` holds the normalised states up to and including it.
+    fn of(trace: &Trace, position: usize, normalised: &[ProductState]) -> StateView {
+        let here = normalised.len() - 1;
+        let before = &normalised[..here];
         let ticks = trace.steps[..position]
             .iter()
             .filter(|step| step.event == Event::Tick);
-        Situation {
+        StateView {
             time: ticks.count(),
             table: fencepost_trace::describe_node(trace, trace.before(position)),
             same_as: before
                 .iter()
-                .position(|other| *other == searched[here])
+                .position(|other| *other == normalised[here])
                 .unwrap_or(here),
         }
     }
 }
 
 /// Falls back to the empty trace on a model error.
-pub(super) fn replayed(checked: &Product, way: &[Event]) -> Trace {
-    Trace::replay(checked, way, None).unwrap_or_else(|_| Trace::beginning(checked))
+pub(super) fn replayed(product: &Product, path: &[Event]) -> Trace {
+    Trace::replay(product, path, None).unwrap_or_else(|_| Trace::beginning(product))
 }
 
 pub(super) fn step(trace: &Trace, position: usize) -> Step {

@@ -3,9 +3,9 @@
 use hyper::{Method, StatusCode, header};
 
 use super::address::STATERIGHT_UI;
-use super::host::Names;
+use super::host::AllowedHosts;
 use super::http::{self, Request, Response};
-use super::navigation::Walk;
+use super::navigation::Navigator;
 use super::page;
 use super::stateright::Stateright;
 
@@ -13,9 +13,9 @@ const RUN_TO_COMPLETION: &str = "/.runtocompletion";
 
 /// Everything the front server serves.
 pub(super) struct Routes {
-    pub names: Names,
+    pub hosts: AllowedHosts,
     pub files: [page::File; 3],
-    pub walk: Walk,
+    pub navigator: Navigator,
     pub stateright: Option<Stateright>,
 }
 
@@ -55,7 +55,7 @@ impl Routes {
         let (Some(Some(host)), None) = (hosts.next(), hosts.next()) else {
             return Err((StatusCode::BAD_REQUEST, "send exactly one Host header"));
         };
-        if !self.names.has(host) {
+        if !self.hosts.allows(host) {
             return Err((
                 StatusCode::MISDIRECTED_REQUEST,
                 "the Explorer does not answer to this name; give it the name with --addr NAME:PORT",
@@ -78,8 +78,8 @@ impl Routes {
         if let Some(file) = self.files.iter().find(|file| file.path == path) {
             return http::ok(file.kind, file.content.clone());
         }
-        let choices = path.strip_prefix(page::WAYS).and_then(choices);
-        let view = choices.and_then(|choices| self.walk.told(&choices));
+        let choices = path.strip_prefix(page::PATH_ROUTE).and_then(choices);
+        let view = choices.and_then(|choices| self.navigator.view(&choices));
         match view.and_then(|view| serde_json::to_string(&view).ok()) {
             Some(json) => http::ok(http::JSON, json),
             None => http::message(StatusCode::NOT_FOUND, "not found"),

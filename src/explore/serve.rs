@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_semantics::interpreter::Product;
 
-use super::host::{Address, Names};
-use super::navigation::Walk;
+use super::host::{Address, AllowedHosts};
+use super::navigation::Navigator;
 use super::routes::Routes;
 use super::{Listing, ServeError, Stateright, http, page};
 
@@ -17,7 +17,7 @@ use super::{Listing, ServeError, Stateright, http, page};
 pub struct Server {
     listener: TcpListener,
     addr: SocketAddr,
-    names: Names,
+    hosts: AllowedHosts,
 }
 
 impl Server {
@@ -30,13 +30,13 @@ impl Server {
             address: address.clone(),
             error,
         };
-        let listener = TcpListener::bind(&address.places[..]).map_err(refused)?;
+        let listener = TcpListener::bind(&address.resolved[..]).map_err(refused)?;
         listener.set_nonblocking(true).map_err(refused)?;
         let addr = listener.local_addr().map_err(refused)?;
         Ok(Server {
             listener,
             addr,
-            names: Names::new(address, addr.ip()),
+            hosts: AllowedHosts::new(address, addr.ip()),
         })
     }
 
@@ -70,7 +70,7 @@ impl Server {
         listing: &Listing,
         stop: &AtomicBool,
     ) -> io::Result<()> {
-        self.run(stateright.checked.clone(), Some(stateright), listing, stop)
+        self.run(stateright.product.clone(), Some(stateright), listing, stop)
     }
 
     fn run(
@@ -81,9 +81,9 @@ impl Server {
         stop: &AtomicBool,
     ) -> io::Result<()> {
         let routes = Arc::new(Routes {
-            names: self.names.clone(),
+            hosts: self.hosts.clone(),
             files: page::files(listing, stateright.is_some())?,
-            walk: Walk::new(model, listing.loops().cloned().collect()),
+            navigator: Navigator::new(model, listing.loops().cloned().collect()),
             stateright: stateright.cloned(),
         });
         let handler = move |request| {

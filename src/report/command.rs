@@ -22,7 +22,7 @@ impl Invocation {
         format!(
             "{} check {}--property {}",
             self.program,
-            world_arguments(job),
+            job_arguments(job),
             property.name()
         )
     }
@@ -49,7 +49,7 @@ impl Invocation {
         format!(
             "{} explore {}{properties}",
             self.program,
-            world_arguments(job)
+            job_arguments(job)
         )
         .trim_end()
         .to_string()
@@ -57,7 +57,7 @@ impl Invocation {
 }
 
 /// Each argument is followed by a space.
-fn world_arguments(job: &Job) -> String {
+fn job_arguments(job: &Job) -> String {
     arguments(&job.argument, job.variant.as_deref(), &job.overrides)
 }
 

@@ -10,28 +10,28 @@ pub(super) fn lines(run: &Run) -> Vec<String> {
     };
     let mut lines: Vec<String> = Vec::new();
     let mut last = None;
-    for untaken in &coverage.never {
-        let (place, text) = written(run, untaken);
+    for uncovered in &coverage.never {
+        let (place, text) = source_line(run, uncovered);
         // Report each source line once.
         if last.as_ref() == Some(&place) {
             continue;
         }
-        lines.push(format!("{place}{}", what(run, untaken, &text)));
+        lines.push(format!("{place}{}", what(run, uncovered, &text)));
         last = Some(place);
     }
     lines
 }
 
 /// The location prefix and the source line.
-fn written(run: &Run, untaken: &Uncovered) -> (String, String) {
+fn source_line(run: &Run, uncovered: &Uncovered) -> (String, String) {
     let model = &run.job.model;
-    let code = &model.program.codes[usize::from(untaken.code)];
+    let code = &model.program.codes[usize::from(uncovered.code)];
     let Some(source) = model.sources.get(usize::from(code.source)) else {
         return (format!("{}: ", code.name), String::new());
     };
     let span = code
         .spans
-        .get(usize::from(untaken.pc))
+        .get(usize::from(uncovered.pc))
         .cloned()
         .unwrap_or_default();
     let (line, _) = source.line_and_column(&span);
@@ -46,9 +46,9 @@ fn written(run: &Run, untaken: &Uncovered) -> (String, String) {
     (format!("{}:{line}: ", source.origin()), text.to_string())
 }
 
-fn what(run: &Run, untaken: &Uncovered, text: &str) -> String {
-    let code = &run.job.model.program.codes[usize::from(untaken.code)];
-    match untaken.what {
+fn what(run: &Run, uncovered: &Uncovered, text: &str) -> String {
+    let code = &run.job.model.program.codes[usize::from(uncovered.code)];
+    match uncovered.what {
         UncoveredKind::Code => format!("`{}` never happens", code.name),
         UncoveredKind::Line => format!("`{text}` is never reached"),
         UncoveredKind::NeverSo | UncoveredKind::AlwaysSo => {

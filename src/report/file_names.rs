@@ -6,13 +6,13 @@ use fencepost_semantics::property::Property;
 
 use crate::check::Run;
 
-const LONGEST_NAME: usize = 40;
+const MAX_NAME_LENGTH: usize = 40;
 
 /// One stem per row of each run: the property, prefixed with model and variant if there are several runs.
 pub(super) fn stems(runs: &[Run]) -> Vec<Vec<String>> {
     let mut taken = BTreeSet::new();
     let mut of_run = |run: &Run| {
-        let stem = |property: Property| unused(&mut taken, &stem(run, property, runs.len() > 1));
+        let stem = |property: Property| unique(&mut taken, &stem(run, property, runs.len() > 1));
         run.rows.iter().map(|row| row.property).map(stem).collect()
     };
     runs.iter().map(&mut of_run).collect()
@@ -21,19 +21,19 @@ pub(super) fn stems(runs: &[Run]) -> Vec<Vec<String>> {
 fn stem(run: &Run, property: Property, several: bool) -> String {
     let mut parts = Vec::new();
     if several {
-        parts.push(harmless(&run.job.name));
-        parts.extend(run.job.variant.as_deref().map(harmless));
+        parts.push(path_safe(&run.job.name));
+        parts.extend(run.job.variant.as_deref().map(path_safe));
     }
     parts.push(property.name().to_string());
     parts.join("-")
 }
 
-fn harmless(name: &str) -> String {
+fn path_safe(name: &str) -> String {
     let kept = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
-    name.chars().take(LONGEST_NAME).map(kept).collect()
+    name.chars().take(MAX_NAME_LENGTH).map(kept).collect()
 }
 
-fn unused(taken: &mut BTreeSet<String>, word: &str) -> String {
+fn unique(taken: &mut BTreeSet<String>, word: &str) -> String {
     let numbered = (2..).map(|number: u32| format!("{word}-{number}"));
     let mut free = std::iter::once(word.to_string())
         .chain(numbered)
@@ -49,14 +49,14 @@ mod tests {
 
     #[test]
     fn the_name_of_a_model_leads_to_no_other_directory() {
-        assert_eq!(harmless("../../etc/pass wd"), "------etc-pass-wd");
-        assert_eq!(harmless("study-guide"), "study-guide");
+        assert_eq!(path_safe("../../etc/pass wd"), "------etc-pass-wd");
+        assert_eq!(path_safe("study-guide"), "study-guide");
     }
 
     #[test]
     fn no_two_files_have_one_name() {
         let mut taken = BTreeSet::new();
-        let names = ["a", "a", "b", "a"].map(|word| unused(&mut taken, word));
+        let names = ["a", "a", "b", "a"].map(|word| unique(&mut taken, word));
         assert_eq!(names, ["a", "a-2", "b", "a-3"]);
     }
 }

@@ -55,11 +55,11 @@ pub fn everything(
             content: json::report(runs, conclusion, invocation)?,
         },
     ];
-    for form in TraceFormat::ALL
+    for format in TraceFormat::ALL
         .into_iter()
-        .filter(|form| *form != TraceFormat::Html)
+        .filter(|format| *format != TraceFormat::Html)
     {
-        files.extend(in_form(form, runs, invocation)?);
+        files.extend(in_form(format, runs, invocation)?);
     }
     Ok(files)
 }
@@ -69,19 +69,19 @@ pub fn everything(
 /// # Errors
 /// If JSON serialisation fails.
 pub fn in_form(
-    form: TraceFormat,
+    format: TraceFormat,
     runs: &[Run],
     invocation: &Invocation,
 ) -> serde_json::Result<Vec<File>> {
-    if form == TraceFormat::Html {
+    if format == TraceFormat::Html {
         let content = html::page(runs, invocation)?;
         let name = PAGE.to_string();
         return Ok(vec![File { name, content }]);
     }
     let file = |(run, row): (&Run, _), stem: String| {
         let case = Case::of(run, row)?;
-        let name = format!("{stem}{}", form.extension());
-        Some(trace_format::draw(form, &case, invocation).map(|content| File { name, content }))
+        let name = format!("{stem}{}", format.extension());
+        Some(trace_format::draw(format, &case, invocation).map(|content| File { name, content }))
     };
     let mut files = Vec::new();
     for (run, names) in runs.iter().zip(stems(runs)) {

@@ -32,22 +32,22 @@ pub(super) fn finding(
     run: &Run,
     row: &Row,
     found: &Counterexample,
-    look: &ReportOptions,
+    options: &ReportOptions,
 ) -> String {
     if !is_drawn(run, row) {
-        return note(run, row, found, look);
+        return note(run, row, found, options);
     }
-    counterexample(run, row, found, look)
+    counterexample(run, row, found, options)
 }
 
 fn is_drawn(run: &Run, row: &Row) -> bool {
     row.standing != Status::Note || run.job.asked_by_name
 }
 
-fn note(run: &Run, row: &Row, found: &Counterexample, look: &ReportOptions) -> String {
+fn note(run: &Run, row: &Row, found: &Counterexample, options: &ReportOptions) -> String {
     let trace = run.trace(found);
     let story = explanation::explain(&trace, row.property);
-    let command = look.invocation.check(&run.job, row.property);
+    let command = options.invocation.check(&run.job, row.property);
     let heading = heading(
         row,
         &format!(
@@ -56,7 +56,7 @@ fn note(run: &Run, row: &Row, found: &Counterexample, look: &ReportOptions) -> S
             row.verdict.word(),
             cost(&trace)
         ),
-        look,
+        options,
     );
     let advice = advice_on(run, row);
     format!(
@@ -69,21 +69,21 @@ pub(super) fn counterexample(
     run: &Run,
     row: &Row,
     found: &Counterexample,
-    look: &ReportOptions,
+    options: &ReportOptions,
 ) -> String {
     let trace = run.trace(found);
     let style = timeline::Style {
         width: WIDTH,
-        color: look.color,
+        color: options.color,
         legend: is_first(run, row),
     };
-    let heading = heading(row, &title(run, row, &trace), look);
+    let heading = heading(row, &title(run, row, &trace), options);
     let drawing = timeline::draw(&trace, row.property, style);
     let story = wrapped(&explanation::explain(&trace, row.property), "", "");
-    let again = look.invocation.check(&run.job, row.property);
-    let browse = look.invocation.explore(&run.job);
-    let stateright = explore::stateright_address(look.invocation.explorer, found);
-    let address = explore::address(look.invocation.explorer, found);
+    let again = options.invocation.check(&run.job, row.property);
+    let browse = options.invocation.explore(&run.job);
+    let stateright = explore::stateright_address(options.invocation.explorer, found);
+    let address = explore::address(options.invocation.explorer, found);
     format!(
         "\n{heading}\n\n{drawing}\n{story}\n{}\nShow it again:  {again}\nBrowse it:      {browse}\n\
          then open       {stateright}\nor the timeline {address}\n",
@@ -114,8 +114,10 @@ fn is_first(run: &Run, row: &Row) -> bool {
     first.is_some_and(|(_, first)| first.property == row.property)
 }
 
-fn heading(row: &Row, title: &str, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn heading(row: &Row, title: &str, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let heading = ruled(title);
     match row.standing {
         Status::Finding | Status::Note => paint.note(&heading),

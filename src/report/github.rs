@@ -5,29 +5,29 @@ use std::path::{Component, Path, PathBuf};
 use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 
-use super::verdict::said;
+use super::verdict::sentence;
 use super::{Invocation, finding};
 use crate::check::{Row, Run, Status};
 
 /// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format.
 ///
-/// Paths under `home` are made relative to it, as GitHub requires.
+/// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
-pub fn report(runs: &[Run], home: &Path, invocation: &Invocation) -> String {
+pub fn report(runs: &[Run], base: &Path, invocation: &Invocation) -> String {
     let rows = runs
         .iter()
         .flat_map(|run| run.rows.iter().map(move |row| (run, row)));
-    let mistakes = runs.iter().filter_map(|run| mistake(run, home));
-    let rows = rows.filter_map(|(run, row)| annotation(run, row, home, invocation));
-    let empty = runs.iter().filter_map(|run| empty_check(run, home));
-    mistakes.chain(empty).chain(rows).collect()
+    let errors = runs.iter().filter_map(|run| runtime_error(run, base));
+    let rows = rows.filter_map(|(run, row)| annotation(run, row, base, invocation));
+    let empty = runs.iter().filter_map(|run| empty_check(run, base));
+    errors.chain(empty).chain(rows).collect()
 }
 
-fn empty_check(run: &Run, home: &Path) -> Option<String> {
+fn empty_check(run: &Run, base: &Path) -> Option<String> {
     let message = run.empty_check()?;
     Some(format!(
         "::error file={},line={},col={},title={}::{}\n",
-        value(&path_from(home, path_of(&run.job.origin))),
+        value(&path_from(base, path_of(&run.job.origin))),
         run.job.line,
         run.job.column,
         value(&run.job.name),
@@ -35,25 +35,25 @@ fn empty_check(run: &Run, home: &Path) -> Option<String> {
     ))
 }
 
-fn mistake(run: &Run, home: &Path) -> Option<String> {
-    let mistake = run.mistake.as_ref()?;
-    let place = mistake.error.line_and_column();
+fn runtime_error(run: &Run, base: &Path) -> Option<String> {
+    let runtime_error = run.mistake.as_ref()?;
+    let place = runtime_error.error.line_and_column();
     let (line, column) = place.unwrap_or((run.job.line, run.job.column));
-    let origin = mistake.error.origin().unwrap_or(&run.job.origin);
+    let origin = runtime_error.error.origin().unwrap_or(&run.job.origin);
     let variant = run.job.variant.as_ref().map(|name| format!(", {name}"));
     let variant = variant.unwrap_or_default();
     Some(format!(
         "::error file={},line={line},col={column},title={}::{}\n",
-        value(&path_from(home, path_of(origin))),
+        value(&path_from(base, path_of(origin))),
         value(&format!(
             "{}{variant}: a mistake of the model",
             run.job.name
         )),
-        data(&mistake.render(false))
+        data(&runtime_error.render(false))
     ))
 }
 
-fn annotation(run: &Run, row: &Row, home: &Path, invocation: &Invocation) -> Option<String> {
+fn annotation(run: &Run, row: &Row, base: &Path, invocation: &Invocation) -> Option<String> {
     let command = match row.standing {
         Status::Violated | Status::Unexpected(_) | Status::NoExpectation => "error",
         Status::Unknown => "warning",
@@ -61,7 +61,7 @@ fn annotation(run: &Run, row: &Row, home: &Path, invocation: &Invocation) -> Opt
         Status::Good | Status::Finding | Status::Note => return None,
     };
     let (line, column) = place(run, row);
-    let file = path_from(home, path_of(&run.job.origin));
+    let file = path_from(base, path_of(&run.job.origin));
     let title = title_of(run, row);
     let message = message(run, row, invocation);
     Some(format!(
@@ -97,13 +97,13 @@ fn message(run: &Run, row: &Row, invocation: &Invocation) -> String {
         "Show it again:  {}",
         invocation.check(&run.job, row.property)
     );
-    let parts = [Some(said(run, row) + "."), explanation, Some(again)];
+    let parts = [Some(sentence(run, row) + "."), explanation, Some(again)];
     parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
 }
 
-fn path_from(home: &Path, path: &str) -> String {
+fn path_from(base: &Path, path: &str) -> String {
     let path = Path::new(path);
-    let below = path.strip_prefix(home).unwrap_or(path);
+    let below = path.strip_prefix(base).unwrap_or(path);
     let plain: PathBuf = below
         .components()
         .filter(|component| !matches!(component, Component::CurDir))
@@ -142,10 +142,10 @@ mod tests {
 
     #[test]
     fn paths_are_shown_from_the_working_directory() {
-        let home = Path::new("/home/x");
-        assert_eq!(path_from(home, "./models/a.toml"), "models/a.toml");
-        assert_eq!(path_from(home, "/home/x/models/a.toml"), "models/a.toml");
-        assert_eq!(path_from(home, "/elsewhere/a.toml"), "/elsewhere/a.toml");
-        assert_eq!(path_from(home, "../a.toml"), "../a.toml");
+        let base = Path::new("/home/x");
+        assert_eq!(path_from(base, "./models/a.toml"), "models/a.toml");
+        assert_eq!(path_from(base, "/home/x/models/a.toml"), "models/a.toml");
+        assert_eq!(path_from(base, "/elsewhere/a.toml"), "/elsewhere/a.toml");
+        assert_eq!(path_from(base, "../a.toml"), "../a.toml");
     }
 }

@@ -23,35 +23,42 @@ use crate::explore;
 
 /// Renders one run. A run checked against expectations shows only unexpected counterexamples.
 #[must_use]
-pub fn run(run: &Run, look: &ReportOptions) -> String {
-    if let Some(mistake) = &run.mistake {
-        return mistaken(run, mistake, look);
+pub fn run(run: &Run, options: &ReportOptions) -> String {
+    if let Some(error) = &run.mistake {
+        return model_error(run, error, options);
     }
     let (mut text, indent) = match run.job.judge {
-        PassCriterion::Expectations(_) => (expected_world(run, look), "    "),
-        PassCriterion::Properties { .. } => (one_world(run, look), ""),
+        PassCriterion::Expectations(_) => (variant_report(run, options), "    "),
+        PassCriterion::Properties { .. } => (detailed_report(run, options), ""),
     };
     if let Some(message) = run.empty_check() {
         let message = wrapped(&format!("error: {message}"), indent, indent);
-        let _ = writeln!(text, "\n{}", Paint { color: look.color }.bad(&message));
+        let _ = writeln!(
+            text,
+            "\n{}",
+            Paint {
+                color: options.color
+            }
+            .bad(&message)
+        );
     }
     text
 }
 
 /// Renders all runs and the summary.
 #[must_use]
-pub fn report(runs: &[Run], look: &ReportOptions) -> String {
+pub fn report(runs: &[Run], options: &ReportOptions) -> String {
     let mut text = String::new();
     for (position, run) in runs.iter().enumerate() {
         let before = position.checked_sub(1).map(|before| &runs[before]);
-        text.push_str(&next_run(run, before, look));
+        text.push_str(&next_run(run, before, options));
     }
-    text + &summary(runs, look)
+    text + &summary(runs, options)
 }
 
 /// Renders a run for streaming, with a heading if its model differs from that of `before`.
 #[must_use]
-pub fn next_run(run: &Run, before: Option<&Run>, look: &ReportOptions) -> String {
+pub fn next_run(run: &Run, before: Option<&Run>, options: &ReportOptions) -> String {
     let same_model = before.is_some_and(|before| before.job.origin == run.job.origin);
     let gap = if before.is_some() && !same_model {
         "\n"
@@ -61,18 +68,20 @@ pub fn next_run(run: &Run, before: Option<&Run>, look: &ReportOptions) -> String
     let heading = if same_model {
         String::new()
     } else {
-        model_heading(run, look)
+        model_heading(run, options)
     };
-    format!("{gap}{heading}{}", self::run(run, look))
+    format!("{gap}{heading}{}", self::run(run, options))
 }
 
 /// The heading above a model's variants. Empty unless expectations are checked.
 #[must_use]
-pub fn model_heading(run: &Run, look: &ReportOptions) -> String {
+pub fn model_heading(run: &Run, options: &ReportOptions) -> String {
     if matches!(run.job.judge, PassCriterion::Properties { .. }) {
         return String::new();
     }
-    let paint = Paint { color: look.color };
+    let paint = Paint {
+        color: options.color,
+    };
     let summary = Some(&run.job.summary).filter(|summary| !summary.is_empty());
     let summary = summary.map(|summary| format!(": {summary}"));
     let heading = format!("{}{}", run.job.name, summary.unwrap_or_default());
@@ -82,62 +91,66 @@ pub fn model_heading(run: &Run, look: &ReportOptions) -> String {
 
 /// The closing summary of a check.
 #[must_use]
-pub fn summary(runs: &[Run], look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
-    let held: Vec<_> = runs
+pub fn summary(runs: &[Run], options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
+    let variants: Vec<_> = runs
         .iter()
         .filter(|run| matches!(run.job.judge, PassCriterion::Expectations(_)))
         .collect();
-    if held.is_empty() {
-        return decided(runs);
+    if variants.is_empty() {
+        return failure_summary(runs);
     }
-    let (mistaken, held): (Vec<_>, Vec<_>) =
-        held.into_iter().partition(|run| run.mistake.is_some());
-    if !mistaken.is_empty() {
-        let worlds = match mistaken.len() {
+    let (model_error, variants): (Vec<_>, Vec<_>) =
+        variants.into_iter().partition(|run| run.mistake.is_some());
+    if !model_error.is_empty() {
+        let subject = match model_error.len() {
             1 => "One world ends".to_string(),
             count => format!("{count} worlds end"),
         };
-        let mistaken = paint.bad(&format!("{worlds} with a mistake of the model."));
-        return match held.is_empty() {
-            true => format!("{mistaken}\n"),
-            false => format!("{mistaken}\n{}", of_verdicts(&held, look)),
+        let model_error = paint.bad(&format!("{subject} with a mistake of the model."));
+        return match variants.is_empty() {
+            true => format!("{model_error}\n"),
+            false => format!("{model_error}\n{}", expectation_summary(&variants, options)),
         };
     }
-    of_verdicts(&held, look)
+    expectation_summary(&variants, options)
 }
 
-fn decided(runs: &[Run]) -> String {
+fn failure_summary(runs: &[Run]) -> String {
     let rows = runs.iter().flat_map(|run| &run.rows);
     let violated = rows.filter(|row| row.standing == Status::Violated);
     let names: Vec<&str> = violated.map(|row| row.property.name()).collect();
     if names.is_empty() {
         return String::new();
     }
-    let said = format!("The exit code is 1 because of {}.", listed(names, "and"));
-    format!("\n{}\n", wrapped(&said, "", ""))
+    let sentence = format!("The exit code is 1 because of {}.", listed(names, "and"));
+    format!("\n{}\n", wrapped(&sentence, "", ""))
 }
 
-fn of_verdicts(held: &[&Run], look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
-    let rows = || held.iter().flat_map(|run| &run.rows);
-    let warnings = held
+fn expectation_summary(variants: &[&Run], options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
+    let rows = || variants.iter().flat_map(|run| &run.rows);
+    let warnings = variants
         .iter()
         .flat_map(|run| run.rows.iter().filter(|row| run.is_warning(row)))
         .count();
     let verdicts = rows().count() - warnings;
-    let wrong = rows().filter(|row| is_wrong(row.standing)).count();
+    let unexpected = rows().filter(|row| is_unexpected(row.standing)).count();
     let unknown = rows().filter(|row| row.standing == Status::Unknown).count();
     let of = format!(
         "{} in {}",
         counted(verdicts, "verdict"),
-        counted(held.len(), "world")
+        counted(variants.len(), "world")
     );
-    let empty = held
+    let empty = variants
         .iter()
         .filter(|run| run.empty_check().is_some())
         .count();
-    match (wrong, unknown) {
+    match (unexpected, unknown) {
         (0, _) if empty > 0 => {
             paint.bad(&format!(
                 "Nothing was checked in {}.",
@@ -153,16 +166,22 @@ fn of_verdicts(held: &[&Run], look: &ReportOptions) -> String {
             if warnings > 0 {
                 all += &paint.note(&format!(" See {} above.", counted(warnings, "warning")));
             }
-            let remedies = remedies::section(held);
-            format!("{remedies}{all}\n{}", how_to_see_one(held, look))
+            let remedies = remedies::section(variants);
+            format!(
+                "{remedies}{all}\n{}",
+                counterexample_hint(variants, options)
+            )
         }
         (0, unknown) => format!(
             "{}\n",
             paint.note(&format!("{unknown} of {of} {} unknown.", are(unknown)))
         ),
-        (wrong, _) => format!(
+        (unexpected, _) => format!(
             "{}\n",
-            paint.bad(&format!("{wrong} of {of} {} not as expected.", are(wrong)))
+            paint.bad(&format!(
+                "{unexpected} of {of} {} not as expected.",
+                are(unexpected)
+            ))
         ),
     }
 }
@@ -173,8 +192,8 @@ fn are(number: usize) -> &'static str {
 
 /// The links that `explore` prints once it is serving.
 #[must_use]
-pub fn exploring(run: &Run, look: &ReportOptions) -> String {
-    let addr = look.invocation.explorer;
+pub fn exploring(run: &Run, options: &ReportOptions) -> String {
+    let addr = options.invocation.explorer;
     let mut text = format!(
         "Open {} in a browser. Ctrl-C ends it.\n",
         explore::start(addr)
@@ -204,14 +223,16 @@ pub fn failure(failure: &Failure, model: &Model) -> String {
             path(failure, model).join(", ")
         ),
         _ => match RuntimeError::of(failure, model) {
-            Some(mistake) => mistake.render(false),
+            Some(error) => error.render(false),
             None => format!("error: {failure}"),
         },
     }
 }
 
-fn mistaken(run: &Run, mistake: &RuntimeError, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn model_error(run: &Run, error: &RuntimeError, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let heading = match run.job.judge {
         PassCriterion::Expectations(_) => {
             let variant = run.job.variant.as_deref().unwrap_or("as written");
@@ -220,7 +241,7 @@ fn mistaken(run: &Run, mistake: &RuntimeError, look: &ReportOptions) -> String {
         }
         PassCriterion::Properties { .. } => paint.strong(&title(run)),
     };
-    format!("{heading}\n\n{}\n", mistake.render(look.color))
+    format!("{heading}\n\n{}\n", error.render(options.color))
 }
 
 /// "study-guide, variant fenced".
@@ -231,32 +252,34 @@ fn title(run: &Run) -> String {
 }
 
 fn path(failure: &Failure, model: &Model) -> Vec<String> {
-    let checked = Product::new(&model.program, PropertySet::EMPTY);
-    let trace = Trace::of_choices(&checked, &failure.choices, None);
+    let product = Product::new(&model.program, PropertySet::EMPTY);
+    let trace = Trace::of_choices(&product, &failure.choices, None);
     (0..trace.steps.len())
         .map(|position| describe_event(&trace, position))
         .collect()
 }
 
-fn how_to_see_one(held: &[&Run], look: &ReportOptions) -> String {
-    let shown = held.iter().find_map(|run| {
+fn counterexample_hint(variants: &[&Run], options: &ReportOptions) -> String {
+    let shown = variants.iter().find_map(|run| {
         let row = run
             .rows
             .iter()
             .find(|row| matches!(row.verdict, Verdict::Violated(_)))?;
-        Some(look.invocation.check(&run.job, row.property))
+        Some(options.invocation.check(&run.job, row.property))
     });
     shown.map_or(String::new(), |command| {
         format!("See one of the schedules:  {command}\n")
     })
 }
 
-fn is_wrong(standing: Status) -> bool {
+fn is_unexpected(standing: Status) -> bool {
     matches!(standing, Status::Unexpected(_) | Status::NoExpectation)
 }
 
-fn expected_world(run: &Run, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn variant_report(run: &Run, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let mut text = String::new();
     let variant = run.job.variant.as_deref().unwrap_or("as written");
     let conclusion = run.conclusion();
@@ -266,7 +289,7 @@ fn expected_world(run: &Run, look: &ReportOptions) -> String {
         Conclusion::Fails | Conclusion::Mistaken => paint.bad("NOT AS EXPECTED"),
     };
     let variant = paint.strong(&printable(variant));
-    let _ = writeln!(text, "  {variant}: {mark} ({})", size(run));
+    let _ = writeln!(text, "  {variant}: {mark} ({})", statistics(run));
     for word in [
         "proved",
         "proved within bounds",
@@ -308,20 +331,22 @@ fn expected_world(run: &Run, look: &ReportOptions) -> String {
         text.push_str("    to accept this, expect \"unknown\" in the variant\n");
     }
     for row in &run.rows {
-        text.push_str(&disappointment(run, row, look));
+        text.push_str(&unexpected_verdict(run, row, options));
     }
-    text + &warning::section(run, look) + &missing_expectations(run, look)
+    text + &warning::section(run, options) + &missing_expectations(run, options)
 }
 
 /// A ready-to-paste `expect` table, if the variant's is incomplete.
-fn missing_expectations(run: &Run, look: &ReportOptions) -> String {
+fn missing_expectations(run: &Run, options: &ReportOptions) -> String {
     let is_missing = |row: &&Row| row.standing == Status::NoExpectation;
     let missing = run.rows.iter().filter(is_missing).count();
     if missing == 0 {
         return String::new();
     }
-    let paint = Paint { color: look.color };
-    let said = format!(
+    let paint = Paint {
+        color: options.color,
+    };
+    let sentence = format!(
         "{}:{}: the variant expects nothing of {missing} {}. If the verdicts are right, this is what \
          belongs below it:",
         printable(&run.job.origin),
@@ -342,7 +367,7 @@ fn missing_expectations(run: &Run, look: &ReportOptions) -> String {
     });
     format!(
         "\n    {}\n\n[variant.expect]\n{}\n",
-        paint.bad(&wrapped(&said, "", "    ")),
+        paint.bad(&wrapped(&sentence, "", "    ")),
         lines.collect::<String>()
     )
 }
@@ -356,48 +381,58 @@ fn named(word: &str, rows: &[&Row]) -> String {
     format!("{}\n", wrapped(&line, "    ", "      "))
 }
 
-fn disappointment(run: &Run, row: &Row, look: &ReportOptions) -> String {
+fn unexpected_verdict(run: &Run, row: &Row, options: &ReportOptions) -> String {
     let origin = printable(&run.job.origin);
-    let paint = Paint { color: look.color };
+    let paint = Paint {
+        color: options.color,
+    };
     let mut text = match row.standing {
         Status::Unexpected(expected) => {
-            let said = format!("{origin}:{}: {}", expected.line, verdict::said(run, row));
-            format!("    {}\n", paint.bad(&wrapped(&said, "", "    ")))
+            let sentence = format!(
+                "{origin}:{}: {}",
+                expected.line,
+                verdict::sentence(run, row)
+            );
+            format!("    {}\n", paint.bad(&wrapped(&sentence, "", "    ")))
         }
         // `missing_expectations` reports these together.
         Status::NoExpectation => String::new(),
         _ => return String::new(),
     };
     if let Some(found) = row.verdict.counterexample() {
-        text.push_str(&counterexample(run, row, found, look));
+        text.push_str(&counterexample(run, row, found, options));
     }
     text
 }
 
-fn one_world(run: &Run, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn detailed_report(run: &Run, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let mut text = String::new();
     let _ = writeln!(text, "{}", paint.strong(&title(run)));
     let _ = writeln!(text, "{}\n", wrapped(&run.job.model.line(), "", ""));
     for row in &run.rows {
-        text.push_str(&verdict_line(run, row, look));
+        text.push_str(&verdict_line(run, row, options));
     }
     text.push_str(&not_asked(run));
-    text.push_str(&warning::section(run, look));
-    let _ = writeln!(text, "\n{}", wrapped(&claim(run), "", ""));
+    text.push_str(&warning::section(run, options));
+    let _ = writeln!(text, "\n{}", wrapped(&search_summary(run), "", ""));
     let assumptions = format!("Assumptions: {}.", Assumptions::of(&run.job.model.program));
     let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     text.push_str(&never_taken(run));
     for (_, row) in run.rows_by_weight() {
         if let Some(found) = row.verdict.counterexample() {
-            text.push_str(&finding(run, row, found, look));
+            text.push_str(&finding(run, row, found, options));
         }
     }
     text
 }
 
-fn verdict_line(run: &Run, row: &Row, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn verdict_line(run: &Run, row: &Row, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let name = format!("{:<18}", row.property.name());
     let padded = format!("{:<21}", row.verdict.word());
     let word = match row.standing {
@@ -418,9 +453,10 @@ pub(super) fn verdict_columns(name: &str, word: &str, meaning: &str) -> String {
 
 fn not_asked(run: &Run) -> String {
     let model = &run.job.model;
-    let silent = Property::ALL.into_iter().filter(|_| !run.job.asked_by_name);
-    let silent = silent.filter_map(|property| Some((property, model.not_asked(property)?)));
-    let lines = silent.map(|(property, reason)| {
+    let inapplicable = Property::ALL.into_iter().filter(|_| !run.job.asked_by_name);
+    let inapplicable =
+        inapplicable.filter_map(|property| Some((property, model.not_asked(property)?)));
+    let lines = inapplicable.map(|(property, reason)| {
         let name = format!("{:<18}", property.name());
         verdict_columns(&name, &format!("{:<21}", "not asked"), &reason)
     });
@@ -432,7 +468,7 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
         Verdict::Proved | Verdict::ProvedWithin(_) => {
             let promise = row.property.promise();
             match run.vacuity(row) {
-                Some(hollow) => format!("{promise}: {hollow}"),
+                Some(vacuity) => format!("{promise}: {vacuity}"),
                 None => promise.to_string(),
             }
         }
@@ -463,17 +499,17 @@ fn never_taken(run: &Run) -> String {
     )
 }
 
-fn claim(run: &Run) -> String {
+fn search_summary(run: &Run) -> String {
     let reduced = "States that differ only in the names of servers or of like clients count once: ";
     let reduced = if run.outcome.reduced { reduced } else { "" };
-    let size = capital(&format!("{reduced}{}", size(run)));
-    format!("{}. {size}.", covered(run))
+    let statistics = capital(&format!("{reduced}{}", statistics(run)));
+    format!("{}. {statistics}.", covered(run))
 }
 
 /// The scope of the search and hence of its verdicts, without a full stop.
 pub(super) fn covered(run: &Run) -> String {
-    if let Some(mistake) = &run.mistake {
-        return format!("The model makes a mistake: {}", mistake.error.title());
+    if let Some(error) = &run.mistake {
+        return format!("The model makes a mistake: {}", error.error.title());
     }
     let bounds = run.outcome.bounds(&run.job.model);
     match run.outcome.cut_off {
@@ -508,7 +544,7 @@ pub(super) fn covered(run: &Run) -> String {
 }
 
 /// Counts are approximate after a cut-off, because they depend on thread timing.
-fn size(run: &Run) -> String {
+fn statistics(run: &Run) -> String {
     let outcome = &run.outcome;
     let about = if outcome.cut_off.is_some() {
         "about "

@@ -55,14 +55,14 @@ struct RunView<'a> {
     complete: bool,
     cut_off: Option<String>,
     /// A model error; `properties` is then empty.
-    mistake: Option<MistakeView<'a>>,
+    mistake: Option<ErrorView<'a>>,
     empty_check: Option<&'static str>,
     never_taken: Vec<String>,
     properties: Vec<PropertyView<'a>>,
 }
 
 #[derive(Serialize)]
-struct MistakeView<'a> {
+struct ErrorView<'a> {
     message: &'a str,
     file: Option<&'a str>,
     line: Option<usize>,
@@ -127,7 +127,7 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
         seconds: outcome.time.as_secs_f64(),
         complete: outcome.cut_off.is_none() && run.mistake.is_none(),
         cut_off: outcome.cut_off.map(|limit| limit.to_string()),
-        mistake: run.mistake.as_ref().map(mistake_view),
+        mistake: run.mistake.as_ref().map(error_view),
         empty_check: run.empty_check(),
         never_taken: coverage::lines(run),
         properties: run
@@ -138,9 +138,9 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
     }
 }
 
-fn mistake_view(mistake: &RuntimeError) -> MistakeView<'_> {
+fn error_view(mistake: &RuntimeError) -> ErrorView<'_> {
     let place = mistake.error.line_and_column();
-    MistakeView {
+    ErrorView {
         message: mistake.error.title(),
         file: mistake.error.origin(),
         line: place.map(|(line, _)| line),

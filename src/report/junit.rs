@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_trace::escape::printable;
 use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
-use super::verdict::said;
+use super::verdict::sentence;
 use super::{Invocation, finding, wrapped};
 use crate::check::{Row, Run, RuntimeError, Status};
 
@@ -34,7 +34,11 @@ fn suite(runs: &[Run], invocation: &Invocation) -> TestSuite {
     for run in runs {
         let cases = run.rows.iter().map(|row| case(run, row, invocation));
         suite.add_test_cases(cases);
-        suite.add_test_cases(run.mistake.as_ref().map(|mistake| mistaken(run, mistake)));
+        suite.add_test_cases(
+            run.mistake
+                .as_ref()
+                .map(|runtime_error| model_error(run, runtime_error)),
+        );
         suite.add_test_cases(empty_check(run));
     }
     suite
@@ -45,24 +49,24 @@ fn empty_check(run: &Run) -> Option<TestCase> {
     status.set_type("empty check");
     status.set_message(run.empty_check()?);
     let mut case = TestCase::new("model", status);
-    case.set_classname(clean(&world_name(run)));
+    case.set_classname(clean(&configuration_name(run)));
     Some(case)
 }
 
-fn mistaken(run: &Run, mistake: &RuntimeError) -> TestCase {
+fn model_error(run: &Run, runtime_error: &RuntimeError) -> TestCase {
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
     status.set_type("mistake");
-    status.set_message(clean(mistake.error.title()));
-    status.set_description(clean(&mistake.render(false)));
+    status.set_message(clean(runtime_error.error.title()));
+    status.set_description(clean(&runtime_error.render(false)));
     let mut case = TestCase::new("model", status);
-    case.set_classname(clean(&world_name(run)));
+    case.set_classname(clean(&configuration_name(run)));
     case
 }
 
 /// One search covers all properties, so its time is split evenly among them.
 fn case(run: &Run, row: &Row, invocation: &Invocation) -> TestCase {
     let mut case = TestCase::new(row.property.name(), status(run, row, invocation));
-    case.set_classname(clean(&world_name(run)));
+    case.set_classname(clean(&configuration_name(run)));
     let share = u32::try_from(run.rows.len()).unwrap_or(u32::MAX).max(1);
     case.set_time(
         run.outcome
@@ -71,13 +75,13 @@ fn case(run: &Run, row: &Row, invocation: &Invocation) -> TestCase {
             .unwrap_or(Duration::ZERO),
     );
     if let TestCaseStatus::Success { .. } = case.status {
-        case.set_system_out(clean(&format!("{}\n", said(run, row))));
+        case.set_system_out(clean(&format!("{}\n", sentence(run, row))));
     }
     case
 }
 
 /// "study-guide.fenced", followed by overrides. CI systems group by the dots.
-fn world_name(run: &Run) -> String {
+fn configuration_name(run: &Run) -> String {
     let variant = run.job.variant.as_ref().map(|name| format!(".{name}"));
     let set: String = run
         .job
@@ -100,7 +104,7 @@ fn status(run: &Run, row: &Row, invocation: &Invocation) -> TestCaseStatus {
     };
     let mut status = TestCaseStatus::non_success(kind);
     status.set_type(row.verdict.word());
-    status.set_message(clean(&said(run, row)));
+    status.set_message(clean(&sentence(run, row)));
     status.set_description(clean(&details(run, row, invocation)));
     status
 }
@@ -115,7 +119,7 @@ fn details(run: &Run, row: &Row, invocation: &Invocation) -> String {
     format!(
         "{}{line}: {}\n{}\n{}\nShow it again:  {}\n",
         run.job.origin,
-        said(run, row),
+        sentence(run, row),
         wrapped(&run.job.model.line(), "", ""),
         story.unwrap_or_default(),
         invocation.check(&run.job, row.property)

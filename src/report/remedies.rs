@@ -15,41 +15,41 @@ pub(super) fn section(runs: &[&Run]) -> String {
         return String::new();
     }
     let known: Vec<_> = runs.iter().map(|run| VariantVerdicts::found(run)).collect();
-    let mut closed = String::new();
-    let mut open: BTreeMap<Property, usize> = BTreeMap::new();
+    let mut fixed = String::new();
+    let mut unfixed: BTreeMap<Property, usize> = BTreeMap::new();
     for (run, of) in runs.iter().zip(&known) {
-        let mut by_ways = by_ways(of, &known);
-        for property in by_ways.remove(&Vec::new()).unwrap_or_default() {
-            *open.entry(property).or_default() += 1;
+        let mut by_fixes = by_fixes(of, &known);
+        for property in by_fixes.remove(&Vec::new()).unwrap_or_default() {
+            *unfixed.entry(property).or_default() += 1;
         }
-        if !by_ways.is_empty() {
+        if !by_fixes.is_empty() {
             let variant = run.job.variant.as_deref().unwrap_or_default();
-            closed.push_str(&format!("  {}\n", printable(variant)));
-            closed.extend(by_ways.iter().map(|(ways, of)| line(of, ways)));
+            fixed.push_str(&format!("  {}\n", printable(variant)));
+            fixed.extend(by_fixes.iter().map(|(fixes, of)| line(of, fixes)));
         }
     }
-    if !closed.is_empty() {
+    if !fixed.is_empty() {
         let heading = "One setting closes a violation, as another variant shows:\n";
-        closed.insert_str(0, heading);
+        fixed.insert_str(0, heading);
     }
-    closed + &unclosed(&open)
+    fixed + &unfixed_line(&unfixed)
 }
 
-fn by_ways(
+fn by_fixes(
     of: &VariantVerdicts,
     others: &[VariantVerdicts],
 ) -> BTreeMap<Vec<Remedy>, Vec<Property>> {
-    let mut by_ways: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut by_fixes: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for property in of.violated.iter() {
-        let ways = of.remedies(property, others);
-        by_ways.entry(ways).or_default().push(property);
+        let fixes = of.remedies(property, others);
+        by_fixes.entry(fixes).or_default().push(property);
     }
-    by_ways
+    by_fixes
 }
 
 /// `lost-update: fence = "reads" or "owner"`
-fn line(properties: &[Property], ways: &[Remedy]) -> String {
-    let text = format!("{}: {}{}", names(properties), in_words(ways), price(ways));
+fn line(properties: &[Property], fixes: &[Remedy]) -> String {
+    let text = format!("{}: {}{}", names(properties), in_words(fixes), price(fixes));
     wrapped(&printable(&text), "    ", "      ") + "\n"
 }
 
@@ -59,8 +59,8 @@ fn names(properties: &[Property]) -> String {
 }
 
 /// `, but then work-done is violated`
-pub(super) fn price(ways: &[Remedy]) -> String {
-    match ways.first().map(|way| &way.price[..]) {
+pub(super) fn price(fixes: &[Remedy]) -> String {
+    match fixes.first().map(|fix| &fix.price[..]) {
         None | Some([]) => String::new(),
         Some([only]) => format!(", but then {} is violated", only.name()),
         Some(several) => format!(", but then {} are violated", names(several)),
@@ -68,8 +68,8 @@ pub(super) fn price(ways: &[Remedy]) -> String {
 }
 
 /// Groups values by key: `fence = "reads" or "owner", or drift = 1`.
-pub(super) fn in_words(ways: &[Remedy]) -> String {
-    let changes = ways.iter().map(|way| &way.change);
+pub(super) fn in_words(fixes: &[Remedy]) -> String {
+    let changes = fixes.iter().map(|fix| &fix.change);
     let keys = changes.clone().map(|change| change.key.as_str());
     let keys: BTreeSet<&str> = keys.collect();
     let of_key = |key: &str| {
@@ -80,19 +80,19 @@ pub(super) fn in_words(ways: &[Remedy]) -> String {
             None => format!("no {key}"),
         }
     };
-    let ways: Vec<_> = keys.into_iter().map(of_key).collect();
-    ways.join(", or ")
+    let fixes: Vec<_> = keys.into_iter().map(of_key).collect();
+    fixes.join(", or ")
 }
 
-fn unclosed(open: &BTreeMap<Property, usize>) -> String {
-    if open.is_empty() {
+fn unfixed_line(unfixed: &BTreeMap<Property, usize>) -> String {
+    if unfixed.is_empty() {
         return String::new();
     }
     let name = |(property, count): (&Property, &usize)| match count {
         1 => property.name().to_string(),
         count => format!("{} (in {count} variants)", property.name()),
     };
-    let names: Vec<_> = open.iter().map(name).collect();
+    let names: Vec<_> = unfixed.iter().map(name).collect();
     let line = format!(
         "Closed by no other variant that is one setting away: {}",
         names.join(", ")

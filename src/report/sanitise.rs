@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use fencepost_language::document::text::is_harmful;
 
-const REPLACED: char = '\u{fffd}';
+const REPLACEMENT: char = '\u{fffd}';
 /// Prefixes of the annotations that Fencepost emits.
 const ANNOTATIONS: [&str; 2] = ["::error file=", "::warning file="];
 
@@ -27,12 +27,12 @@ impl Sanitised {
     ///
     /// An escape character in the uncoloured rendering must come from the input. Colour is then disabled.
     #[must_use]
-    pub fn painted(is_wanted: bool, told: impl Fn(bool) -> String) -> Sanitised {
-        let plain = told(false);
+    pub fn painted(is_wanted: bool, render: impl Fn(bool) -> String) -> Sanitised {
+        let plain = render(false);
         if !is_wanted || plain.contains(ESCAPE) {
             return Sanitised::plain(&plain);
         }
-        Sanitised::ours(&told(true))
+        Sanitised::ours(&render(true))
     }
 
     /// Sanitises trusted text, keeping its colour codes.
@@ -49,9 +49,9 @@ impl Sanitised {
     #[must_use]
     pub fn json(text: &str) -> Sanitised {
         let filter = Filter {
-            instead: |c, shown| {
+            replace: |c, output| {
                 for unit in c.encode_utf16(&mut [0; 2]) {
-                    let _ = write!(shown, "\\u{unit:04x}");
+                    let _ = write!(output, "\\u{unit:04x}");
                 }
             },
             ..Filter::default()
@@ -62,16 +62,16 @@ impl Sanitised {
     /// Sanitises GitHub annotations, keeping only commands that start with one of Fencepost's prefixes.
     #[must_use]
     pub fn annotations(text: &str) -> Sanitised {
-        let shown = text.split_inclusive('\n').map(|line| {
+        let output = text.split_inclusive('\n').map(|line| {
             let ours = ANNOTATIONS.iter().find(|begin| line.starts_with(*begin));
             let (command, rest) = line.split_at(ours.map_or(0, |begin| begin.len()));
             let filter = Filter {
-                is_inside: ours.is_some(),
+                mid_line: ours.is_some(),
                 ..Filter::default()
             };
             command.to_string() + &filter.filtered(rest)
         });
-        Sanitised(shown.collect())
+        Sanitised(output.collect())
     }
 
     /// The text.
@@ -91,46 +91,46 @@ const ESCAPE: char = '\u{1b}';
 
 struct Filter {
     /// Whether the text begins in the middle of a line.
-    is_inside: bool,
+    mid_line: bool,
     keeps_colour: bool,
     /// Writes the replacement for an unsafe character.
-    instead: fn(char, &mut String),
+    replace: fn(char, &mut String),
 }
 
 impl Default for Filter {
     fn default() -> Filter {
         Filter {
-            is_inside: false,
+            mid_line: false,
             keeps_colour: false,
-            instead: |_, shown| shown.push(REPLACED),
+            replace: |_, output| output.push(REPLACEMENT),
         }
     }
 }
 
 impl Filter {
     fn filtered(&self, text: &str) -> String {
-        let mut shown = String::with_capacity(text.len());
-        let mut is_inside = self.is_inside;
+        let mut output = String::with_capacity(text.len());
+        let mut mid_line = self.mid_line;
         let mut rest = text;
         while let Some(c) = rest.chars().next() {
             let colour = if self.keeps_colour { colour(rest) } else { "" };
             if !colour.is_empty() {
-                shown.push_str(colour);
+                output.push_str(colour);
                 rest = &rest[colour.len()..];
                 continue;
             }
-            let is_obeyed = is_control(rest)
-                || !is_inside && begins_command(rest)
-                || c == '[' && is_behind_hashes(&shown);
-            if is_obeyed {
-                (self.instead)(c, &mut shown);
+            let is_unsafe = is_control(rest)
+                || !mid_line && begins_command(rest)
+                || c == '[' && follows_hashes(&output);
+            if is_unsafe {
+                (self.replace)(c, &mut output);
             } else {
-                shown.push(c);
+                output.push(c);
             }
-            is_inside = c != '\n' && (is_inside || is_obeyed || !c.is_whitespace());
+            mid_line = c != '\n' && (mid_line || is_unsafe || !c.is_whitespace());
             rest = &rest[c.len_utf8()..];
         }
-        shown
+        output
     }
 }
 
@@ -157,7 +157,7 @@ fn begins_command(line: &str) -> bool {
 }
 
 /// Whether a following `[` would form a command, as in `##[error]` and `##vso[…]`.
-fn is_behind_hashes(text: &str) -> bool {
+fn follows_hashes(text: &str) -> bool {
     text.trim_end_matches(|c: char| c.is_ascii_alphanumeric())
         .ends_with("##")
 }
@@ -169,7 +169,7 @@ mod tests {
     use super::*;
 
     /// Whether a CI runner would parse the line as a command; see `ActionCommand.cs` in actions/runner.
-    fn is_obeyed(line: &str) -> bool {
+    fn is_unsafe(line: &str) -> bool {
         let name = line.trim_start().strip_prefix("::");
         let is_second = name.is_some_and(|name| name.starts_with(|c: char| !c.is_whitespace()));
         let services = ["##[", "##vso[", "##teamcity["];
@@ -208,50 +208,50 @@ mod tests {
     proptest! {
         #[test]
         fn nothing_in_plain_text_is_obeyed(text in hostile()) {
-            let shown = Sanitised::plain(&text).0;
-            prop_assert_eq!(harmful(&shown), None);
-            prop_assert!(!shown.split(['\n', '\r']).any(is_obeyed), "{:?}", shown);
-            prop_assert_eq!(shown.chars().count(), text.chars().count());
-            prop_assert_eq!(&Sanitised::plain(&shown).0, &shown);
+            let output = Sanitised::plain(&text).0;
+            prop_assert_eq!(harmful(&output), None);
+            prop_assert!(!output.split(['\n', '\r']).any(is_unsafe), "{:?}", output);
+            prop_assert_eq!(output.chars().count(), text.chars().count());
+            prop_assert_eq!(&Sanitised::plain(&output).0, &output);
         }
 
         #[test]
         fn colours_are_ours_or_there_are_none(name in hostile()) {
-            let told = |color| match color {
+            let render = |color| match color {
                 true => format!("\u{1b}[1mname\u{1b}[0m: {name}"),
                 false => format!("name: {name}"),
             };
-            let shown = Sanitised::painted(true, told).0;
-            let rest = shown.replace("\u{1b}[1mname\u{1b}[0m", "name");
-            prop_assert_eq!(rest, Sanitised::plain(&told(false)).0);
+            let output = Sanitised::painted(true, render).0;
+            let rest = output.replace("\u{1b}[1mname\u{1b}[0m", "name");
+            prop_assert_eq!(rest, Sanitised::plain(&render(false)).0);
         }
 
         #[test]
         fn json_says_the_same_and_is_not_obeyed(text in hostile()) {
             let json = serde_json::to_string_pretty(&[&text]).unwrap();
-            let shown = Sanitised::json(&json).0;
-            prop_assert_eq!(harmful(&shown), None);
-            prop_assert!(!shown.lines().any(is_obeyed), "{:?}", shown);
-            prop_assert_eq!(serde_json::from_str::<Vec<String>>(&shown).unwrap(), [text]);
+            let output = Sanitised::json(&json).0;
+            prop_assert_eq!(harmful(&output), None);
+            prop_assert!(!output.lines().any(is_unsafe), "{:?}", output);
+            prop_assert_eq!(serde_json::from_str::<Vec<String>>(&output).unwrap(), [text]);
         }
 
         #[test]
         fn of_annotations_only_ours_are_commands(text in hostile()) {
             let text = text.replace("::error file=", "::warning");
-            let shown = Sanitised::annotations(&format!("::error file=a::{text}\n")).0;
-            let ours = shown.strip_prefix("::error file=").unwrap();
+            let output = Sanitised::annotations(&format!("::error file=a::{text}\n")).0;
+            let ours = output.strip_prefix("::error file=").unwrap();
             prop_assert_eq!(harmful(ours), None);
-            prop_assert!(!ours.split(['\n', '\r']).any(is_obeyed), "{:?}", ours);
+            prop_assert!(!ours.split(['\n', '\r']).any(is_unsafe), "{:?}", ours);
         }
     }
 
     #[test]
     fn what_is_obeyed_is_seen() {
-        let shown = |text: &str| Sanitised::plain(text).0;
-        assert_eq!(shown("a\u{1b}[2J\u{202e}b"), "a\u{fffd}[2J\u{fffd}b");
-        assert_eq!(shown("x\n  ::error::y"), "x\n  \u{fffd}:error::y");
-        assert_eq!(shown("a ##[error]b"), "a ##\u{fffd}error]b");
-        assert_eq!(shown("a ::b"), "a ::b", "not at the beginning of a line");
-        assert_eq!(shown("if\n:: x -> y"), "if\n:: x -> y", "Promela");
+        let output = |text: &str| Sanitised::plain(text).0;
+        assert_eq!(output("a\u{1b}[2J\u{202e}b"), "a\u{fffd}[2J\u{fffd}b");
+        assert_eq!(output("x\n  ::error::y"), "x\n  \u{fffd}:error::y");
+        assert_eq!(output("a ##[error]b"), "a ##\u{fffd}error]b");
+        assert_eq!(output("a ::b"), "a ::b", "not at the beginning of a line");
+        assert_eq!(output("if\n:: x -> y"), "if\n:: x -> y", "Promela");
     }
 }

@@ -21,10 +21,10 @@ use crate::schedule::{Execution, ScheduleFile};
 pub fn search(
     file: &ScheduleFile,
     overrides: &[Override],
-    ran: &Execution,
+    execution: &Execution,
     invocation: &Invocation,
 ) -> Result<String, SpecError> {
-    let changes = whole(file.overrides(overrides)?, ran);
+    let changes = with_fencing(file.overrides(overrides)?, execution);
     Ok(invocation.check_all(file.model.argument(), &changes))
 }
 
@@ -34,27 +34,27 @@ pub fn run(
     name: &str,
     file: &ScheduleFile,
     search: &str,
-    ran: &Execution,
-    look: &ReportOptions,
+    execution: &Execution,
+    options: &ReportOptions,
 ) -> String {
     format!(
         "{}\n{}\nThe value at the end is {}.\n\n{}{}\n{}\n\n  {search}\n",
-        heading(name, file, ran, look),
-        drawing(ran, look),
-        ran.value(),
-        verdicts(ran, look),
-        stories(ran, look),
-        wrapped(CLAIM, "", ""),
+        heading(name, file, execution, options),
+        drawing(execution, options),
+        execution.value(),
+        verdicts(execution, options),
+        explanations(execution, options),
+        wrapped(CAVEAT, "", ""),
     )
 }
 
-const CLAIM: &str = "This is one schedule. A violation on it is real; that something is not violated \
+const CAVEAT: &str = "This is one schedule. A violation on it is real; that something is not violated \
                      on it proves nothing about any other schedule. To explore them all:";
 
 /// Without any override, `check` would run all variants.
-fn whole(mut overrides: Vec<Override>, ran: &Execution) -> Vec<Override> {
+fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Override> {
     let key = "resource.fencing";
-    if let Some(fencing) = ran.model.fencing()
+    if let Some(fencing) = execution.model.fencing()
         && !overrides.iter().any(|set| set.argument().starts_with(key))
     {
         overrides.insert(0, Override::new(key, fencing.name()));
@@ -62,35 +62,46 @@ fn whole(mut overrides: Vec<Override>, ran: &Execution) -> Vec<Override> {
     overrides
 }
 
-fn heading(name: &str, file: &ScheduleFile, ran: &Execution, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn heading(
+    name: &str,
+    file: &ScheduleFile,
+    execution: &Execution,
+    options: &ReportOptions,
+) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let mut text = format!("{}\n", paint.strong(&format!("{name}, a written schedule")));
     for line in [&file.summary, &file.source].into_iter().flatten() {
         let _ = writeln!(text, "{}", wrapped(line, "", "  "));
     }
-    let world = format!("Model {}: {}", file.model.name, ran.model.line());
+    let world = format!("Model {}: {}", file.model.name, execution.model.line());
     let _ = writeln!(text, "{}", wrapped(&world, "", ""));
     text
 }
 
-fn drawing(ran: &Execution, look: &ReportOptions) -> String {
+fn drawing(execution: &Execution, options: &ReportOptions) -> String {
     let style = timeline::Style {
         width: WIDTH,
-        color: look.color,
+        color: options.color,
         legend: true,
     };
-    timeline::draw_marked(&ran.trace, ran.violations(), style)
+    timeline::draw_marked(&execution.trace, execution.violations(), style)
 }
 
-fn verdicts(ran: &Execution, look: &ReportOptions) -> String {
-    let asked = ran.asked.iter();
-    asked.map(|property| verdict(ran, property, look)).collect()
+fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
+    let asked = execution.asked.iter();
+    asked
+        .map(|property| verdict(execution, property, options))
+        .collect()
 }
 
-fn verdict(ran: &Execution, property: Property, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let name = format!("{:<18}", property.name());
-    let Some(tick) = ran.violated_at(property).first().copied() else {
+    let Some(tick) = execution.violated_at(property).first().copied() else {
         return verdict_columns(&name, &paint.good("not violated"), "");
     };
     let word = if property.is_note() {
@@ -99,8 +110,8 @@ fn verdict(ran: &Execution, property: Property, look: &ReportOptions) -> String 
         "violated"
     };
     let word = format!("{:<19}  ", format!("{word}, tick {tick}"));
-    let decides = ran.deciding_violations().contains(property);
-    let beyond = if decides || ran.model.notes(property) {
+    let decides = execution.deciding_violations().contains(property);
+    let beyond = if decides || execution.model.notes(property) {
         ""
     } else {
         " (beyond what this rule promises)"
@@ -114,22 +125,24 @@ fn verdict(ran: &Execution, property: Property, look: &ReportOptions) -> String 
 }
 
 /// One explanation per tick in which a property is first violated.
-fn stories(ran: &Execution, look: &ReportOptions) -> String {
+fn explanations(execution: &Execution, options: &ReportOptions) -> String {
     let mut by_tick: BTreeMap<u64, Vec<Property>> = BTreeMap::new();
-    for property in ran.violations().iter() {
-        if let Some(tick) = ran.violated_at(property).first() {
+    for property in execution.violations().iter() {
+        if let Some(tick) = execution.violated_at(property).first() {
             by_tick.entry(*tick).or_default().push(property);
         }
     }
-    let stories = by_tick
+    let explanations = by_tick
         .values()
-        .map(|properties| story(ran, properties, look));
-    stories.collect()
+        .map(|properties| story(execution, properties, options));
+    explanations.collect()
 }
 
-fn story(ran: &Execution, properties: &[Property], look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
-    let deciding = ran.deciding_violations();
+fn story(execution: &Execution, properties: &[Property], options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
+    let deciding = execution.deciding_violations();
     let decides = properties
         .iter()
         .any(|property| deciding.contains(*property));
@@ -142,10 +155,10 @@ fn story(ran: &Execution, properties: &[Property], look: &ReportOptions) -> Stri
     };
     let first = properties.first().copied();
     let story = first.map_or(String::new(), |first| {
-        explanation::explain(&ran.trace, first)
+        explanation::explain(&execution.trace, first)
     });
     let advice = first
-        .and_then(|first| advice(first, ran.model.fencing()?))
+        .and_then(|first| advice(first, execution.model.fencing()?))
         .filter(|_| !decides)
         .map_or(String::new(), |advice| {
             format!("\n{}\n", wrapped(advice, "", ""))

@@ -63,14 +63,14 @@ impl TraceFormat {
     pub fn from_name(name: &str) -> Option<TraceFormat> {
         TraceFormat::ALL
             .into_iter()
-            .find(|form| form.name() == name)
+            .find(|format| format.name() == name)
     }
 
     /// Infers the format from a file name's extension.
     #[must_use]
     pub fn of_file(name: &str) -> Option<TraceFormat> {
         let name = name.to_ascii_lowercase();
-        let ends = |form: &TraceFormat| name.ends_with(form.extension());
+        let ends = |format: &TraceFormat| name.ends_with(format.extension());
         // `ALL` lists `.itf.json` before `.json`, so the longer match wins.
         TraceFormat::ALL.into_iter().find(ends)
     }
@@ -78,12 +78,12 @@ impl TraceFormat {
 
 /// HTML shows the whole run; the other formats show only this counterexample.
 pub(crate) fn draw(
-    form: TraceFormat,
+    format: TraceFormat,
     case: &Case<'_>,
     invocation: &Invocation,
 ) -> serde_json::Result<String> {
     let trace = &case.trace;
-    Ok(match form {
+    Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
         TraceFormat::Svg => svg::draw(trace),
         TraceFormat::Html => super::html::page(std::slice::from_ref(case.run), invocation)?,
@@ -109,12 +109,12 @@ mod tests {
 
     #[test]
     fn the_name_of_a_file_says_which_form_it_has() {
-        for form in TraceFormat::ALL {
+        for format in TraceFormat::ALL {
             assert_eq!(
-                TraceFormat::of_file(&format!("a.b{}", form.extension())),
-                Some(form)
+                TraceFormat::of_file(&format!("a.b{}", format.extension())),
+                Some(format)
             );
-            assert_eq!(TraceFormat::from_name(form.name()), Some(form));
+            assert_eq!(TraceFormat::from_name(format.name()), Some(format));
         }
         assert_eq!(TraceFormat::of_file("A.SVG"), Some(TraceFormat::Svg));
         assert_eq!(TraceFormat::of_file("svg"), None);

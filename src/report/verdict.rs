@@ -4,7 +4,7 @@ use super::warning;
 use crate::check::{Row, Run, Status};
 
 /// Includes the reason for a failure. Has no full stop.
-pub(super) fn said(run: &Run, row: &Row) -> String {
+pub(super) fn sentence(run: &Run, row: &Row) -> String {
     if let Some(warning) = warning::of_row(run, row) {
         return format!("warning: {warning}");
     }
@@ -26,7 +26,7 @@ pub(super) fn said(run: &Run, row: &Row) -> String {
 
         Status::Unknown => format!("{name} is {word}: {}", why_unknown(run, row)),
         Status::Good | Status::Finding | Status::Note => match run.vacuity(row) {
-            Some(hollow) => format!("{name} is {word}, but {hollow}"),
+            Some(vacuity) => format!("{name} is {word}, but {vacuity}"),
             None => format!("{name} is {word}"),
         },
     }

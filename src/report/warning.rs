@@ -37,14 +37,16 @@ pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
 }
 
 /// All warnings of a run for the text report, with the expectations in one block to paste.
-pub(super) fn section(run: &Run, look: &ReportOptions) -> String {
+pub(super) fn section(run: &Run, options: &ReportOptions) -> String {
     let paragraph = |message: &str| {
         let text = format!(
             "warning: {}:{}: {message}",
             printable(&run.job.origin),
             run.job.line
         );
-        let paint = Paint { color: look.color };
+        let paint = Paint {
+            color: options.color,
+        };
         paint.note(&wrapped(&text, "    ", "    ")) + "\n"
     };
     let mut text = String::new();

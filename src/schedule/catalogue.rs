@@ -52,11 +52,11 @@ pub fn resolve_built_in(name: &str) -> Result<ScheduleFile, Vec<SpecError>> {
             let origin = format!("models/schedules/{name}.toml (built in)");
             ScheduleFile::parse(&origin, text, None)
         }
-        None => Err(vec![nothing(name)]),
+        None => Err(vec![not_found(name)]),
     }
 }
 
-fn nothing(argument: &str) -> SpecError {
+fn not_found(argument: &str) -> SpecError {
     let names = || ENTRIES.iter().map(|(name, _)| *name);
     let stem = Path::new(argument).file_stem().unwrap_or_default();
     let is_model = models::entries().iter().any(|(name, _)| *name == argument);

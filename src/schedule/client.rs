@@ -8,32 +8,32 @@ use fencepost_language::program::ClientId;
 use fencepost_loader::{Arrival, Model};
 
 use super::keys;
-use super::locations::ClientPlaces;
+use super::locations::ClientLocations;
 use super::plan::{ClientSchedule, FreeRunning, Pause};
-use super::step::{self, LATEST};
+use super::step::{self, MAX_SCHEDULED_TICK};
 
-pub(super) struct Written {
+pub(super) struct ParsedClient {
     pub client: ClientId,
-    pub course: ClientSchedule,
-    pub places: ClientPlaces,
+    pub schedule: ClientSchedule,
+    pub locations: ClientLocations,
     pub name: fencepost_language::document::text::Location,
 }
 
 /// Returns `None` if the name is missing or not in the model.
-pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<Written> {
+pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<ParsedClient> {
     let fields = errors.fields("client", "", node, keys::CLIENT)?;
     let name = errors.take(fields.required("name"))?;
     let client = errors.take(named(&name, model))?;
-    let places = ClientPlaces::new(&name.node.place);
+    let locations = ClientLocations::new(&name.node.place);
     let fields = fields.renamed(format!("client.{}", model.client_name(client)));
-    let (course, places) = match fields.optional("steps") {
-        Some(steps) => written_steps(&fields, &steps, places, model, client, errors),
-        None => free(&fields, model.arrives(client), places, errors),
+    let (schedule, locations) = match fields.optional("steps") {
+        Some(steps) => written_steps(&fields, &steps, locations, model, client, errors),
+        None => free(&fields, model.arrives(client), locations, errors),
     };
-    Some(Written {
+    Some(ParsedClient {
         client,
-        course,
-        places,
+        schedule,
+        locations,
         name: name.node.place.clone(),
     })
 }
@@ -60,11 +60,11 @@ pub(super) fn named(field: &Field<'_>, model: &Model) -> Result<ClientId, SpecEr
 fn written_steps(
     fields: &Fields<'_>,
     field: &Field<'_>,
-    mut places: ClientPlaces,
+    mut locations: ClientLocations,
     model: &Model,
     client: ClientId,
     errors: &mut Errors,
-) -> (ClientSchedule, ClientPlaces) {
+) -> (ClientSchedule, ClientLocations) {
     for key in ["arrives", "rounds", "pauses"] {
         if let Some(other) = fields.optional(key) {
             let title = format!("a client has either `steps` or `{key}`");
@@ -77,40 +77,40 @@ fn written_steps(
     }
     let steps = step::read_all(field, &model.program, client, errors);
     let (steps, nodes): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
-    places.steps = nodes;
-    (ClientSchedule::Steps(steps), places)
+    locations.steps = nodes;
+    (ClientSchedule::Steps(steps), locations)
 }
 
 fn free(
     fields: &Fields<'_>,
     arrival: Arrival,
-    mut places: ClientPlaces,
+    mut locations: ClientLocations,
     errors: &mut Errors,
-) -> (ClientSchedule, ClientPlaces) {
+) -> (ClientSchedule, ClientLocations) {
     let arrives = match (fields.optional("arrives"), arrival) {
         (None, Arrival::At(tick)) => Some(tick),
         _ => errors.take(fields.required("arrives")).and_then(|field| {
-            places.client = field.node.place.clone();
-            errors.take(field.whole(0..=LATEST))
+            locations.client = field.node.place.clone();
+            errors.take(field.whole(0..=MAX_SCHEDULED_TICK))
         }),
     };
     let rounds = fields.optional("rounds");
     let rounds = errors.take(rounds.map_or(Ok(1), |field| field.whole(1..=100)));
     let arrives = arrives.map_or(0, u64::from);
     let pauses = fields.optional("pauses");
-    let pauses = pauses.map(|field| pauses_of(&field, arrives, &mut places, errors));
+    let pauses = pauses.map(|field| pauses_of(&field, arrives, &mut locations, errors));
     let free = FreeRunning {
         arrives,
         rounds: rounds.unwrap_or(1),
         pauses: pauses.unwrap_or_default(),
     };
-    (ClientSchedule::Free(free), places)
+    (ClientSchedule::Free(free), locations)
 }
 
 fn pauses_of(
     field: &Field<'_>,
     arrives: u64,
-    places: &mut ClientPlaces,
+    locations: &mut ClientLocations,
     errors: &mut Errors,
 ) -> Vec<Pause> {
     let mut pauses: Vec<Pause> = Vec::new();
@@ -132,7 +132,7 @@ fn pauses_of(
                 interval(*before),
                 interval(stop)
             );
-            let other = &places.pauses[pauses.len() - 1];
+            let other = &locations.pauses[pauses.len() - 1];
             errors.push(
                 SpecError::at(&node.place, title, "this pause")
                     .beside(other, "and the one before")
@@ -140,7 +140,7 @@ fn pauses_of(
             );
         }
         pauses.push(stop);
-        places.pauses.push(node.place.clone());
+        locations.pauses.push(node.place.clone());
     }
     pauses
 }
@@ -148,14 +148,14 @@ fn pauses_of(
 fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Pause> {
     let fields = errors.fields(path, "", node, keys::PAUSE)?;
     let from = fields.required("from");
-    let from = errors.take(from.and_then(|field| field.whole(0..=LATEST)));
+    let from = errors.take(from.and_then(|field| field.whole(0..=MAX_SCHEDULED_TICK)));
     let Some(field) = fields.optional("to") else {
         return from.map(|from| Pause {
             from: from.into(),
             to: None,
         });
     };
-    let to = errors.take(field.whole(0..=LATEST));
+    let to = errors.take(field.whole(0..=MAX_SCHEDULED_TICK));
     let (from, to) = (from?, to?);
     if to <= from {
         let title = format!("a pause from {from} to {to} is none");

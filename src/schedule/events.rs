@@ -5,7 +5,7 @@ use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location, SpecError};
 
 use super::plan::ScheduledEvent;
-use super::step::LATEST;
+use super::step::MAX_SCHEDULED_TICK;
 
 pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Vec<(ScheduledEvent, Location)> {
     let nodes = errors.take(field.list("what happens, as in `[\"3 store crashes\"]`"));
@@ -22,8 +22,9 @@ fn read(node: &Node) -> Result<ScheduledEvent, SpecError> {
     let text = node.text().ok_or_else(nothing)?;
     let (tick, what) = text.trim().split_once(' ').ok_or_else(nothing)?;
     let tick: u64 = tick.parse().map_err(|_| nothing())?;
-    if tick > u64::from(LATEST) {
-        let title = format!("a tick must be a whole number from 0 to {LATEST}, not {tick}");
+    if tick > u64::from(MAX_SCHEDULED_TICK) {
+        let title =
+            format!("a tick must be a whole number from 0 to {MAX_SCHEDULED_TICK}, not {tick}");
         return Err(SpecError::at(&node.place, title, ""));
     }
     let what = what.trim().to_string();

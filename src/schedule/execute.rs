@@ -5,12 +5,12 @@ use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Product, ThreadStatus};
 use fencepost_semantics::property::PropertySet;
 
-use super::obstacle::{Obstacle, SchedulePart, Trouble};
+use super::executor::Executor;
+use super::obstacle::{Obstacle, Reason, SchedulePart};
 use super::plan::{ClientSchedule, Intent, Plan};
-use super::walk::Walk;
 
 /// Exceeds the longest lease, latest arrival and longest pause that can be specified, combined.
-const MOST_TICKS: u64 = 50_000;
+const MAX_TICKS: u64 = 50_000;
 
 /// Executes the plan and returns its events, each enabled in its state.
 ///
@@ -22,26 +22,27 @@ const MOST_TICKS: u64 = 50_000;
 /// # Errors
 /// If the model does not allow the plan, or the run does not terminate.
 pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
-    let checked = Product::new(&model.program, PropertySet::EMPTY);
-    let mut walk = Walk {
-        node: checked.initial(),
-        checked,
+    let product = Product::new(&model.program, PropertySet::EMPTY);
+    let mut executor = Executor {
+        node: product.initial(),
+        product,
         model,
         plan,
         tick: 0,
         rounds_done: vec![0; model.program.clients.len()],
-        has_happened: vec![false; plan.happens.len()],
-        could: Vec::new(),
+        fired: vec![false; plan.happens.len()],
+        alternatives: Vec::new(),
         was_paused: vec![false; model.program.clients.len()],
         events: Vec::new(),
     };
-    walk.whole()
-        .map_err(|obstacle| walk.stopped_time().unwrap_or(obstacle))?;
-    Ok(walk.events)
+    executor
+        .run()
+        .map_err(|obstacle| executor.stopped_time().unwrap_or(obstacle))?;
+    Ok(executor.events)
 }
 
-impl Walk<'_> {
-    fn whole(&mut self) -> Result<(), Obstacle> {
+impl Executor<'_> {
+    fn run(&mut self) -> Result<(), Obstacle> {
         loop {
             self.begin_tick();
             for client in &self.plan.order {
@@ -49,27 +50,27 @@ impl Walk<'_> {
             }
             for client in &self.plan.order {
                 self.turn(*client)?;
-                while self.happens_as_written() {}
+                while self.fire_scheduled_event() {}
             }
-            self.all_has_happened()?;
+            self.check_events_fired()?;
             if self.plan.until == Some(self.tick + 1) || self.is_over() {
-                return self.nothing_is_left();
+                return self.check_pauses_used();
             }
-            if self.tick == MOST_TICKS {
+            if self.tick == MAX_TICKS {
                 return Err(self.no_end());
             }
-            self.by_themselves();
+            self.run_background();
             self.stopped_time().map_or(Ok(()), Err)?;
             let clients = self.model.client_ids();
             self.was_paused = clients.map(|client| self.is_paused(client)).collect();
-            self.happen(Event::Tick);
+            self.fire(Event::Tick);
             self.tick += 1;
         }
     }
 
     /// The model error, if the schedule has run into a cycle in which time cannot pass.
     fn stopped_time(&self) -> Option<Obstacle> {
-        let stopped = self.checked.stopped_time(&self.node)?;
+        let stopped = self.product.stopped_time(&self.node)?;
         Some(Obstacle {
             tick: self.tick,
             ..Obstacle::of_model(self.model, &[], &stopped.error)
@@ -79,14 +80,14 @@ impl Walk<'_> {
     fn wake(&mut self, client: ClientId) {
         let is_awake = matches!(self.intent(client), Intent::Act | Intent::Take(..));
         let resume = Event::Resume(self.node_of(client));
-        if is_awake && self.is_possible(&resume) {
-            self.happen(resume);
+        if is_awake && self.is_enabled(&resume) {
+            self.fire(resume);
         }
     }
 
     fn turn(&mut self, client: ClientId) -> Result<(), Obstacle> {
         let is_away = matches!(
-            self.stands(client),
+            self.status(client),
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done
         );
         if !self.is_up(client) {
@@ -94,17 +95,17 @@ impl Walk<'_> {
         }
         match self.intent(client) {
             Intent::Absent => self.absent(client),
-            Intent::Asleep(position) => self.asleep(client, SchedulePart::Pause(position)),
+            Intent::Paused(position) => self.keep_paused(client, SchedulePart::Pause(position)),
             Intent::Gap if is_away => Ok(()),
             Intent::Gap if self.is_in_a_call(client) => {
-                self.goes_on(client);
+                self.continue_after_reply(client);
                 Ok(())
             }
-            Intent::Gap => self.asleep(client, self.gap(client)),
+            Intent::Gap => self.keep_paused(client, self.gap(client)),
             Intent::Act => self.act(client, SchedulePart::Client),
-            Intent::Take(position) => match self.as_a_timeline_says(client, position) {
+            Intent::Take(position) => match self.step_by_description(client, position) {
                 Some(act) => {
-                    self.happen(act);
+                    self.fire(act);
                     Ok(())
                 }
                 None => {
@@ -120,40 +121,40 @@ impl Walk<'_> {
         if !self.is_due(client) {
             return Ok(());
         }
-        let trouble = match self.rounds_done[usize::from(client)] {
-            0 => Trouble::HasArrived,
-            _ => Trouble::BeginsAgain,
+        let reason = match self.rounds_done[usize::from(client)] {
+            0 => Reason::HasArrived,
+            _ => Reason::BeginsAgain,
         };
-        Err(self.obstacle(client, SchedulePart::Client, trouble))
+        Err(self.obstacle(client, SchedulePart::Client, reason))
     }
 
-    fn asleep(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
+    fn keep_paused(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
         let pause = Event::Pause(self.node_of(client));
         if self.is_paused(client) {
             return Ok(());
         }
-        if self.stands_still(client) && !self.is_possible(&pause) {
+        if self.is_blocked(client) && !self.is_enabled(&pause) {
             return Ok(()); // It does so anyway, until it is answered or its time is over.
         }
-        if self.was_paused[usize::from(client)] && self.has_woken_by_itself(client, spot) {
-            return Err(self.obstacle(client, spot, Trouble::TooLong));
+        if self.was_paused[usize::from(client)] && self.pause_has_expired(client, spot) {
+            return Err(self.obstacle(client, spot, Reason::TooLong));
         }
-        if self.is_possible(&pause) {
-            self.happen(pause);
+        if self.is_enabled(&pause) {
+            self.fire(pause);
             return Ok(());
         }
-        let trouble = self.no_pause(client);
-        Err(self.obstacle(client, spot, trouble))
+        let reason = self.no_pause(client);
+        Err(self.obstacle(client, spot, reason))
     }
 
     /// Whether this pause began earlier and the model has already ended it.
-    fn has_woken_by_itself(&self, client: ClientId, spot: SchedulePart) -> bool {
+    fn pause_has_expired(&self, client: ClientId, spot: SchedulePart) -> bool {
         let before = self
             .tick
             .checked_sub(1)
             .map(|tick| self.intent_at(client, tick));
         match (spot, before) {
-            (SchedulePart::Pause(now), Some(Intent::Asleep(before))) => now == before,
+            (SchedulePart::Pause(now), Some(Intent::Paused(before))) => now == before,
             (SchedulePart::Pause(_), _) => false,
             // The previous tick was part of the same gap.
             (_, Some(Intent::Gap)) => true,
@@ -161,20 +162,20 @@ impl Walk<'_> {
         }
     }
 
-    fn no_pause(&self, client: ClientId) -> Trouble {
-        match self.stands(client) {
+    fn no_pause(&self, client: ClientId) -> Reason {
+        match self.status(client) {
             ThreadStatus::Away | ThreadStatus::Coming(_)
                 if self.rounds_done[usize::from(client)] == 0 =>
             {
-                Trouble::PausedBeforeArrival
+                Reason::PausedBeforeArrival
             }
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => {
-                Trouble::PausedAfterEnd
+                Reason::PausedAfterEnd
             }
             ThreadStatus::Next(_) if self.model.has_pauses() && !self.model.is_pausable(client) => {
-                Trouble::NotPausable
+                Reason::NotPausable
             }
-            ThreadStatus::Next(_) => Trouble::NoPausesLeft,
+            ThreadStatus::Next(_) => Reason::NoPausesLeft,
         }
     }
 
@@ -182,12 +183,12 @@ impl Walk<'_> {
         // The first enabled alternative reaches every server.
         let own = self.thread_of(client);
         let act = self
-            .possible()
+            .enabled()
             .into_iter()
             .find(|event| matches!(event, Event::Act { thread, .. } if *thread == own));
         match act {
             Some(act) => {
-                self.happen(act);
+                self.fire(act);
                 Ok(())
             }
             None if spot == SchedulePart::Client && self.has_no_step(client) => Ok(()),
@@ -196,34 +197,34 @@ impl Walk<'_> {
         }
     }
 
-    fn goes_on(&mut self, client: ClientId) {
+    fn continue_after_reply(&mut self, client: ClientId) {
         let own = self.thread_of(client);
-        let mut possible = self.possible().into_iter();
+        let mut enabled = self.enabled().into_iter();
         let act =
-            possible.find(|event| matches!(event, Event::Act { thread, .. } if *thread == own));
+            enabled.find(|event| matches!(event, Event::Act { thread, .. } if *thread == own));
         if let Some(act) = act {
-            self.happen(act);
+            self.fire(act);
         }
     }
 
-    fn stands_still(&self, client: ClientId) -> bool {
+    fn is_blocked(&self, client: ClientId) -> bool {
         self.is_in_a_call(client) || self.waits(client) > 0
     }
 
     /// Whether the client is blocked, or has lost this tick to a restart.
     fn has_no_step(&self, client: ClientId) -> bool {
         let own = usize::from(self.thread_of(client));
-        self.stands_still(client) || self.node.state.threads[own].acted
+        self.is_blocked(client) || self.node.state.threads[own].acted
     }
 
     /// Whether a program without rounds has terminated.
     fn has_ended(&self, client: ClientId) -> bool {
-        self.stands(client) == ThreadStatus::Done && self.rounds_done[usize::from(client)] == 0
+        self.status(client) == ThreadStatus::Done && self.rounds_done[usize::from(client)] == 0
     }
 
     fn waits(&self, client: ClientId) -> Ticks {
         let own = &self.node.state.threads[usize::from(self.thread_of(client))];
-        match self.stands(client) {
+        match self.status(client) {
             ThreadStatus::Next(_) => own.left,
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => 0,
         }
@@ -232,20 +233,20 @@ impl Walk<'_> {
     fn is_down(&self, client: ClientId) -> Result<(), Obstacle> {
         match self.intent(client) {
             Intent::Take(position) => {
-                Err(self.obstacle(client, SchedulePart::Step(position), Trouble::IsDown))
+                Err(self.obstacle(client, SchedulePart::Step(position), Reason::IsDown))
             }
             _ => Ok(()),
         }
     }
 
-    fn no_act(&self, client: ClientId) -> Trouble {
-        match self.stands(client) {
-            ThreadStatus::Coming(ticks) => Trouble::ArrivesLater(self.tick + u64::from(ticks)),
-            ThreadStatus::Next(_) if self.is_in_a_call(client) => Trouble::Waits,
+    fn no_act(&self, client: ClientId) -> Reason {
+        match self.status(client) {
+            ThreadStatus::Coming(ticks) => Reason::ArrivesLater(self.tick + u64::from(ticks)),
+            ThreadStatus::Next(_) if self.is_in_a_call(client) => Reason::Waits,
             ThreadStatus::Next(_) if self.waits(client) > 0 => {
-                Trouble::WaitsUntil(self.tick + u64::from(self.waits(client)))
+                Reason::WaitsUntil(self.tick + u64::from(self.waits(client)))
             }
-            _ => Trouble::RoundsAreOver,
+            _ => Reason::RoundsAreOver,
         }
     }
 
@@ -254,7 +255,7 @@ impl Walk<'_> {
             return Ok(());
         };
         let step = steps[position].step.clone();
-        let next = match self.stands(client) {
+        let next = match self.status(client) {
             ThreadStatus::Next(label) => label,
             ThreadStatus::Away => self.label_after_arrival(client),
             // It cannot act at all, whichever step it is.
@@ -264,30 +265,30 @@ impl Walk<'_> {
             return Ok(());
         }
         if step.contains(' ') {
-            return self.does_other(client, position, step, next);
+            return self.description_mismatch(client, position, step, next);
         }
         Err(self.obstacle(
             client,
             SchedulePart::Step(position),
-            Trouble::NotNext { step, next },
+            Reason::NotNext { step, next },
         ))
     }
 
     /// Reports a step description that matches no enabled step. If none is enabled, `act` reports that.
-    fn does_other(
+    fn description_mismatch(
         &self,
         client: ClientId,
         position: usize,
         what: String,
         next: String,
     ) -> Result<(), Obstacle> {
-        let others = self.next_in_words(client);
+        let others = self.next_step_descriptions(client);
         if others.is_empty() {
             return Ok(());
         }
         let others = others.into_boxed_slice();
-        let trouble = Trouble::DoesOther { what, next, others };
-        Err(self.obstacle(client, SchedulePart::Step(position), trouble))
+        let reason = Reason::DescriptionMismatch { what, next, others };
+        Err(self.obstacle(client, SchedulePart::Step(position), reason))
     }
 
     /// The scheduled step that precedes the current gap.
@@ -304,14 +305,14 @@ impl Walk<'_> {
     fn is_over(&self) -> bool {
         let mut clients = self.model.client_ids();
         clients.all(|client| self.has_finished(client))
-            && self.has_happened.iter().all(|has| *has)
+            && self.fired.iter().all(|has| *has)
             && self.node.state.letters.iter().all(Vec::is_empty)
     }
 
     fn has_finished(&self, client: ClientId) -> bool {
-        let course = &self.plan.courses[usize::from(client)];
-        matches!(course, ClientSchedule::Free(_)) && self.has_ended(client)
-            || course.is_over(self.tick + 1, self.rounds_done[usize::from(client)])
+        let schedule = &self.plan.courses[usize::from(client)];
+        matches!(schedule, ClientSchedule::Free(_)) && self.has_ended(client)
+            || schedule.is_over(self.tick + 1, self.rounds_done[usize::from(client)])
     }
 
     fn no_end(&self) -> Obstacle {
@@ -320,12 +321,12 @@ impl Walk<'_> {
         self.obstacle(
             client.unwrap_or_default(),
             SchedulePart::Client,
-            Trouble::NoEnd,
+            Reason::NoEnd,
         )
     }
 
     /// Rejects pauses that start after the run ends, which would otherwise be ignored.
-    fn nothing_is_left(&self) -> Result<(), Obstacle> {
+    fn check_pauses_used(&self) -> Result<(), Obstacle> {
         if self.plan.until.is_some() {
             return Ok(());
         }
@@ -333,11 +334,11 @@ impl Walk<'_> {
             let ClientSchedule::Free(free) = &self.plan.courses[usize::from(client)] else {
                 continue;
             };
-            if let Some(late) = free.pauses.iter().position(|stop| stop.from > self.tick) {
+            if let Some(late) = free.pauses.iter().position(|pause| pause.from > self.tick) {
                 return Err(self.obstacle(
                     client,
                     SchedulePart::Pause(late),
-                    Trouble::PausedAfterEnd,
+                    Reason::PausedAfterEnd,
                 ));
             }
         }

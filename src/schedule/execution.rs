@@ -43,8 +43,8 @@ impl Execution {
             .filter(|property| !property.is_about_loops())
             .filter(|property| model.not_asked(*property).is_none())
             .collect();
-        let checked = Product::new(&model.program, asked);
-        let trace = Trace::replay(&checked, &events, None)
+        let product = Product::new(&model.program, asked);
+        let trace = Trace::replay(&product, &events, None)
             .map_err(|error| Obstacle::of_model(&model, &events, &error))?;
         Ok(Execution {
             model,

@@ -12,10 +12,10 @@ use fencepost_language::document::{
 use fencepost_language::program::ClientId;
 use fencepost_loader::{Arrival, Model, ModelFile};
 
-use super::client::{self, Written};
-use super::locations::{ClientPlaces, Places};
+use super::client::{self, ParsedClient};
+use super::locations::{ClientLocations, Locations};
 use super::plan::{ClientSchedule, Plan};
-use super::step::LATEST;
+use super::step::MAX_SCHEDULED_TICK;
 use super::{Execution, events, keys, model};
 
 /// A schedule that has been read and checked against its model.
@@ -100,7 +100,7 @@ impl ScheduleFile {
     /// # Errors
     /// All static errors. Only execution shows whether the model allows the plan.
     pub fn plan(&self, model: &Model) -> Result<Plan, Vec<SpecError>> {
-        Ok(self.plan_with_places(model)?.0)
+        Ok(self.plan_with_locations(model)?.0)
     }
 
     /// Executes the schedule.
@@ -109,9 +109,9 @@ impl ScheduleFile {
     /// If an override is invalid, or the model does not allow the schedule.
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
-        let (plan, places) = self.plan_with_places(&model)?;
+        let (plan, locations) = self.plan_with_locations(&model)?;
         Execution::of(model.clone(), &plan)
-            .map_err(|obstacle| vec![places.mistake(&obstacle, &model)])
+            .map_err(|obstacle| vec![locations.diagnostic(&obstacle, &model)])
     }
 
     /// The schedule's `set` as overrides, followed by `overrides`.
@@ -127,14 +127,14 @@ impl ScheduleFile {
         own.chain(overrides.iter().cloned().map(Ok)).collect()
     }
 
-    fn plan_with_places(&self, model: &Model) -> Result<(Plan, Places), Vec<SpecError>> {
+    fn plan_with_locations(&self, model: &Model) -> Result<(Plan, Locations), Vec<SpecError>> {
         let mut errors = Errors::default();
         let Some(fields) = fields(&self.document, &mut errors) else {
             return Err(errors.sorted());
         };
         let until = fields
             .optional("until")
-            .map(|field| field.whole(1..=LATEST));
+            .map(|field| field.whole(1..=MAX_SCHEDULED_TICK));
         let mut plan = Plan {
             order: order(fields.optional("first").as_ref(), model, &mut errors),
             courses: model
@@ -147,24 +147,24 @@ impl ScheduleFile {
             until: errors.take(until.transpose()).flatten().map(u64::from),
         };
         // Absent clients have no location of their own.
-        let nowhere = ClientPlaces::new(&self.document.place);
-        let mut places = Places {
+        let nowhere = ClientLocations::new(&self.document.place);
+        let mut locations = Locations {
             clients: vec![nowhere; model.program.clients.len()],
             happens: Vec::new(),
         };
         if let Some(field) = fields.optional("happens") {
             let written = events::read_all(&field, &mut errors);
-            (plan.happens, places.happens) = written.into_iter().unzip();
+            (plan.happens, locations.happens) = written.into_iter().unzip();
         }
         let written = errors.take(fields.required("client"));
         let written = written.map(|field| clients(&field, model, &mut errors));
         for written in written.unwrap_or_default() {
             let client = usize::from(written.client);
-            plan.courses[client] = written.course;
-            places.clients[client] = written.places;
+            plan.courses[client] = written.schedule;
+            locations.clients[client] = written.locations;
         }
-        nothing_after_the_end(&plan, &places, &mut errors);
-        errors.unless(|| (plan, places))
+        check_until(&plan, &locations, &mut errors);
+        errors.unless(|| (plan, locations))
     }
 }
 
@@ -172,7 +172,7 @@ fn fields<'a>(document: &'a Node, errors: &mut Errors) -> Option<Fields<'a>> {
     errors.fields("", "the schedule", document, keys::SCHEDULE)
 }
 
-fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<Written> {
+fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<ParsedClient> {
     let Some(nodes) = errors.take(fencepost_language::document::client::tables(
         field, "client",
     )) else {
@@ -181,7 +181,7 @@ fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<Written
     if nodes.is_empty() {
         errors.push(field.must_be("a list of at least one client"));
     }
-    let mut all: Vec<Written> = Vec::new();
+    let mut all: Vec<ParsedClient> = Vec::new();
     for node in nodes {
         let Some(written) = client::read(node, model, errors) else {
             continue;
@@ -196,13 +196,17 @@ fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<Written
     }
     // A client that failed to parse would be reported as missing.
     if all.len() == nodes.len() {
-        errors.take(all_that_must_come(&all, field, model));
+        errors.take(check_required_clients(&all, field, model));
     }
     all
 }
 
 /// A client with a fixed arrival time in the model must appear in the schedule.
-fn all_that_must_come(all: &[Written], field: &Field<'_>, model: &Model) -> Result<(), SpecError> {
+fn check_required_clients(
+    all: &[ParsedClient],
+    field: &Field<'_>,
+    model: &Model,
+) -> Result<(), SpecError> {
     let is_missing = |client: &ClientId| {
         matches!(model.arrives(*client), Arrival::At(_))
             && all.iter().all(|written| written.client != *client)
@@ -243,25 +247,25 @@ fn order(field: Option<&Field<'_>>, model: &Model, errors: &mut Errors) -> Vec<C
 }
 
 /// Rejects entries at or after `until`, which would otherwise be ignored.
-fn nothing_after_the_end(plan: &Plan, places: &Places, errors: &mut Errors) {
+fn check_until(plan: &Plan, locations: &Locations, errors: &mut Errors) {
     let Some(until) = plan.until else {
         return;
     };
-    let happens = plan.happens.iter().zip(&places.happens);
-    let late = happens.filter(|(happening, _)| happening.tick >= until);
-    for (happening, place) in late {
-        errors.push(never_reached(happening.tick, until, place));
+    let happens = plan.happens.iter().zip(&locations.happens);
+    let late = happens.filter(|(entry, _)| entry.tick >= until);
+    for (entry, place) in late {
+        errors.push(never_reached(entry.tick, until, place));
     }
-    for (course, places) in plan.courses.iter().zip(&places.clients) {
-        let late = match course {
+    for (schedule, locations) in plan.courses.iter().zip(&locations.clients) {
+        let late = match schedule {
             ClientSchedule::Away => None,
             ClientSchedule::Free(free) => {
-                let pauses = free.pauses.iter().zip(&places.pauses);
-                let late = pauses.filter(|(stop, _)| stop.from >= until);
-                late.map(|(stop, place)| (stop.from, place)).next()
+                let pauses = free.pauses.iter().zip(&locations.pauses);
+                let late = pauses.filter(|(pause, _)| pause.from >= until);
+                late.map(|(pause, place)| (pause.from, place)).next()
             }
             ClientSchedule::Steps(steps) => {
-                let steps = steps.iter().zip(&places.steps);
+                let steps = steps.iter().zip(&locations.steps);
                 let late = steps.filter(|(step, _)| step.tick >= until);
                 late.map(|(step, place)| (step.tick, place)).next()
             }

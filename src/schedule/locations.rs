@@ -8,22 +8,22 @@ use fencepost_loader::Model;
 use super::obstacle::{Obstacle, SchedulePart};
 
 #[derive(Clone, Debug)]
-pub(super) struct Places {
-    pub clients: Vec<ClientPlaces>,
+pub(super) struct Locations {
+    pub clients: Vec<ClientLocations>,
     pub happens: Vec<Location>,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct ClientPlaces {
+pub(super) struct ClientLocations {
     /// The `arrives` value, or else the name.
     pub client: Location,
     pub pauses: Vec<Location>,
     pub steps: Vec<Location>,
 }
 
-impl ClientPlaces {
-    pub(super) fn new(client: &Location) -> ClientPlaces {
-        ClientPlaces {
+impl ClientLocations {
+    pub(super) fn new(client: &Location) -> ClientLocations {
+        ClientLocations {
             client: client.clone(),
             pauses: Vec::new(),
             steps: Vec::new(),
@@ -31,25 +31,25 @@ impl ClientPlaces {
     }
 }
 
-impl Places {
-    pub(super) fn mistake(&self, obstacle: &Obstacle, model: &Model) -> SpecError {
+impl Locations {
+    pub(super) fn diagnostic(&self, obstacle: &Obstacle, model: &Model) -> SpecError {
         let place = self.place(obstacle.client, obstacle.spot);
-        let mistake = SpecError::at(place, obstacle.title(model), obstacle.label());
-        let mistake = match &obstacle.last {
-            Some(last) => mistake.note(format!("what it did last: {last}")),
-            None => mistake,
+        let diagnostic = SpecError::at(place, obstacle.title(model), obstacle.label());
+        let diagnostic = match &obstacle.last {
+            Some(last) => diagnostic.note(format!("what it did last: {last}")),
+            None => diagnostic,
         };
-        mistake.help(obstacle.help(model))
+        diagnostic.help(obstacle.help(model))
     }
 
     fn place(&self, client: ClientId, spot: SchedulePart) -> &Location {
-        let places = &self.clients[usize::from(client)];
+        let locations = &self.clients[usize::from(client)];
         let place = match spot {
-            SchedulePart::Pause(position) => places.pauses.get(position),
-            SchedulePart::Step(position) => places.steps.get(position),
+            SchedulePart::Pause(position) => locations.pauses.get(position),
+            SchedulePart::Step(position) => locations.steps.get(position),
             SchedulePart::Happening(position) => self.happens.get(position),
             SchedulePart::Client => None,
         };
-        place.unwrap_or(&places.client)
+        place.unwrap_or(&locations.client)
     }
 }

@@ -11,6 +11,7 @@ mod client;
 mod events;
 mod execute;
 mod execution;
+mod executor;
 mod file;
 mod keys;
 mod locations;
@@ -19,7 +20,6 @@ mod obstacle;
 mod plan;
 mod step;
 mod timeline_steps;
-mod walk;
 
 pub use crate::compat::renamed::schedule::*;
 pub use execute::execute;

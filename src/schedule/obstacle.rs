@@ -18,7 +18,7 @@ pub struct Obstacle {
     pub tick: u64,
     /// The offending part of the schedule.
     pub spot: SchedulePart,
-    pub(super) trouble: Trouble,
+    pub(super) reason: Reason,
     /// The client's last step.
     pub(super) last: Option<String>,
 }
@@ -37,10 +37,13 @@ pub enum SchedulePart {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Trouble {
-    NotNext { step: String, next: String },
+pub(super) enum Reason {
+    NotNext {
+        step: String,
+        next: String,
+    },
     /// The step description matches none of the enabled steps, `others`.
-    DoesOther {
+    DescriptionMismatch {
         what: String,
         next: String,
         others: Box<[String]>,
@@ -61,14 +64,17 @@ pub(super) enum Trouble {
     WaitsUntil(u64),
     IsDown,
     /// The event is not enabled; `others` are.
-    CannotHappen { what: String, others: Vec<String> },
-    Mistake(String),
+    NotEnabled {
+        what: String,
+        others: Vec<String>,
+    },
+    Model(String),
 }
 
 impl Obstacle {
     pub(super) fn of_model(model: &Model, events: &[Event], error: &ModelError) -> Obstacle {
-        let checked = Product::new(&model.program, PropertySet::EMPTY);
-        let ticks = Trace::replay(&checked, &events[..events.len().saturating_sub(1)], None);
+        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let ticks = Trace::replay(&product, &events[..events.len().saturating_sub(1)], None);
         Obstacle {
             client: 0,
             tick: ticks
@@ -76,20 +82,23 @@ impl Obstacle {
                 .and_then(|trace| Some(trace.steps.last()?.tick))
                 .unwrap_or(0),
             spot: SchedulePart::Client,
-            trouble: Trouble::Mistake(error.to_string()),
+            reason: Reason::Model(error.to_string()),
             last: None,
         }
     }
 
-    pub(super) fn last_deed(model: &Model, path: &[Event], client: ClientId) -> Option<String> {
-        let checked = Product::new(&model.program, PropertySet::EMPTY);
-        let trace = Trace::replay(&checked, path, None).ok()?;
+    pub(super) fn last_step(model: &Model, path: &[Event], client: ClientId) -> Option<String> {
+        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let trace = Trace::replay(&product, path, None).ok()?;
         let position = trace
             .steps
             .iter()
             .rposition(|step| step.is_step_of(&model.program, client))?;
-        let deed = describe_event(&trace, position);
-        Some(format!("tick {}: {deed}", trace.steps[position].tick))
+        let description = describe_event(&trace, position);
+        Some(format!(
+            "tick {}: {description}",
+            trace.steps[position].tick
+        ))
     }
 
     /// A one-line message without a full stop.
@@ -97,72 +106,72 @@ impl Obstacle {
     pub fn title(&self, model: &Model) -> String {
         let name = model.client_name(self.client);
         let tick = self.tick;
-        match &self.trouble {
-            Trouble::NotNext { step, next } => format!(
+        match &self.reason {
+            Reason::NotNext { step, next } => format!(
                 "{name} cannot `{}` at tick {tick}: its next step is `{}`",
                 step, next
             ),
-            Trouble::DoesOther { what, next, .. } => format!(
+            Reason::DescriptionMismatch { what, next, .. } => format!(
                 "at tick {tick} it cannot happen that {name} {}: its next step is `{next}`",
                 quoted(what)
             ),
-            Trouble::ArrivesLater(at) => {
+            Reason::ArrivesLater(at) => {
                 format!("{name} cannot act at tick {tick}: in this model it arrives at tick {at}")
             }
-            Trouble::HasArrived => {
+            Reason::HasArrived => {
                 format!("{name} has to act at tick {tick}: in this model it has arrived by then")
             }
-            Trouble::BeginsAgain => format!(
+            Reason::BeginsAgain => format!(
                 "{name} has to act at tick {tick}: in this model it begins another round at once"
             ),
-            Trouble::RoundsAreOver => {
+            Reason::RoundsAreOver => {
                 format!("{name} cannot act at tick {tick}: it has finished all its rounds")
             }
-            Trouble::PausedBeforeArrival => {
+            Reason::PausedBeforeArrival => {
                 format!("{name} cannot be paused at tick {tick}: it has not asked for the lock yet")
             }
-            Trouble::PausedAfterEnd => {
+            Reason::PausedAfterEnd => {
                 format!("{name} has finished by tick {tick}, before this pause begins")
             }
-            Trouble::NotPausable => {
+            Reason::NotPausable => {
                 format!("{name} cannot be paused at tick {tick}: in this model it never is")
             }
-            Trouble::NoPausesLeft => {
+            Reason::NoPausesLeft => {
                 format!("{name} cannot be paused at tick {tick}: this model allows no more pauses")
             }
-            Trouble::TooLong => {
+            Reason::TooLong => {
                 format!(
                     "{name} cannot be paused at tick {tick} any longer: {}",
                     limit(model)
                 )
             }
-            Trouble::Waits => {
+            Reason::Waits => {
                 format!("{name} cannot act at tick {tick}: it waits for an answer")
             }
-            Trouble::WaitsUntil(at) => {
+            Reason::WaitsUntil(at) => {
                 format!("{name} cannot act at tick {tick}: it waits until tick {at}")
             }
-            Trouble::IsDown => format!("{name} cannot act at tick {tick}: it has crashed"),
-            Trouble::CannotHappen { what, .. } => {
+            Reason::IsDown => format!("{name} cannot act at tick {tick}: it has crashed"),
+            Reason::NotEnabled { what, .. } => {
                 format!("at tick {tick} it cannot happen that {}", quoted(what))
             }
-            Trouble::Mistake(mistake) => format!("the model makes a mistake: {mistake}"),
-            Trouble::NoEnd => {
+            Reason::Model(diagnostic) => format!("the model makes a mistake: {diagnostic}"),
+            Reason::NoEnd => {
                 format!("the run does not end: {name} has not finished by tick {tick}")
             }
         }
     }
 
     pub(super) fn label(&self) -> String {
-        match (&self.trouble, self.spot) {
-            (Trouble::NotNext { next, .. } | Trouble::DoesOther { next, .. }, _) => {
+        match (&self.reason, self.spot) {
+            (Reason::NotNext { next, .. } | Reason::DescriptionMismatch { next, .. }, _) => {
                 format!("`{}` comes first", next)
             }
-            (Trouble::TooLong, SchedulePart::Step(_)) => {
+            (Reason::TooLong, SchedulePart::Step(_)) => {
                 "the pause after this step is too long".to_string()
             }
-            (Trouble::TooLong, _) => "too long".to_string(),
-            (Trouble::NotPausable | Trouble::NoPausesLeft, SchedulePart::Step(_)) => {
+            (Reason::TooLong, _) => "too long".to_string(),
+            (Reason::NotPausable | Reason::NoPausesLeft, SchedulePart::Step(_)) => {
                 "nothing is written for the tick after this one, so it would be a pause".to_string()
             }
             (_, SchedulePart::Pause(_)) => "this pause".to_string(),
@@ -174,55 +183,55 @@ impl Obstacle {
 
     pub(super) fn help(&self, model: &Model) -> Option<String> {
         let name = model.client_name(self.client);
-        match &self.trouble {
-            Trouble::NotNext { .. }
-            | Trouble::PausedAfterEnd
-            | Trouble::Waits
-            | Trouble::WaitsUntil(_)
-            | Trouble::IsDown
-            | Trouble::Mistake(_) => None,
-            Trouble::DoesOther { next, others, .. } => Some(format!(
+        match &self.reason {
+            Reason::NotNext { .. }
+            | Reason::PausedAfterEnd
+            | Reason::Waits
+            | Reason::WaitsUntil(_)
+            | Reason::IsDown
+            | Reason::Model(_) => None,
+            Reason::DescriptionMismatch { next, others, .. } => Some(format!(
                 "write the label, `{} {next}`, or what {name} can do then: {}",
                 self.tick,
                 first_of(others)
             )),
-            Trouble::CannotHappen { others, .. } if others.is_empty() => Some(
+            Reason::NotEnabled { others, .. } if others.is_empty() => Some(
                 "what the model does not allow cannot be written: see its `[adversary]`, `[network]` \
                  and `[clock]`"
                     .to_string(),
             ),
-            Trouble::CannotHappen { others, .. } => {
+            Reason::NotEnabled { others, .. } => {
                 Some(format!("what can happen then: {}", first_of(others)))
             }
-            Trouble::ArrivesLater(at) => Some(format!(
+            Reason::ArrivesLater(at) => Some(format!(
                 "let it come at tick {at}, or set `\"client.{name}.arrives\" = \"any\"`"
             )),
-            Trouble::HasArrived => Some(format!(
+            Reason::HasArrived => Some(format!(
                 "let it come earlier, or set `\"client.{name}.arrives\" = \"any\"`"
             )),
-            Trouble::BeginsAgain => Some(format!(
+            Reason::BeginsAgain => Some(format!(
                 "set `\"client.{name}.rounds\" = 1`, or `\"client.{name}.arrives\" = \"any\"`"
             )),
-            Trouble::RoundsAreOver => Some(format!("set `\"client.{name}.rounds\" = \"any\"`")),
-            Trouble::PausedBeforeArrival => Some("let it come later instead".to_string()),
-            Trouble::NotPausable => Some(format!("set `\"client.{name}.pausable\" = true`")),
-            Trouble::NoPausesLeft | Trouble::TooLong => {
+            Reason::RoundsAreOver => Some(format!("set `\"client.{name}.rounds\" = \"any\"`")),
+            Reason::PausedBeforeArrival => Some("let it come later instead".to_string()),
+            Reason::NotPausable => Some(format!("set `\"client.{name}.pausable\" = true`")),
+            Reason::NoPausesLeft | Reason::TooLong => {
                 Some("set `\"adversary.pauses\" = \"any\"`".to_string())
             }
-            Trouble::NoEnd => {
+            Reason::NoEnd => {
                 Some("say where the run stops, for example `until = 100`".to_string())
             }
         }
     }
 }
 
-const MOST_OTHERS: usize = 6;
+const MAX_ALTERNATIVES: usize = 6;
 
 /// Alternatives are never abbreviated, so that they can be pasted into the schedule.
 fn first_of(others: &[String]) -> String {
-    let first = others.iter().take(MOST_OTHERS);
+    let first = others.iter().take(MAX_ALTERNATIVES);
     let first: Vec<String> = first.map(|other| format!("`{other}`")).collect();
-    match others.len().saturating_sub(MOST_OTHERS) {
+    match others.len().saturating_sub(MAX_ALTERNATIVES) {
         0 => first.join(", "),
         more => format!("{} and {more} more", first.join(", ")),
     }

@@ -26,22 +26,22 @@ pub struct ScheduledEvent {
 
 impl ScheduledEvent {
     pub(super) fn is(&self, sentence: &str) -> bool {
-        says(sentence, &self.what)
+        matches_description(sentence, &self.what)
     }
 
     /// Whether this entry delivers or loses the message in the description `arrives`.
     pub(super) fn is_about(&self, arrives: &str) -> bool {
         let of_message = arrives.split_once(" arrives").map(|(message, _)| message);
-        let says = |message: &str| {
+        let matches_description = |message: &str| {
             let rest = self.what.strip_prefix(message);
             rest.is_some_and(|rest| rest == " arrives" || rest == " is lost")
         };
-        of_message.map_or_else(|| self.is(arrives), says)
+        of_message.map_or_else(|| self.is(arrives), matches_description)
     }
 }
 
 /// Prefix match that ends at a word boundary.
-pub(super) fn says(sentence: &str, what: &str) -> bool {
+pub(super) fn matches_description(sentence: &str, what: &str) -> bool {
     let rest = sentence.strip_prefix(what);
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ',', ':', ';']))
 }
@@ -91,7 +91,7 @@ pub(super) enum Intent {
     /// The client has not arrived, or has finished.
     Absent,
     /// The pause at this index covers the tick.
-    Asleep(usize),
+    Paused(usize),
     /// No step is scheduled, so a client in mid-program is paused.
     Gap,
     /// Its next step, whichever that is.
@@ -113,8 +113,8 @@ impl ClientSchedule {
         match self {
             ClientSchedule::Away => true,
             ClientSchedule::Free(free) => {
-                let asleep_for_ever = |stop: &Pause| stop.from < tick && stop.to.is_none();
-                rounds_done >= free.rounds || free.pauses.iter().any(asleep_for_ever)
+                let paused_forever = |pause: &Pause| pause.from < tick && pause.to.is_none();
+                rounds_done >= free.rounds || free.pauses.iter().any(paused_forever)
             }
             ClientSchedule::Steps(steps) => steps.iter().all(|step| step.tick < tick),
         }
@@ -123,12 +123,12 @@ impl ClientSchedule {
 
 impl FreeRunning {
     fn intent(&self, tick: u64, rounds_done: u16) -> Intent {
-        let covers = |stop: &Pause| stop.from <= tick && stop.to.is_none_or(|to| tick < to);
+        let covers = |pause: &Pause| pause.from <= tick && pause.to.is_none_or(|to| tick < to);
         if tick < self.arrives {
             return Intent::Absent;
         }
         match self.pauses.iter().position(covers) {
-            Some(position) => Intent::Asleep(position),
+            Some(position) => Intent::Paused(position),
             None if rounds_done >= self.rounds => Intent::Absent,
             None => Intent::Act,
         }

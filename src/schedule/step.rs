@@ -8,7 +8,7 @@ use fencepost_language::program::{ClientId, Program};
 
 use super::plan::ScheduledStep;
 
-pub(super) const LATEST: u16 = 10_000;
+pub(super) const MAX_SCHEDULED_TICK: u16 = 10_000;
 
 pub(super) fn read_all(
     field: &Field<'_>,
@@ -49,8 +49,9 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledSte
     let text = node.text().ok_or_else(no_step)?;
     let (tick, name) = text.trim().split_once(' ').ok_or_else(no_step)?;
     let tick: u64 = tick.parse().map_err(|_| no_step())?;
-    if tick > u64::from(LATEST) {
-        let title = format!("a tick must be a whole number from 0 to {LATEST}, not {tick}");
+    if tick > u64::from(MAX_SCHEDULED_TICK) {
+        let title =
+            format!("a tick must be a whole number from 0 to {MAX_SCHEDULED_TICK}, not {tick}");
         return Err(SpecError::at(&node.place, title, ""));
     }
     Ok(ScheduledStep {
@@ -68,14 +69,17 @@ fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<
     let all: Vec<_> = (0..)
         .take(program.clients.len())
         .flat_map(|client| self::labels(program, client))
-        .chain(LIBRARY.iter().map(ToString::to_string))
+        .chain(SHORT_FORM_STEPS.iter().map(ToString::to_string))
         .collect();
     if all.iter().any(|label| label == name) {
         // A known label that this client lacks: execution reports it with its tick.
         return Ok(name.to_string());
     }
-    let known = if labels.iter().all(|label| LIBRARY.contains(&label.as_str())) {
-        LIBRARY.iter().map(ToString::to_string).collect()
+    let known = if labels
+        .iter()
+        .all(|label| SHORT_FORM_STEPS.contains(&label.as_str()))
+    {
+        SHORT_FORM_STEPS.iter().map(ToString::to_string).collect()
     } else {
         labels
     };
@@ -85,7 +89,7 @@ fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<
 }
 
 /// The steps of the short form.
-const LIBRARY: [&str; 7] = [
+const SHORT_FORM_STEPS: [&str; 7] = [
     "acquire",
     "read",
     "write",

@@ -4,37 +4,38 @@ use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::timeline::in_lane;
 
-use super::plan::{ClientSchedule, says};
-use super::walk::Walk;
+use super::executor::Executor;
+use super::plan::{ClientSchedule, matches_description};
 
-impl Walk<'_> {
+impl Executor<'_> {
     /// Returns `None` if the step is given by label, or nothing matches.
-    pub(super) fn as_a_timeline_says(&self, client: ClientId, position: usize) -> Option<Event> {
+    pub(super) fn step_by_description(&self, client: ClientId, position: usize) -> Option<Event> {
         let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return None;
         };
         let what = &steps[position].step;
-        let is_told = |event: &Event| {
-            let told = in_lane(&self.checked, &self.events, event);
-            told.is_some_and(|told| says(&told, what))
+        let is_match = |event: &Event| {
+            let description = in_lane(&self.product, &self.events, event);
+            description.is_some_and(|description| matches_description(&description, what))
         };
         let acts = self.acts_of(client);
-        what.contains(' ').then(|| acts.into_iter().find(is_told))?
+        what.contains(' ')
+            .then(|| acts.into_iter().find(is_match))?
     }
 
-    pub(super) fn next_in_words(&self, client: ClientId) -> Vec<String> {
+    pub(super) fn next_step_descriptions(&self, client: ClientId) -> Vec<String> {
         let acts = self.acts_of(client).into_iter();
-        let mut told: Vec<String> = acts
-            .filter_map(|event| in_lane(&self.checked, &self.events, &event))
+        let mut description: Vec<String> = acts
+            .filter_map(|event| in_lane(&self.product, &self.events, &event))
             .collect();
-        told.dedup();
-        told
+        description.dedup();
+        description
     }
 
     fn acts_of(&self, client: ClientId) -> Vec<Event> {
         let own = self.thread_of(client);
-        let possible = self.possible().into_iter();
-        possible
+        let enabled = self.enabled().into_iter();
+        enabled
             .filter(|event| matches!(event, Event::Act { thread, .. } if *thread == own))
             .collect()
     }

@@ -9,97 +9,97 @@ use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table};
 use crate::schedule::Execution;
 
-pub(super) fn tell() -> Result<String, StudyError> {
-    let ran = Experiment::guide()?.run()?;
+pub(super) fn render() -> Result<String, StudyError> {
+    let execution = Experiment::guide()?.run()?;
     let ticks = table(
         &["tick", "what happens", "the lock is held by"],
-        by_tick(&ran),
+        by_tick(&execution),
     );
-    let sums = table(&["what", "how", "so"], sums(&ran)?);
-    let said = format!(
+    let sums = table(&["what", "how", "so"], sums(&execution)?);
+    let commentary = format!(
         "At the tick in which A's write lands, the lock is held by {}. No rival corrupts the value, \
          but a client that the lock service would have turned away, had anybody asked.",
-        holder(&ran, written(&ran, A)?)
+        holder(&execution, written(&execution, A)?)
     );
-    Ok(format!("{ticks}\n{sums}\n{}", paragraph(&said)))
+    Ok(format!("{ticks}\n{sums}\n{}", paragraph(&commentary)))
 }
 
-fn by_tick(ran: &Execution) -> Vec<Vec<String>> {
-    let end = ran.lease(A).and_then(|lease| lease.end);
-    let is_told = |tick: u64| Some(tick) == end || Some(tick + 1) == end;
-    (0..=ran.trace.last_tick())
-        .filter(|tick| is_told(*tick) || !deeds(&ran.trace, *tick).is_empty())
+fn by_tick(execution: &Execution) -> Vec<Vec<String>> {
+    let end = execution.lease(A).and_then(|lease| lease.end);
+    let is_shown = |tick: u64| Some(tick) == end || Some(tick + 1) == end;
+    (0..=execution.trace.last_tick())
+        .filter(|tick| is_shown(*tick) || !events(&execution.trace, *tick).is_empty())
         .map(|tick| {
-            let mut deeds = deeds(&ran.trace, tick);
-            if deeds.is_empty() {
-                deeds.push("the last tick of A's lease".to_string());
+            let mut events = events(&execution.trace, tick);
+            if events.is_empty() {
+                events.push("the last tick of A's lease".to_string());
             }
-            let deeds = deeds.join("; ");
-            vec![tick.to_string(), deeds, holder(ran, tick)]
+            let events = events.join("; ");
+            vec![tick.to_string(), events, holder(execution, tick)]
         })
         .collect()
 }
 
-fn deeds(trace: &Trace, tick: u64) -> Vec<String> {
-    let told = trace
+fn events(trace: &Trace, tick: u64) -> Vec<String> {
+    let described = trace
         .steps
         .iter()
         .enumerate()
         .filter_map(|(position, step)| {
-            let deed = || describe_event(trace, position);
+            let describe = || describe_event(trace, position);
             match &step.event {
-                Event::Act { .. } if step.tick == tick => Some(deed()),
+                Event::Act { .. } if step.tick == tick => Some(describe()),
                 // "a tick passes; A's lease expires"
-                Event::Tick if step.seen_at() == tick => {
-                    deed().split_once("; ").map(|(_, rest)| rest.to_string())
-                }
+                Event::Tick if step.seen_at() == tick => describe()
+                    .split_once("; ")
+                    .map(|(_, rest)| rest.to_string()),
                 _ => None,
             }
         });
-    told.collect()
+    described.collect()
 }
 
-fn holder(ran: &Execution, tick: u64) -> String {
-    let holders = ran.trace.holders_at(0, tick);
+fn holder(execution: &Execution, tick: u64) -> String {
+    let holders = execution.trace.holders_at(0, tick);
     let names = holders
         .iter()
-        .map(|client| ran.model.client_name(*client).to_string());
+        .map(|client| execution.model.client_name(*client).to_string());
     match names.collect::<Vec<_>>() {
         names if names.is_empty() => "nobody".to_string(),
         names => names.join(", "),
     }
 }
 
-fn written(ran: &Execution, client: ClientId) -> Result<u64, StudyError> {
-    let write = ran.wrote_at(client);
+fn written(execution: &Execution, client: ClientId) -> Result<u64, StudyError> {
+    let write = execution.wrote_at(client);
     write
         .map(|(tick, _)| tick)
         .ok_or_else(|| StudyError::defect("a write is missing"))
 }
 
-fn sums(ran: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
+fn sums(execution: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
     let none = || StudyError::defect("a lease is missing");
     let (a, b) = (
-        ran.lease(A).ok_or_else(none)?,
-        ran.lease(B).ok_or_else(none)?,
+        execution.lease(A).ok_or_else(none)?,
+        execution.lease(B).ok_or_else(none)?,
     );
     let a_end = a.end.ok_or_else(none)?;
     let promised = b.promised.ok_or_else(none)?;
-    let ttl = ran.model.ttl();
-    let servers = ran.model.servers();
-    let (a_writes, b_writes) = (written(ran, A)?, written(ran, B)?);
-    let token = |client| ran.token(client).map_or(0, |token| token);
+    let ttl = execution.model.ttl();
+    let servers = execution.model.servers();
+    let (a_writes, b_writes) = (written(execution, A)?, written(execution, B)?);
+    let token = |client| execution.token(client).map_or(0, |token| token);
     let row = |what: &str, how: String, so: String| vec![what.to_string(), how, so];
     Ok(vec![
         row(
             "A's lease",
             format!("{} + {ttl}", a.start),
-            lease_of(ran, A),
+            lease_of(execution, A),
         ),
         row(
             "a majority",
             format!("{servers} / 2, rounded down, + 1"),
-            format!("{} of {servers}", ran.model.quorum()),
+            format!("{} of {servers}", execution.model.quorum()),
         ),
         row(
             "B's lease as promised",
@@ -109,7 +109,7 @@ fn sums(ran: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
         row(
             "B's lease after its release",
             "cut off there".to_string(),
-            lease_of(ran, B),
+            lease_of(execution, B),
         ),
         row(
             "ticks between the leases",

@@ -8,19 +8,19 @@ use super::experiment::Experiment;
 use super::table::{paragraph, timeline_of};
 use crate::report::human::ReportOptions;
 
-pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
-    let ran = Experiment::guide()?.run()?;
-    let story = explanation::explain(&ran.trace, Property::StaleOverwrite);
-    let said = format!(
+pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+    let execution = Experiment::guide()?.run()?;
+    let story = explanation::explain(&execution.trace, Property::StaleOverwrite);
+    let commentary = format!(
         "The value ends as {}, the work of a client without a lock on top of the work of a client \
          with one. The list of leases is the defence of the lock service: it never promised the lock \
          to two clients at once.",
-        ran.value()
+        execution.value()
     );
     Ok(format!(
         "{}\n{}\n{}",
-        timeline_of(&ran, look.color, true),
+        timeline_of(&execution, options.color, true),
         paragraph(&story),
-        paragraph(&said)
+        paragraph(&commentary)
     ))
 }

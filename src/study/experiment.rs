@@ -55,7 +55,7 @@ impl Experiment {
             to: *to,
         });
         if let ClientSchedule::Free(free) = &mut self.plan.courses[usize::from(A)] {
-            free.pauses = stops.filter(|stop| stop.to != Some(stop.from)).collect();
+            free.pauses = stops.filter(|pause| pause.to != Some(pause.from)).collect();
         }
         self
     }
@@ -100,8 +100,8 @@ impl Experiment {
         let missing = || StudyError::defect("A is not paused");
         match &self.plan.courses[usize::from(A)] {
             ClientSchedule::Free(free) => {
-                let stop = free.pauses.first().ok_or_else(missing)?;
-                Ok((stop.from, stop.to.ok_or_else(missing)?))
+                let pause = free.pauses.first().ok_or_else(missing)?;
+                Ok((pause.from, pause.to.ok_or_else(missing)?))
             }
             ClientSchedule::Away | ClientSchedule::Steps(_) => Err(missing()),
         }
@@ -121,8 +121,8 @@ impl Experiment {
     /// If the model does not allow it.
     pub fn run(&self) -> Result<Execution, StudyError> {
         // The guide's tables cover grants and effects, not beliefs.
-        let told = |property: &Property| property.level() != Level::Beliefs;
-        let properties = Property::ALL.into_iter().filter(told);
+        let is_monitored = |property: &Property| property.level() != Level::Beliefs;
+        let properties = Property::ALL.into_iter().filter(is_monitored);
         Ok(Execution::watched(self.model()?, &self.plan, properties)?)
     }
 }

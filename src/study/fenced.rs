@@ -9,11 +9,11 @@ use crate::report::human::ReportOptions;
 use crate::schedule::Execution;
 
 #[must_use]
-pub(super) fn log(ran: &Execution) -> Vec<String> {
-    let steps = ran.trace.steps.iter().enumerate();
+pub(super) fn log(execution: &Execution) -> Vec<String> {
+    let steps = execution.trace.steps.iter().enumerate();
     steps
         .map(|(position, step)| {
-            let event = describe_event(&ran.trace, position);
+            let event = describe_event(&execution.trace, position);
             format!("tick {:>2}: {event}", step.tick)
         })
         .collect()
@@ -26,12 +26,12 @@ pub(super) fn differences(one: &[String], other: &[String]) -> Vec<usize> {
         .collect()
 }
 
-pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
+pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
     let unfenced = Experiment::guide()?.run()?;
     let fenced = Experiment::guide()?.with("resource.fencing", "on").run()?;
     let (before, after) = (log(&unfenced), log(&fenced));
     let differ = differences(&before, &after);
-    let mut text = timeline_of(&fenced, look.color, false);
+    let mut text = timeline_of(&fenced, options.color, false);
     text += "\n";
     text += &paragraph(&format!(
         "Both runs have {} events. {} in which they differ:",
@@ -46,23 +46,23 @@ pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
         text += &format!("  off  {}\n  on   {}\n", before[place], after[place]);
     }
     text += "\n";
-    text += &paragraph(&said(&unfenced, &fenced));
+    text += &paragraph(&commentary(&unfenced, &fenced));
     Ok(text)
 }
 
-fn said(unfenced: &Execution, fenced: &Execution) -> String {
+fn commentary(unfenced: &Execution, fenced: &Execution) -> String {
     let leases = if unfenced.trace.leases == fenced.trace.leases {
         "The leases are the same to the tick: the fence is in the resource, and the lock service knows \
          nothing of it."
     } else {
         "The leases differ."
     };
-    let told = match fenced.wrote_at(A) {
+    let rejection = match fenced.wrote_at(A) {
         Some((_, false)) => " A learns that its work came too late and can begin again.",
         _ => "",
     };
     format!(
-        "{leases}{told} The value ends as {} instead of {}: A's work is discarded, not saved, which is \
+        "{leases}{rejection} The value ends as {} instead of {}: A's work is discarded, not saved, which is \
          right, as it was computed from a value that is gone.",
         fenced.value(),
         unfenced.value()

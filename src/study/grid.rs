@@ -5,7 +5,7 @@ use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::{B, Experiment};
-use super::search::{Question, SearchOptions};
+use super::search::{Query, SearchOptions};
 use crate::schedule::Execution;
 
 /// The lengths of a lease in the guide's grid, in ticks.
@@ -56,8 +56,8 @@ pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Execution, StudyErr
 /// As [`run`].
 pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
     cells(|ttl, pause| {
-        let ran = run(ttl, pause, fencing)?;
-        let violated = |property| ran.violations().contains(property);
+        let execution = run(ttl, pause, fencing)?;
+        let violated = |property| execution.violations().contains(property);
         Ok(outcome(violated))
     })
 }
@@ -67,8 +67,8 @@ pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
 ///
 /// # Errors
 /// If the built-in model fails, or a search is cut off.
-pub fn searched(fencing: Fencing, effort: &SearchOptions<'_>) -> Result<Vec<Cell>, StudyError> {
-    cells(|ttl, pause| search(ttl, pause, fencing, effort))
+pub fn searched(fencing: Fencing, searches: &SearchOptions<'_>) -> Result<Vec<Cell>, StudyError> {
+    cells(|ttl, pause| search(ttl, pause, fencing, searches))
 }
 
 /// One cell of [`searched`].
@@ -79,15 +79,15 @@ pub fn search(
     ttl: u16,
     pause: u16,
     fencing: Fencing,
-    effort: &SearchOptions<'_>,
+    searches: &SearchOptions<'_>,
 ) -> Result<Outcome, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
-    let found = effort.explore(&question(ttl, pause, fencing), &asked)?;
+    let found = searches.explore(&query(ttl, pause, fencing), &asked)?;
     Ok(outcome(|property| found.violations.contains_key(&property)))
 }
 
-pub(super) fn question(ttl: u16, pause: u16, fencing: Fencing) -> Question {
-    Question::variant("idle-competitor", "competitor-comes")
+pub(super) fn query(ttl: u16, pause: u16, fencing: Fencing) -> Query {
+    Query::variant("idle-competitor", "competitor-comes")
         .with("lock.ttl", ttl)
         .with("resource.fencing", fencing.name())
         .with("adversary.pauses.length", pause)

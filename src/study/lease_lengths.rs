@@ -15,9 +15,9 @@ use crate::schedule::Execution;
 /// The guide's lease lengths, plus those around the threshold.
 const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];
 
-pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let written = grid::written(Fencing::Off)?;
-    let searched = grid::searched(Fencing::Off, effort)?;
+    let searched = grid::searched(Fencing::Off, searches)?;
     let parts = [
         by_ttl()?,
         paragraph(
@@ -33,8 +33,8 @@ pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
         drawn(&searched),
         boundaries(&searched)?,
         difference(&written, &searched),
-        by_rule(&written, &searched, effort)?,
-        boundary(&searched, effort)?,
+        by_rule(&written, &searched, searches)?,
+        boundary(&searched, searches)?,
         paragraph(
             "Every pause and every lease up to 40, all 1,600 of them searched, and the boundary as a \
              formula: fencepost sweep pause=1..40 ttl=1..40",
@@ -60,15 +60,15 @@ fn by_ttl() -> Result<String, StudyError> {
     ];
     let mut rows = Vec::new();
     for ttl in LENGTHS {
-        let ran = run(ttl)?;
-        let violated = |property| yes(ran.violations().contains(property));
+        let execution = run(ttl)?;
+        let violated = |property| yes(execution.violations().contains(property));
         rows.push(vec![
             ttl.to_string(),
-            or_none(ran.acquired_at(B)),
-            or_none(ran.waited(B)),
-            write_of(&ran, A),
-            write_of(&ran, B),
-            ran.value(),
+            or_none(execution.acquired_at(B)),
+            or_none(execution.waited(B)),
+            write_of(&execution, A),
+            write_of(&execution, B),
+            execution.value(),
             violated(Property::StaleOverwrite),
             violated(Property::LostUpdate),
         ]);
@@ -162,25 +162,25 @@ fn difference(written: &[Cell], searched: &[Cell]) -> String {
             format!("  ttl {:>2}, pause {:>2}: {what}\n", found.ttl, found.pause)
         })
         .collect();
-    let said = format!(
+    let commentary = format!(
         "In {} cells the guide's run has no stale write and some schedule corrupts the value all the \
          same. They lie on the boundary, where it matters who is first within a tick, and just before \
          it, where A's write falls between B's read and B's write:",
         named.len()
     );
-    format!("{}{}", paragraph(&said), named.concat())
+    format!("{}{}", paragraph(&commentary), named.concat())
 }
 
 fn by_rule(
     written: &[Cell],
     searched: &[Cell],
-    effort: &SearchOptions<'_>,
+    searches: &SearchOptions<'_>,
 ) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for rule in [Fencing::Off, Fencing::On, Fencing::Reads] {
         let (guide, all) = match rule {
             Fencing::Off => (written.to_vec(), searched.to_vec()),
-            rule => (grid::written(rule)?, grid::searched(rule, effort)?),
+            rule => (grid::written(rule)?, grid::searched(rule, searches)?),
         };
         for (how, cells) in [("the guide's runs", guide), ("every schedule", all)] {
             rows.push(vec![
@@ -199,24 +199,28 @@ fn by_rule(
         "only lost update",
         "neither",
     ];
-    let said = "A fence that looks at writes alone leaves lost updates: until B has written, the resource \
+    let commentary = "A fence that looks at writes alone leaves lost updates: until B has written, the resource \
                 cannot know that there is a newer grant. It knows when reads carry the token too.";
-    Ok(format!("{}\n{}", table(&titles, rows), paragraph(said)))
+    Ok(format!(
+        "{}\n{}",
+        table(&titles, rows),
+        paragraph(commentary)
+    ))
 }
 
-fn boundary(searched: &[Cell], effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+fn boundary(searched: &[Cell], searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let only_lost = |cell: &&Cell| cell.outcome == Outcome::LostUpdate && cell.ttl == 10;
     let Some(cell) = searched.iter().find(only_lost) else {
         return Ok(String::new());
     };
-    let question = grid::question(cell.ttl, cell.pause, Fencing::On);
-    let found = effort.explore(&question, &[Property::LostUpdate])?;
+    let query = grid::query(cell.ttl, cell.pause, Fencing::On);
+    let found = searches.explore(&query, &[Property::LostUpdate])?;
     let Some(example) = found.violations.get(&Property::LostUpdate) else {
         return Ok(String::new());
     };
-    let model = question.model()?;
-    let checked = Product::new(&model.program, found.asked);
-    let trace = Trace::of_choices(&checked, &example.choices, example.loop_from);
+    let model = query.model()?;
+    let product = Product::new(&model.program, found.asked);
+    let trace = Trace::of_choices(&product, &example.choices, example.loop_from);
     Ok(paragraph(&format!(
         "With fencing on, ttl {}, pause {}: {}",
         cell.ttl,

@@ -4,7 +4,7 @@ use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::{A, B, Experiment};
-use super::search::{Question, SearchOptions};
+use super::search::{Query, SearchOptions};
 use super::table::{NONE, or_none, paragraph, table, yes};
 use crate::schedule::Execution;
 
@@ -22,7 +22,7 @@ fn run(expires: bool, a_returns: bool) -> Result<Execution, StudyError> {
         .run()
 }
 
-pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for (expires, returns) in [(true, true), (true, false), (false, true), (false, false)] {
         rows.push(row(&run(expires, returns)?, expires, returns));
@@ -37,7 +37,7 @@ pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     ];
     let stuck = run(false, false)?;
     let denied = stuck.denials(B);
-    let said = format!(
+    let commentary = format!(
         "Without expiry the value is safe: B waits until A gives the lock back. But if A does not come \
          back, B is denied in each of the {denied} ticks until the run is cut off at {CUT}, and would be \
          for ever. The clause that lets B go on is the clause that lets A's write come too late. A search \
@@ -46,21 +46,24 @@ pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     Ok(format!(
         "{}\n{}\n{}",
         table(&titles, rows),
-        paragraph(&said),
-        searched(effort)?
+        paragraph(&commentary),
+        searched(searches)?
     ))
 }
 
-fn row(ran: &Execution, expires: bool, returns: bool) -> Vec<String> {
+fn row(execution: &Execution, expires: bool, returns: bool) -> Vec<String> {
     let leases = if expires { "expire" } else { "never expire" };
-    let back = ran.wrote_at(A).map(|(tick, _)| tick).filter(|_| returns);
+    let back = execution
+        .wrote_at(A)
+        .map(|(tick, _)| tick)
+        .filter(|_| returns);
     vec![
         leases.to_string(),
         back.map_or("never".to_string(), |tick| format!("at {tick}")),
-        or_none(ran.acquired_at(B)),
-        times(ran.denials(B)),
-        ran.value(),
-        yes(!ran.violated_at(Property::StaleOverwrite).is_empty()),
+        or_none(execution.acquired_at(B)),
+        times(execution.denials(B)),
+        execution.value(),
+        yes(!execution.violated_at(Property::StaleOverwrite).is_empty()),
     ]
 }
 
@@ -72,7 +75,7 @@ fn times(count: usize) -> String {
     }
 }
 
-fn searched(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [
         Property::StaleOverwrite,
         Property::LostUpdate,
@@ -80,9 +83,9 @@ fn searched(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
     ];
     let mut rows = Vec::new();
     for (leases, variant) in [("expire", "lease"), ("never expire", "unfenced")] {
-        let question = Question::variant("no-expiry", variant);
+        let query = Query::variant("no-expiry", variant);
         let mut row = vec![leases.to_string()];
-        let found = effort.verdicts(&question, &asked)?;
+        let found = searches.verdicts(&query, &asked)?;
         row.extend(found.into_iter().map(String::from));
         rows.push(row);
     }

@@ -7,21 +7,21 @@ use fencepost_trace::{Step, Trace};
 
 use super::experiment::{A, B, Experiment};
 use super::grid::{self, PAUSES, TTLS};
-use super::search::{Question, SearchOptions};
+use super::search::{Query, SearchOptions};
 use super::table::{table, write_of};
 use super::{StudyError, recheck, servers};
 use crate::report::wrapped;
 use crate::schedule::Execution;
 
-pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let answers = [
         holder()?,
         half_open()?,
         shorter_lease()?,
-        when_a_check_helps(effort)?,
+        when_a_check_helps(searches)?,
         fenced_value()?,
-        perfect_lock(effort)?,
-        without_tokens(effort)?,
+        perfect_lock(searches)?,
+        without_tokens(searches)?,
     ];
     Ok(answers.join("\n"))
 }
@@ -43,19 +43,19 @@ fn answered(question: &str, answer: &str) -> String {
 }
 
 fn holder() -> Result<String, StudyError> {
-    let ran = Experiment::guide()?.run()?;
-    let tick = ran.wrote_at(A).map_or(0, |(tick, _)| tick);
-    let holders = ran.trace.holders_at(0, tick);
+    let execution = Experiment::guide()?.run()?;
+    let tick = execution.wrote_at(A).map_or(0, |(tick, _)| tick);
+    let holders = execution.trace.holders_at(0, tick);
     let names: Vec<_> = holders
         .iter()
-        .map(|client| ran.model.client_name(*client))
+        .map(|client| execution.model.client_name(*client))
         .collect();
     let who = if names.is_empty() {
         "nobody".to_string()
     } else {
         names.join(", ")
     };
-    let contacts = asks_after(&ran, tick);
+    let contacts = asks_after(&execution, tick);
     Ok(answered(
         "1. Who holds the lock when A's write corrupts the value?",
         &format!(
@@ -65,9 +65,9 @@ fn holder() -> Result<String, StudyError> {
     ))
 }
 
-fn asks_after(ran: &Execution, tick: u64) -> usize {
-    let steps = ran.trace.steps.iter();
-    let program = &ran.model.program;
+fn asks_after(execution: &Execution, tick: u64) -> usize {
+    let steps = execution.trace.steps.iter();
+    let program = &execution.model.program;
     let until_write = steps.filter(|step| step.is_step_of(program, A) && step.tick <= tick);
     let asks_the_lock = |step: &&Step| {
         step.seen.iter().any(|seen| match seen {
@@ -91,8 +91,13 @@ fn half_open() -> Result<String, StudyError> {
             runs.push(grid::run(ttl, pause, Fencing::Off)?);
         }
     }
-    let overlapping = runs.iter().filter(|ran| !ran.trace.leases_are_disjoint());
-    let touching = runs.iter().filter(|ran| touches(&ran.trace)).count();
+    let overlapping = runs
+        .iter()
+        .filter(|execution| !execution.trace.leases_are_disjoint());
+    let touching = runs
+        .iter()
+        .filter(|execution| touches(&execution.trace))
+        .count();
     Ok(answered(
         "2. What exactly does \"no leases overlap\" say, and why half-open intervals?",
         &format!(
@@ -117,8 +122,8 @@ fn touches(trace: &Trace) -> bool {
 
 fn shorter_lease() -> Result<String, StudyError> {
     let acquired = |ttl: u16| -> Result<Option<u64>, StudyError> {
-        let ran = Experiment::guide()?.with("lock.ttl", ttl).run()?;
-        Ok(ran.acquired_at(B))
+        let execution = Experiment::guide()?.with("lock.ttl", ttl).run()?;
+        Ok(execution.acquired_at(B))
     };
     let comes = grid::b_comes()?;
     let mut last_without_effect = 0;
@@ -137,7 +142,7 @@ fn shorter_lease() -> Result<String, StudyError> {
     ))
 }
 
-fn when_a_check_helps(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+fn when_a_check_helps(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let (from, to) = Experiment::guide()?.pause_of_a()?;
     let mut helps = Vec::new();
     for check in from..=to {
@@ -148,8 +153,8 @@ fn when_a_check_helps(effort: &SearchOptions<'_>) -> Result<String, StudyError> 
             helps.push(check);
         }
     }
-    let found = effort.verdicts(
-        &Question::variant("recheck", "before-the-write"),
+    let found = searches.verdicts(
+        &Query::variant("recheck", "before-the-write"),
         &[Property::StaleOverwrite],
     )?;
     let (first, last) = (
@@ -183,15 +188,15 @@ fn fenced_value() -> Result<String, StudyError> {
     ))
 }
 
-fn perfect_lock(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+fn perfect_lock(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [
         Property::GrantOverlap,
         Property::DoubleGrant,
         Property::TokenOrder,
         Property::StaleOverwrite,
     ];
-    let found = effort.verdicts(&Question::variant("server-counts", "servers-1"), &asked)?;
-    let said: Vec<_> = asked
+    let found = searches.verdicts(&Query::variant("server-counts", "servers-1"), &asked)?;
+    let commentary: Vec<_> = asked
         .iter()
         .zip(&found)
         .map(|(property, verdict)| format!("{} {verdict}", property.name()))
@@ -201,12 +206,12 @@ fn perfect_lock(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
         &format!(
             "No. One server that never fails stands for such a service, and every schedule of it was searched: \
              {}. The lock was never at fault.",
-            said.join(", ")
+            commentary.join(", ")
         ),
     ))
 }
 
-fn without_tokens(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+fn without_tokens(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let mut rows = Vec::new();
     for (store, variant, rule) in [
@@ -216,15 +221,15 @@ fn without_tokens(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
         ("compares versions", "cas", Fencing::Cas),
         ("holds the lock too", "owner", Fencing::Owner),
     ] {
-        let ran = Experiment::guide()?
+        let execution = Experiment::guide()?
             .with("resource.fencing", rule.name())
             .run()?;
         let mut row = vec![
             store.to_string(),
             rule.name().to_string(),
-            write_of(&ran, A),
+            write_of(&execution, A),
         ];
-        let found = effort.verdicts(&Question::variant("study-guide", variant), &asked)?;
+        let found = searches.verdicts(&Query::variant("study-guide", variant), &asked)?;
         row.extend(found.into_iter().map(String::from));
         rows.push(row);
     }
@@ -235,13 +240,13 @@ fn without_tokens(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
         "stale-overwrite",
         "lost-update",
     ];
-    let said = "Use what the store has. A conditional write, accepted only if the object is still the one that was \
+    let commentary = "Use what the store has. A conditional write, accepted only if the object is still the one that was \
                 read, loses no update and needs no token. Otherwise give each holder an object of its own and let \
                 one step at the end choose, or make the work safe to do twice and use the lock only to save effort.";
     Ok(format!(
         "{}\n{}\n{}",
         wrapped("7. And if the store knows no fencing tokens?", "", INDENT),
         indented(&table(&titles, rows)),
-        wrapped(said, INDENT, INDENT) + "\n",
+        wrapped(commentary, INDENT, INDENT) + "\n",
     ))
 }

@@ -6,7 +6,7 @@ use fencepost_trace::Step;
 
 use super::StudyError;
 use super::experiment::{A, Experiment};
-use super::search::{Question, SearchOptions};
+use super::search::{Query, SearchOptions};
 use super::table::{NONE, paragraph, table, write_of, yes};
 use crate::schedule::Execution;
 
@@ -28,8 +28,8 @@ pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
         .run()
 }
 
-pub(super) fn answer(ran: &Execution) -> Option<bool> {
-    let program = &ran.model.program;
+pub(super) fn answer(execution: &Execution) -> Option<bool> {
+    let program = &execution.model.program;
     let checks = |service: u8, operation: u8| {
         let operations = &program.services[usize::from(service)].operations;
         operations[usize::from(operation)].name == "check"
@@ -50,26 +50,26 @@ pub(super) fn answer(ran: &Execution) -> Option<bool> {
         });
         answers.collect::<Vec<_>>()
     };
-    let first = ran
+    let first = execution
         .trace
         .steps
         .iter()
         .map(answers)
         .find(|answers| !answers.is_empty())?;
     let yes = first.iter().filter(|yes| **yes).count();
-    Some(yes >= usize::from(ran.model.quorum()))
+    Some(yes >= usize::from(execution.model.quorum()))
 }
 
-pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for check in CHECKS {
-        let ran = run(check)?;
+        let execution = run(check)?;
         rows.push(vec![
             check.to_string(),
-            answer(&ran).map_or(NONE.to_string(), yes),
-            write_of(&ran, A),
-            ran.value(),
-            yes(!ran.violated_at(Property::StaleOverwrite).is_empty()),
+            answer(&execution).map_or(NONE.to_string(), yes),
+            write_of(&execution, A),
+            execution.value(),
+            yes(!execution.violated_at(Property::StaleOverwrite).is_empty()),
         ]);
     }
     let titles = [
@@ -88,22 +88,22 @@ pub(super) fn tell(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
         "{}\n{}\n{}\n{}",
         table(&titles, rows),
         paragraph(first),
-        searched(effort)?,
+        searched(searches)?,
         paragraph(second)
     ))
 }
 
-fn searched(effort: &SearchOptions<'_>) -> Result<String, StudyError> {
+fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
-    let worlds = [
+    let variants = [
         ("the client, right before the write", "before-the-write"),
         ("the client, three times", "again-and-again"),
         ("the store, in the step of the write", "owner"),
     ];
     let mut rows = Vec::new();
-    for (who, variant) in worlds {
+    for (who, variant) in variants {
         let mut row = vec![who.to_string()];
-        let found = effort.verdicts(&Question::variant("recheck", variant), &asked)?;
+        let found = searches.verdicts(&Query::variant("recheck", variant), &asked)?;
         row.extend(found.into_iter().map(String::from));
         rows.push(row);
     }

@@ -12,22 +12,22 @@ use super::StudyError;
 use crate::catalogue;
 
 #[derive(Clone, Debug)]
-pub(super) struct Question {
+pub(super) struct Query {
     model: &'static str,
     variant: Option<&'static str>,
     overrides: Vec<Override>,
 }
 
-impl Question {
-    pub(super) fn variant(model: &'static str, variant: &'static str) -> Question {
-        Question {
+impl Query {
+    pub(super) fn variant(model: &'static str, variant: &'static str) -> Query {
+        Query {
             model,
             variant: Some(variant),
             overrides: Vec::new(),
         }
     }
 
-    pub(super) fn with(mut self, key: &str, value: impl ToString) -> Question {
+    pub(super) fn with(mut self, key: &str, value: impl ToString) -> Query {
         self.overrides
             .extend(Override::parse(&format!("{key}={}", value.to_string())));
         self
@@ -59,18 +59,14 @@ impl<'a> SearchOptions<'a> {
         }
     }
 
-    pub(super) fn explore(
-        &self,
-        question: &Question,
-        asked: &[Property],
-    ) -> Result<Outcome, StudyError> {
+    pub(super) fn explore(&self, query: &Query, asked: &[Property]) -> Result<Outcome, StudyError> {
         let asked = asked.iter().copied().collect();
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
         if let Some(limit) = limits.is_over(Instant::now()) {
             return Err(StudyError::CutOff(limit));
         }
-        let outcome = fencepost_search::explore(self.engine, &question.model()?, asked, &limits)?;
+        let outcome = fencepost_search::explore(self.engine, &query.model()?, asked, &limits)?;
         self.found.set(self.found.get() + outcome.states);
         match outcome.cut_off {
             Some(limit) => Err(StudyError::CutOff(limit)),
@@ -80,11 +76,11 @@ impl<'a> SearchOptions<'a> {
 
     pub(super) fn verdicts(
         &self,
-        question: &Question,
+        query: &Query,
         asked: &[Property],
     ) -> Result<Vec<&'static str>, StudyError> {
-        let outcome = self.explore(question, asked)?;
-        let bounds = question.model()?.bounds();
+        let outcome = self.explore(query, asked)?;
+        let bounds = query.model()?.bounds();
         let word = |property: &Property| outcome.verdict(*property, &bounds).word();
         Ok(asked.iter().map(word).collect())
     }

@@ -115,8 +115,10 @@ impl std::error::Error for UnknownSection {}
 
 /// The heading of a section, with an empty line below it.
 #[must_use]
-pub fn heading(section: Section, look: &ReportOptions) -> String {
-    let paint = Paint { color: look.color };
+pub fn heading(section: Section, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
     let heading = ruled(&format!("{}  {}", section.number(), section.title()));
     format!("{}\n\n", paint.strong(&heading))
 }
@@ -127,19 +129,19 @@ pub fn heading(section: Section, look: &ReportOptions) -> String {
 /// If a built-in schedule or model fails, or a search is cut off.
 pub fn tell(
     section: Section,
-    look: &ReportOptions,
-    effort: &SearchOptions<'_>,
+    options: &ReportOptions,
+    searches: &SearchOptions<'_>,
 ) -> Result<String, StudyError> {
     match section {
-        Section::NoExpiry => no_expiry::tell(effort),
-        Section::Corrupted => corrupted::tell(look),
-        Section::Arithmetic => arithmetic::tell(),
-        Section::Fenced => fenced::tell(look),
-        Section::Servers => servers::tell(),
-        Section::LeaseLengths => lease_lengths::tell(effort),
-        Section::Vanishing => vanishing::tell(look),
-        Section::Recheck => recheck::tell(effort),
-        Section::Strict => strict::tell(),
-        Section::Questions => questions::tell(effort),
+        Section::NoExpiry => no_expiry::render(searches),
+        Section::Corrupted => corrupted::render(options),
+        Section::Arithmetic => arithmetic::render(),
+        Section::Fenced => fenced::render(options),
+        Section::Servers => servers::render(),
+        Section::LeaseLengths => lease_lengths::render(searches),
+        Section::Vanishing => vanishing::render(options),
+        Section::Recheck => recheck::render(searches),
+        Section::Strict => strict::render(),
+        Section::Questions => questions::render(searches),
     }
 }

@@ -14,13 +14,13 @@ pub(super) fn run(servers: u8) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.servers", servers).run()
 }
 
-pub(super) fn tell() -> Result<String, StudyError> {
+pub(super) fn render() -> Result<String, StudyError> {
     let runs = COUNTS.map(run).into_iter().collect::<Result<Vec<_>, _>>()?;
     let outcomes: Vec<_> = runs.iter().map(outcome).collect();
-    let row = |(ran, outcome): (&Execution, &Vec<String>)| {
+    let row = |(execution, outcome): (&Execution, &Vec<String>)| {
         let mut row = vec![
-            ran.model.servers().to_string(),
-            ran.model.quorum().to_string(),
+            execution.model.servers().to_string(),
+            execution.model.quorum().to_string(),
         ];
         row.extend(outcome.iter().cloned());
         row
@@ -38,24 +38,28 @@ pub(super) fn tell() -> Result<String, StudyError> {
     ];
     let rows = runs.iter().zip(&outcomes).map(row).collect();
     let same = outcomes.windows(2).all(|pair| pair[0] == pair[1]);
-    let said = if same {
+    let commentary = if same {
         "Only the quorum changes. A majority protects from servers that fail or disagree, and here \
          none does: every answer was right when it was given, and grew old in a client that was not \
          running."
     } else {
         "The number of servers makes a difference."
     };
-    Ok(format!("{}\n{}", table(&titles, rows), paragraph(said)))
+    Ok(format!(
+        "{}\n{}",
+        table(&titles, rows),
+        paragraph(commentary)
+    ))
 }
 
-fn outcome(ran: &Execution) -> Vec<String> {
+fn outcome(execution: &Execution) -> Vec<String> {
     vec![
-        lease_of(ran, A),
-        lease_of(ran, B),
-        write_of(ran, B),
-        write_of(ran, A),
-        ran.value(),
-        yes(!ran.trace.leases_are_disjoint()),
-        yes(!ran.violated_at(Property::StaleOverwrite).is_empty()),
+        lease_of(execution, A),
+        lease_of(execution, B),
+        write_of(execution, B),
+        write_of(execution, A),
+        execution.value(),
+        yes(!execution.trace.leases_are_disjoint()),
+        yes(!execution.violated_at(Property::StaleOverwrite).is_empty()),
     ]
 }

@@ -27,7 +27,7 @@ pub(super) fn two_writes(rule: Fencing) -> Result<Execution, StudyError> {
         .run()
 }
 
-pub(super) fn tell() -> Result<String, StudyError> {
+pub(super) fn render() -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for (case, run) in [
         ("A's late write", late_write as fn(Fencing) -> _),
@@ -41,14 +41,18 @@ pub(super) fn tell() -> Result<String, StudyError> {
         }
     }
     let titles = ["case", "refuses", "A's writes", "value", "false rejection"];
-    let said = "A stale token is below the bar, so both comparisons refuse it. They differ for the token that \
+    let commentary = "A stale token is below the bar, so both comparisons refuse it. They differ for the token that \
                 raised the bar itself: with <= a lease is good for one write, and the holder locks itself out \
                 with it.";
-    Ok(format!("{}\n{}", table(&titles, rows), paragraph(said)))
+    Ok(format!(
+        "{}\n{}",
+        table(&titles, rows),
+        paragraph(commentary)
+    ))
 }
 
-fn row(case: &str, refuses: &str, ran: &Execution) -> Vec<String> {
-    let writes: Vec<_> = ran
+fn row(case: &str, refuses: &str, execution: &Execution) -> Vec<String> {
+    let writes: Vec<_> = execution
         .writes(A)
         .into_iter()
         .map(|(tick, accepted)| {
@@ -60,7 +64,7 @@ fn row(case: &str, refuses: &str, ran: &Execution) -> Vec<String> {
         case.to_string(),
         refuses.to_string(),
         writes.join(", "),
-        ran.value(),
-        yes(!ran.violated_at(Property::FalseRejection).is_empty()),
+        execution.value(),
+        yes(!execution.violated_at(Property::FalseRejection).is_empty()),
     ]
 }

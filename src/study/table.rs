@@ -46,27 +46,28 @@ pub(super) fn paragraph(text: &str) -> String {
     format!("{}\n", wrapped(text, "", ""))
 }
 
-pub(super) fn write_of(ran: &Execution, client: ClientId) -> String {
-    match ran.wrote_at(client) {
+pub(super) fn write_of(execution: &Execution, client: ClientId) -> String {
+    match execution.wrote_at(client) {
         Some((tick, true)) => tick.to_string(),
         Some((tick, false)) => format!("{tick} refused"),
         None => NONE.to_string(),
     }
 }
 
-pub(super) fn lease_of(ran: &Execution, client: ClientId) -> String {
-    ran.lease(client)
+pub(super) fn lease_of(execution: &Execution, client: ClientId) -> String {
+    execution
+        .lease(client)
         .map_or(NONE.to_string(), |lease| match lease.end {
             Some(end) => format!("[{}, {end})", lease.start),
             None => format!("[{}, no end)", lease.start),
         })
 }
 
-pub(super) fn timeline_of(ran: &Execution, color: bool, legend: bool) -> String {
+pub(super) fn timeline_of(execution: &Execution, color: bool, legend: bool) -> String {
     let style = timeline::Style {
         width: crate::report::WIDTH,
         color,
         legend,
     };
-    timeline::draw_marked(&ran.trace, ran.violations(), style)
+    timeline::draw_marked(&execution.trace, execution.violations(), style)
 }

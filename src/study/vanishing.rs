@@ -16,7 +16,7 @@ pub(super) fn idle() -> Result<Execution, StudyError> {
     Experiment::guide()?.b_arrives(LATE).run()
 }
 
-pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
+pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
     let fenced = grid::written(Fencing::On)?;
     let stale = count(&fenced, Outcome::StaleOverwrite);
     let idle = idle()?;
@@ -40,7 +40,7 @@ pub(super) fn tell(look: &ReportOptions) -> Result<String, StudyError> {
     Ok(format!(
         "{}\n{}\n{}",
         paragraph(&first),
-        timeline_of(&idle, look.color, false),
+        timeline_of(&idle, options.color, false),
         paragraph(&second)
     ))
 }

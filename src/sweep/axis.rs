@@ -9,7 +9,7 @@ use fencepost_language::document::{
 };
 use fencepost_loader::ModelFile;
 
-const SHAPE: &str = "an axis is KEY=FROM..TO or KEY=FROM..TO..STEP, with whole numbers";
+const SYNTAX: &str = "an axis is KEY=FROM..TO or KEY=FROM..TO..STEP, with whole numbers";
 
 /// One axis of a sweep: `KEY=FROM..TO` or `KEY=FROM..TO..STEP`.
 #[derive(Clone, Debug)]
@@ -34,7 +34,7 @@ impl Axis {
     /// # Errors
     /// If the syntax is wrong, the key is not numeric, the range is empty or out of bounds, or the step is 0.
     pub fn parse(argument: &str) -> Result<Axis, SpecError> {
-        Axis::read(argument, &Numbers::of_short_form())
+        Axis::read(argument, &NumericKeys::of_short_form())
     }
 
     /// Parses an axis, which may also name a numeric parameter of `model`.
@@ -42,19 +42,19 @@ impl Axis {
     /// # Errors
     /// As [`Axis::parse`].
     pub fn of_model(argument: &str, model: &ModelFile) -> Result<Axis, SpecError> {
-        Axis::read(argument, &Numbers::of(model))
+        Axis::read(argument, &NumericKeys::of(model))
     }
 
-    fn read(argument: &str, numbers: &Numbers<'_>) -> Result<Axis, SpecError> {
+    fn read(argument: &str, numbers: &NumericKeys<'_>) -> Result<Axis, SpecError> {
         let text = SourceText::argument("AXIS", argument);
         let Some(equals) = argument.find('=') else {
-            return Err(Reader::of(&text).shapeless(0..argument.len(), "there is no `=`"));
+            return Err(Parser::of(&text).syntax_error(0..argument.len(), "there is no `=`"));
         };
-        let reader = Reader::of(&text);
-        let key_span = reader.trimmed(0..equals);
-        let range_span = reader.trimmed(equals + 1..argument.len());
-        let quantity = reader.quantity(key_span.clone(), numbers)?;
-        let (values, step) = reader.values(&quantity, range_span.clone())?;
+        let parser = Parser::of(&text);
+        let key_span = parser.trimmed(0..equals);
+        let range_span = parser.trimmed(equals + 1..argument.len());
+        let quantity = parser.quantity(key_span.clone(), numbers)?;
+        let (values, step) = parser.values(&quantity, range_span.clone())?;
         Ok(Axis {
             quantity,
             values,
@@ -120,27 +120,27 @@ impl Axis {
     }
 }
 
-struct Numbers<'a> {
+struct NumericKeys<'a> {
     /// `None` for short-form models, which all have the same keys.
     long: Option<&'a ModelFile>,
     keys: Vec<String>,
 }
 
-impl<'a> Numbers<'a> {
-    fn of_short_form() -> Numbers<'a> {
-        Numbers {
+impl<'a> NumericKeys<'a> {
+    fn of_short_form() -> NumericKeys<'a> {
+        NumericKeys {
             long: None,
             keys: NUMERIC_KEYS.map(str::to_string).to_vec(),
         }
     }
 
-    fn of(model: &'a ModelFile) -> Numbers<'a> {
+    fn of(model: &'a ModelFile) -> NumericKeys<'a> {
         if model.is_short() {
-            return Numbers::of_short_form();
+            return NumericKeys::of_short_form();
         }
         let mut keys = model.parameters();
         keys.retain(|key| model.quantity(key).is_some());
-        Numbers {
+        NumericKeys {
             long: Some(model),
             keys,
         }
@@ -153,14 +153,14 @@ impl<'a> Numbers<'a> {
         }
     }
 
-    fn whose(&self) -> String {
+    fn model_name(&self) -> String {
         match self.long {
             Some(model) => quoted(&model.name),
             None => "a model".to_string(),
         }
     }
 
-    fn in_short(&self) -> &'static str {
+    fn alias_note(&self) -> &'static str {
         match self.long {
             Some(_) => {
                 "in short: `pause` and `pauses`; what can go wrong has numbers too, such as `network.delay`, \
@@ -180,13 +180,13 @@ impl<'a> Numbers<'a> {
     }
 }
 
-struct Reader<'a> {
+struct Parser<'a> {
     text: &'a Arc<SourceText>,
 }
 
-impl<'a> Reader<'a> {
-    fn of(text: &'a Arc<SourceText>) -> Reader<'a> {
-        Reader { text }
+impl<'a> Parser<'a> {
+    fn of(text: &'a Arc<SourceText>) -> Parser<'a> {
+        Parser { text }
     }
 
     fn words(&self, span: Range<usize>) -> &'a str {
@@ -203,27 +203,31 @@ impl<'a> Reader<'a> {
         start..start + words.trim().len()
     }
 
-    fn shapeless(&self, span: Range<usize>, label: &str) -> SpecError {
-        SpecError::at(&self.place(span), SHAPE, label)
+    fn syntax_error(&self, span: Range<usize>, label: &str) -> SpecError {
+        SpecError::at(&self.place(span), SYNTAX, label)
             .help(["for example ttl=1..40, or lock.servers=1..51..2"])
     }
 
-    fn quantity(&self, span: Range<usize>, numbers: &Numbers<'_>) -> Result<Quantity, SpecError> {
+    fn quantity(
+        &self,
+        span: Range<usize>,
+        numbers: &NumericKeys<'_>,
+    ) -> Result<Quantity, SpecError> {
         let word = self.words(span.clone());
         if word.is_empty() {
             return Err(
-                self.shapeless(0..self.text.content.len(), "there is no key before the `=`")
+                self.syntax_error(0..self.text.content.len(), "there is no key before the `=`")
             );
         }
         numbers.quantity(word).ok_or_else(|| {
             let keys = numbers.keys.iter().map(String::as_str);
             SpecError::at(
                 &self.place(span),
-                format!("{} is no number of {}", quoted(word), numbers.whose()),
+                format!("{} is no number of {}", quoted(word), numbers.model_name()),
                 "an axis needs a key that takes a number",
             )
             .note(format!("those keys are {}", listed(keys.clone(), "and")))
-            .note(numbers.in_short())
+            .note(numbers.alias_note())
             .help(did_you_mean(
                 word,
                 keys.chain(numbers.short_names().iter().copied()),
@@ -249,7 +253,7 @@ impl<'a> Reader<'a> {
                 self.step(step.clone())?,
             ),
             _ => {
-                return Err(self.shapeless(span, "not FROM..TO"));
+                return Err(self.syntax_error(span, "not FROM..TO"));
             }
         };
         if from > to {

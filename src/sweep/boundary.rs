@@ -1,7 +1,7 @@
-//! Where the violations of a property begin: the simplest formula that says it of every cell.
+//! Fits the simplest threshold formula that matches a property's verdict in every known cell of a sweep.
 //!
-//! The family, from the simplest on; `a` and `b` are the axes, `c` and `d` numbers, and OP is `>=` or
-//! `<=`:
+//! Each row or column confines the threshold to an interval, and the first template that meets all
+//! intervals wins. `a` and `b` are the axes, `c` and `d` constants, and OP is `>=` or `<=`:
 //!
 //! ```text
 //! a OP c     a OP b + d     a OP d - b     a OP c * b
@@ -76,7 +76,7 @@ pub fn boundary(grid: &Grid, property: Property) -> Boundary {
 
 fn formula(grid: &Grid, property: Property) -> Option<String> {
     let profiles = profiles(grid, property);
-    FORMS.into_iter().find_map(|form| {
+    TEMPLATES.into_iter().find_map(|form| {
         profiles.iter().find_map(|profile| {
             let threshold = form(profile)?;
             let sign = match profile.direction {
@@ -89,7 +89,7 @@ fn formula(grid: &Grid, property: Property) -> Option<String> {
 }
 
 /// Simplest first.
-const FORMS: [fn(&Profile) -> Option<String>; 6] = [
+const TEMPLATES: [fn(&Profile) -> Option<String>; 6] = [
     constant,
     sum,
     difference,
@@ -118,12 +118,12 @@ struct Profile {
     /// The axis that the threshold may depend on.
     other: Option<String>,
     direction: Direction,
-    demands: Vec<Demand>,
+    constraints: Vec<Constraint>,
 }
 
 /// For one value of the other axis, the lowest and the highest threshold that the cells allow.
 #[derive(Clone, Copy, Debug)]
-struct Demand {
+struct Constraint {
     /// The value of the other axis.
     at: i64,
     low: i64,
@@ -131,7 +131,7 @@ struct Demand {
 }
 
 /// Stands for infinity: above every model value, yet safe from overflow.
-const FAR: i64 = 1 << 40;
+const INFINITY: i64 = 1 << 40;
 
 fn profiles(grid: &Grid, property: Property) -> Vec<Profile> {
     let profile = |subject: usize| {
@@ -155,7 +155,7 @@ fn profile(
         .enumerate()
         .find(|(axis, _)| *axis != subject);
     let lines = other.map_or(1, |(_, axis)| axis.values().len());
-    let demand = |line| {
+    let constraint = |line| {
         let at = other.map_or(0, |(_, axis)| i64::from(axis.values()[line]));
         let cells = grid.axes()[subject].values().iter().enumerate();
         let cells = cells.filter_map(|(position, value)| {
@@ -167,23 +167,23 @@ fn profile(
             let is_violated = grid.cell(column, row)?.is_violated(property)?;
             Some((i64::from(*value), is_violated))
         });
-        demand(at, cells, direction)
+        constraint(at, cells, direction)
     };
     Some(Profile {
         subject: name_of(&grid.axes()[subject]),
         other: other.map(|(_, axis): (usize, &Axis)| name_of(axis)),
         direction,
-        demands: (0..lines).map(demand).collect::<Option<_>>()?,
+        constraints: (0..lines).map(constraint).collect::<Option<_>>()?,
     })
 }
 
-fn demand(
+fn constraint(
     at: i64,
     cells: impl Iterator<Item = (i64, bool)>,
     direction: Direction,
-) -> Option<Demand> {
+) -> Option<Constraint> {
     // Values up to `low` lie on one side of the threshold, values from `high` on the other.
-    let (mut low, mut high) = (-FAR, FAR);
+    let (mut low, mut high) = (-INFINITY, INFINITY);
     for (value, is_violated) in cells {
         if is_violated == (direction == Direction::Up) {
             high = high.min(value);
@@ -195,20 +195,20 @@ fn demand(
         Direction::Up => (low + 1, high),
         Direction::Down => (low, high - 1),
     };
-    (low <= high).then_some(Demand { at, low, high })
+    (low <= high).then_some(Constraint { at, low, high })
 }
 
 impl Profile {
-    fn highest(&self, of: impl Fn(&Demand) -> i64) -> i64 {
-        self.demands.iter().map(of).max().unwrap_or(-FAR)
+    fn highest(&self, of: impl Fn(&Constraint) -> i64) -> i64 {
+        self.constraints.iter().map(of).max().unwrap_or(-INFINITY)
     }
 
-    fn lowest(&self, of: impl Fn(&Demand) -> i64) -> i64 {
-        self.demands.iter().map(of).min().unwrap_or(FAR)
+    fn lowest(&self, of: impl Fn(&Constraint) -> i64) -> i64 {
+        self.constraints.iter().map(of).min().unwrap_or(INFINITY)
     }
 
     /// The end of the range that is the value of a violating cell.
-    fn seen(&self, low: i64, high: i64) -> i64 {
+    fn violating_end(&self, low: i64, high: i64) -> i64 {
         match self.direction {
             Direction::Up => high,
             Direction::Down => low,
@@ -218,7 +218,7 @@ impl Profile {
 
 fn constant(profile: &Profile) -> Option<String> {
     let (low, high) = (profile.highest(|d| d.low), profile.lowest(|d| d.high));
-    (low <= high).then(|| profile.seen(low, high).to_string())
+    (low <= high).then(|| profile.violating_end(low, high).to_string())
 }
 
 fn sum(profile: &Profile) -> Option<String> {
@@ -231,26 +231,26 @@ fn difference(profile: &Profile) -> Option<String> {
     let low = profile.highest(|d| d.low + d.at);
     let high = profile.lowest(|d| d.high + d.at);
     let other = profile.other.as_ref()?;
-    (low <= high).then(|| format!("{} - {other}", profile.seen(low, high)))
+    (low <= high).then(|| format!("{} - {other}", profile.violating_end(low, high)))
 }
 
 fn product(profile: &Profile) -> Option<String> {
     let other = profile.other.as_ref()?;
     // At 0 the product is 0 for every factor.
-    let is_possible = |d: &Demand| d.at > 0 || d.at == 0 && d.low <= 0 && 0 <= d.high;
-    if !profile.demands.iter().all(is_possible) {
+    let is_possible = |d: &Constraint| d.at > 0 || d.at == 0 && d.low <= 0 && 0 <= d.high;
+    if !profile.constraints.iter().all(is_possible) {
         return None;
     }
-    let least = |d: &Demand| match d.at {
-        0 => -FAR,
+    let least = |d: &Constraint| match d.at {
+        0 => -INFINITY,
         at => -(-d.low).div_euclid(at),
     };
-    let most = |d: &Demand| match d.at {
-        0 => FAR,
+    let max = |d: &Constraint| match d.at {
+        0 => INFINITY,
         at => d.high.div_euclid(at),
     };
-    let (low, high) = (profile.highest(least), profile.lowest(most));
-    (low <= high).then(|| format!("{} * {other}", profile.seen(low, high)))
+    let (low, high) = (profile.highest(least), profile.lowest(max));
+    (low <= high).then(|| format!("{} * {other}", profile.violating_end(low, high)))
 }
 
 /// Fits `max(c, b + d)` or, by negation, `min(c, b + d)`.
@@ -258,62 +258,66 @@ fn product(profile: &Profile) -> Option<String> {
 /// Neither term may exceed an upper bound, and one must reach each lower bound. Picks the `d` nearest
 /// zero that works with the largest `c`, then picks `c`.
 fn extreme(profile: &Profile, extreme: Extreme) -> Option<String> {
-    let upright = Upright::of(profile, extreme);
-    let most = upright.demands.iter().map(|d| d.high).min()?;
-    let most_shift = upright.demands.iter().map(|d| d.high - d.at).min()?;
-    let shift = upright.shift(most, most_shift)?;
-    let least = upright.least(shift).min(most);
+    let as_max = MaxConstraints::of(profile, extreme);
+    let max = as_max.constraints.iter().map(|d| d.high).min()?;
+    let max_shift = as_max.constraints.iter().map(|d| d.high - d.at).min()?;
+    let shift = as_max.shift(max, max_shift)?;
+    let least = as_max.least(shift).min(max);
     let (low, high) = match extreme {
-        Extreme::Max => (least, most),
-        Extreme::Min => (-most, -least),
+        Extreme::Max => (least, max),
+        Extreme::Min => (-max, -least),
     };
     let shift = if extreme == Extreme::Max {
         shift
     } else {
         -shift
     };
-    let number = profile.seen(low, high);
+    let number = profile.violating_end(low, high);
     let name = if extreme == Extreme::Max {
         "max"
     } else {
         "min"
     };
     let other = shifted(profile.other.as_deref(), shift)?;
-    (number.abs() < FAR).then(|| format!("{name}({number}, {other})"))
+    (number.abs() < INFINITY).then(|| format!("{name}({number}, {other})"))
 }
 
 /// Constraints in terms of `max`; negated for `min`.
-struct Upright {
-    demands: Vec<Demand>,
+struct MaxConstraints {
+    constraints: Vec<Constraint>,
 }
 
-impl Upright {
-    fn of(profile: &Profile, extreme: Extreme) -> Upright {
-        let turned = |d: &Demand| match extreme {
+impl MaxConstraints {
+    fn of(profile: &Profile, extreme: Extreme) -> MaxConstraints {
+        let turned = |d: &Constraint| match extreme {
             Extreme::Max => *d,
-            Extreme::Min => Demand {
+            Extreme::Min => Constraint {
                 at: -d.at,
                 low: -d.high,
                 high: -d.low,
             },
         };
-        Upright {
-            demands: profile.demands.iter().map(turned).collect(),
+        MaxConstraints {
+            constraints: profile.constraints.iter().map(turned).collect(),
         }
     }
 
     /// The feasible shift nearest zero when the constant is `max`.
-    fn shift(&self, most: i64, most_shift: i64) -> Option<i64> {
-        let meets = |shift: i64| self.demands.iter().all(|d| most.max(d.at + shift) >= d.low);
-        let nearest = most_shift.min(0);
+    fn shift(&self, max: i64, max_shift: i64) -> Option<i64> {
+        let meets = |shift: i64| {
+            self.constraints
+                .iter()
+                .all(|d| max.max(d.at + shift) >= d.low)
+        };
+        let nearest = max_shift.min(0);
         if meets(nearest) {
             return Some(nearest);
         }
-        if most_shift <= 0 || most_shift >= FAR || !meets(most_shift) {
+        if max_shift <= 0 || max_shift >= INFINITY || !meets(max_shift) {
             return None;
         }
         // Feasibility is monotonic in the shift, so bisect.
-        let (mut too_small, mut enough) = (nearest, most_shift);
+        let (mut too_small, mut enough) = (nearest, max_shift);
         while enough - too_small > 1 {
             let middle = too_small + (enough - too_small) / 2;
             if meets(middle) {
@@ -327,8 +331,8 @@ impl Upright {
 
     /// The smallest constant that meets the constraints which the shifted axis misses.
     fn least(&self, shift: i64) -> i64 {
-        let unmet = self.demands.iter().filter(|d| d.at + shift < d.low);
-        unmet.map(|d| d.low).max().unwrap_or(-FAR)
+        let unmet = self.constraints.iter().filter(|d| d.at + shift < d.low);
+        unmet.map(|d| d.low).max().unwrap_or(-INFINITY)
     }
 }
 

@@ -46,18 +46,18 @@ impl Plan {
     ///
     /// # Errors
     /// On a model error or an internal error in a cell.
-    pub fn compute(&self, effort: &SweepOptions<'_>) -> Result<Grid, CellFailure> {
+    pub fn compute(&self, options: &SweepOptions<'_>) -> Result<Grid, CellFailure> {
         let pool = Pool {
             plan: self,
-            effort,
-            limits: effort.limits.begun(),
+            options,
+            limits: options.limits.begun(),
             stopped: OnceLock::new(),
             next: AtomicUsize::new(0),
             found: AtomicUsize::new(0),
             done: (0..self.cells()).map(|_| OnceLock::new()).collect(),
         };
         thread::scope(|scope| {
-            for _ in 1..effort.thread_count() {
+            for _ in 1..options.thread_count() {
                 // If spawning fails, the existing threads do the work.
                 let _ = thread::Builder::new().spawn_scoped(scope, || pool.work());
             }
@@ -70,7 +70,7 @@ impl Plan {
         let cells = pool.done.into_iter();
         let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok(never_begun)));
         let mut cells = cells.collect::<Result<Vec<_>, _>>()?;
-        count_in_order(&mut cells, &effort.limits);
+        count_in_order(&mut cells, &options.limits);
         Ok(Grid::new(self, cells))
     }
 }
@@ -101,7 +101,7 @@ fn count_in_order(cells: &mut [Cell], limits: &Limits) {
 
 struct Pool<'a> {
     plan: &'a Plan,
-    effort: &'a SweepOptions<'a>,
+    options: &'a SweepOptions<'a>,
     limits: Limits,
     stopped: OnceLock<Limit>,
     next: AtomicUsize,
@@ -124,7 +124,7 @@ impl Pool<'_> {
             self.found.fetch_add(states, Ordering::Relaxed);
             // Each index is claimed once, so the slot is empty.
             let _ = place.set(cell);
-            (self.effort.on_cell)();
+            (self.options.on_cell)();
             if failed {
                 return;
             }
@@ -133,7 +133,7 @@ impl Pool<'_> {
 
     fn over(&self) -> Option<Limit> {
         let found = self.found.load(Ordering::Relaxed);
-        let is_stopped = self.effort.stop.load(Ordering::Relaxed);
+        let is_stopped = self.options.stop.load(Ordering::Relaxed);
         let limit = is_stopped
             .then_some(Limit::Interrupted)
             .or_else(|| self.limits.too_many(found))
@@ -143,7 +143,7 @@ impl Pool<'_> {
 
     fn explore(&self, number: usize, model: &Model) -> Result<Cell, CellFailure> {
         let asked = self.plan.asked;
-        let outcome = fencepost_search::explore(self.effort.engine, model, asked, &self.limits)
+        let outcome = fencepost_search::explore(self.options.engine, model, asked, &self.limits)
             .map_err(|failure| CellFailure {
                 failure,
                 model: Box::new(model.clone()),

@@ -15,13 +15,13 @@ pub const FORMAT: u32 = 1;
 ///
 /// # Errors
 /// If JSON serialisation fails.
-pub fn json(measured: &SweepReport) -> Result<String, serde_json::Error> {
-    let grid = &measured.grid;
+pub fn json(result: &SweepReport) -> Result<String, serde_json::Error> {
+    let grid = &result.grid;
     let subject = &grid.subject;
     let view = SweepView {
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),
-        exit_code: measured.conclusion().exit_code(),
+        exit_code: result.conclusion().exit_code(),
         model: &subject.model,
         origin: &subject.origin,
         variant: subject.variant.as_deref(),
@@ -31,7 +31,7 @@ pub fn json(measured: &SweepReport) -> Result<String, serde_json::Error> {
         complete: grid.is_complete(),
         cut_off: grid.cut_off().map(|limit| limit.to_string()),
         boundaries: boundary_views(grid),
-        formula: measured
+        formula: result
             .comparison
             .as_ref()
             .map(|c| ComparisonView::of(grid, c)),

@@ -2,7 +2,7 @@
 //!
 //! [`Axis`] parses `lock.ttl=1..40`, [`Plan`] validates each cell's model, and [`Plan::compute`]
 //! searches the cells in parallel. The resulting [`Grid`] can be rendered ([`Grid::draw_text`],
-//! [`picture`], [`csv`], [`json`]), fitted with a [`boundary`], or compared with a [`Formula`].
+//! [`picture`], [`csv()`], [`json()`]), fitted with a [`boundary`], or compared with a [`Formula`].
 
 mod axis;
 pub mod boundary;

@@ -68,9 +68,9 @@ impl Plan {
         by_name: &[Property],
         limits: &Limits,
     ) -> Result<Plan, PlanError> {
-        one_or_two(&axes)?;
-        nothing_twice(&axes, overrides)?;
-        few_enough(&axes)?;
+        check_axis_count(&axes)?;
+        check_no_overlap(&axes, overrides)?;
+        check_cell_count(&axes)?;
         let recipe = Recipe {
             file: file.clone(),
             variant: variant.map(str::to_string),
@@ -96,8 +96,8 @@ impl Plan {
             // pauses, beliefs overlap at any values, which would hide the harmful cells.
             let has_resource = asked.contains(Property::StaleOverwrite);
             let hides = |property| has_resource && property == Property::BeliefOverlap;
-            let is_told = |property: &Property| !(first.notes(*property) || hides(*property));
-            asked = asked.iter().filter(is_told).collect();
+            let is_reported = |property: &Property| !(first.notes(*property) || hides(*property));
+            asked = asked.iter().filter(is_reported).collect();
         }
         Ok(Plan {
             subject: Subject {
@@ -167,7 +167,7 @@ pub(super) fn combinations(axes: &[Axis]) -> Vec<Vec<u16>> {
     }
 }
 
-fn one_or_two(axes: &[Axis]) -> Result<(), SpecError> {
+fn check_axis_count(axes: &[Axis]) -> Result<(), SpecError> {
     match axes {
         [] => Err(SpecError::new("a sweep needs an axis")
             .help(["for example: sweep pause=1..40 ttl=1..40"])),
@@ -181,7 +181,7 @@ fn one_or_two(axes: &[Axis]) -> Result<(), SpecError> {
     }
 }
 
-fn nothing_twice(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecError> {
+fn check_no_overlap(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecError> {
     if let [one, other] = axes
         && Quantity::overlaps(one.key(), other.key())
     {
@@ -206,7 +206,7 @@ fn nothing_twice(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecError>
     Ok(())
 }
 
-fn few_enough(axes: &[Axis]) -> Result<(), SpecError> {
+fn check_cell_count(axes: &[Axis]) -> Result<(), SpecError> {
     let cells: usize = axes.iter().map(|axis| axis.values().len()).product();
     match axes.last() {
         Some(last) if cells > MOST_CELLS => Err(SpecError::at(

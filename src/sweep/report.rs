@@ -34,16 +34,16 @@ impl SweepReport {
 
 /// Renders the grid, its summary and the formula comparison.
 #[must_use]
-pub fn report(measured: &SweepReport, color: bool) -> String {
-    let grid = &measured.grid;
+pub fn report(result: &SweepReport, color: bool) -> String {
+    let grid = &result.grid;
     let paint = Paint { color };
     let title = wrapped(&format!("Sweep of {}", grid.title()), "", "  ");
     let mut text = format!("{}\n{}", paint.strong(&title), grid.draw_text(WIDTH, color));
-    let _ = writeln!(text, "\n{}", wrapped(&claim(grid), "", ""));
+    let _ = writeln!(text, "\n{}", wrapped(&search_summary(grid), "", ""));
     for paragraph in sentences::about(grid) {
         let _ = writeln!(text, "{}", wrapped(&paragraph, "", ""));
     }
-    if let Some(comparison) = &measured.comparison {
+    if let Some(comparison) = &result.comparison {
         let mut paragraphs = sentences::comparison(grid, comparison).into_iter();
         let verdict = wrapped(&paragraphs.next().unwrap_or_default(), "", "");
         let verdict = if comparison.differences.is_empty() {
@@ -59,7 +59,7 @@ pub fn report(measured: &SweepReport, color: bool) -> String {
     sentences::with_spaces(&text)
 }
 
-fn claim(grid: &Grid) -> String {
+fn search_summary(grid: &Grid) -> String {
     let states: usize = grid.cells().iter().map(|cell| cell.states).sum();
     let cells = grid.cells().len();
     let missing = grid.cells().iter().filter(|cell| cell.states == 0).count();

@@ -40,7 +40,7 @@ fn verdict(grid: &Grid, found: &Boundary) -> String {
         Shape::Where(formula) => {
             format!(
                 "{name} is {word} in {violated} of {cells}{known}, exactly where {}.",
-                whole(formula)
+                non_breaking(formula)
             )
         }
         Shape::Irregular => format!(
@@ -81,7 +81,7 @@ fn others(grid: &Grid) -> Option<String> {
 }
 
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {
-    let formula = whole(&comparison.formula);
+    let formula = non_breaking(&comparison.formula);
     let names = names(comparison.properties);
     let compared = grid.cells().len() - comparison.unknown;
     let unknown = match comparison.unknown {
@@ -164,7 +164,7 @@ fn ranges(values: &[u16], step: u16) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-pub(super) fn whole(formula: &str) -> String {
+pub(super) fn non_breaking(formula: &str) -> String {
     formula.replace(' ', NO_BREAK)
 }
 

@@ -39,23 +39,23 @@ impl TargetError {
     /// Hides wrapped library errors, which may name a temporary file.
     fn reason(&self) -> String {
         match self.error.get_ref() {
-            Some(inner) if !inner.is::<Mistake>() => self.error.kind().to_string(),
+            Some(inner) if !inner.is::<PathError>() => self.error.kind().to_string(),
             _ => self.error.to_string(),
         }
     }
 }
 
 #[derive(Debug)]
-enum Mistake {
+enum PathError {
     Clash,
     NoDirectory(PathBuf),
 }
 
-impl fmt::Display for Mistake {
+impl fmt::Display for PathError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Mistake::Clash => f.write_str("two results would go there"),
-            Mistake::NoDirectory(directory) => {
+            PathError::Clash => f.write_str("two results would go there"),
+            PathError::NoDirectory(directory) => {
                 let directory = directory.display().to_string();
                 write!(
                     f,
@@ -68,7 +68,7 @@ impl fmt::Display for Mistake {
     }
 }
 
-impl std::error::Error for Mistake {}
+impl std::error::Error for PathError {}
 
 impl std::error::Error for TargetError {}
 
@@ -98,7 +98,7 @@ impl Target {
                     Target::Standard => PathBuf::from("-"),
                     Target::File(path) => path.clone(),
                 };
-                let error = io::Error::other(Mistake::Clash);
+                let error = io::Error::other(PathError::Clash);
                 return Err(TargetError { path, error });
             }
             target.probe()?;
@@ -112,9 +112,9 @@ impl Target {
     /// # Errors
     /// If it is not.
     pub fn probe(&self) -> Result<(), TargetError> {
-        self.with_file(|path| match Place::of(path)? {
-            Place::Written(_) => Ok(()),
-            Place::Replaced(path) => beside(&path).map(drop),
+        self.with_file(|path| match WriteMode::of(path)? {
+            WriteMode::Direct(_) => Ok(()),
+            WriteMode::Replaced(path) => temp_file_beside(&path).map(drop),
         })
     }
 
@@ -123,13 +123,13 @@ impl Target {
     /// # Errors
     /// If writing fails. An existing file is then unchanged.
     pub fn write(&self, content: &[u8]) -> Result<(), TargetError> {
-        self.with_file(|path| match Place::of(path)? {
-            Place::Written(path) => OpenOptions::new()
+        self.with_file(|path| match WriteMode::of(path)? {
+            WriteMode::Direct(path) => OpenOptions::new()
                 .write(true)
                 .open(path)?
                 .write_all(content),
-            Place::Replaced(path) => {
-                let mut file = beside(&path)?;
+            WriteMode::Replaced(path) => {
+                let mut file = temp_file_beside(&path)?;
                 file.write_all(content)?;
                 file.as_file().sync_all()?;
                 file.persist(&path)?;
@@ -149,40 +149,40 @@ impl Target {
     }
 }
 
-enum Place {
+enum WriteMode {
     /// A pipe or device. It is never replaced, nor opened early: closing a pipe ends its reader's input.
-    Written(PathBuf),
+    Direct(PathBuf),
     /// A regular or missing file, with symlinks resolved.
     Replaced(PathBuf),
 }
 
-impl Place {
-    fn of(path: &Path) -> io::Result<Place> {
+impl WriteMode {
+    fn of(path: &Path) -> io::Result<WriteMode> {
         match fs::metadata(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let missing_name = || io::Error::from(io::ErrorKind::InvalidFilename);
                 path.file_name().ok_or_else(missing_name)?;
                 let directory = directory_of(path);
                 if !directory.exists() {
-                    let mistake = Mistake::NoDirectory(directory.to_path_buf());
-                    return Err(io::Error::other(mistake));
+                    let cause = PathError::NoDirectory(directory.to_path_buf());
+                    return Err(io::Error::other(cause));
                 }
-                Ok(Place::Replaced(path.to_path_buf()))
+                Ok(WriteMode::Replaced(path.to_path_buf()))
             }
             Err(error) => Err(error),
             Ok(metadata) if metadata.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
             // Opening it tests write permission.
             Ok(metadata) if metadata.is_file() => {
                 OpenOptions::new().append(true).open(path)?;
-                Ok(Place::Replaced(fs::canonicalize(path)?))
+                Ok(WriteMode::Replaced(fs::canonicalize(path)?))
             }
-            Ok(_) => Ok(Place::Written(path.to_path_buf())),
+            Ok(_) => Ok(WriteMode::Direct(path.to_path_buf())),
         }
     }
 }
 
 /// In the same directory, so that the rename is atomic.
-fn beside(path: &Path) -> io::Result<NamedTempFile> {
+fn temp_file_beside(path: &Path) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".fencepost-");
     // The usual permissions of a new file, subject to the umask.

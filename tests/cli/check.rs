@@ -1,4 +1,4 @@
-//! The command line tried as a process: output, exit codes, and one clear message for each mistake.
+//! `fencepost check` end to end: output, exit codes and error messages.
 
 use std::process::{Command, Stdio};
 

@@ -1,4 +1,4 @@
-//! What no schedule ever takes is listed in every report, and a *proved* that rests on it says so.
+//! Reports list code that never executes, and flag vacuous proofs.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! The Explorer's process: where it listens, what it serves, and how it ends. No browser needed.
+//! The `fencepost explore` server without a browser: listen address, routes and shutdown.
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};

@@ -1,4 +1,4 @@
-//! The options of a search are the same wherever there is one.
+//! Search options behave the same in every subcommand that takes them.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;

@@ -1,5 +1,4 @@
-//! What the program does for somebody who writes models: a file to begin with, the long form of a short
-//! one, what the search sees of it, its parameters on the command line, and its text for SPIN.
+//! Commands for model authors: `new`, `models --expanded`, `models --slots`, parameter overrides and `export`.
 
 use std::fs;
 use std::path::Path;

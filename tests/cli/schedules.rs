@@ -1,5 +1,4 @@
-//! Written schedules: what `run` prints, what a mistake in one is told as, and that each is a path of
-//! the world that is searched.
+//! `fencepost run`: output, diagnostics, and that every schedule is a path of the searched model.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;

@@ -1,5 +1,4 @@
-//! What ends a search before it has seen everything: limits, a signal, or a machine that has no more to
-//! give. It ends then, and tells what it knows by that time, in words.
+//! Limits, signals and resource exhaustion stop a command, which then reports its partial results.
 
 #![cfg(unix)]
 

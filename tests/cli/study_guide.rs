@@ -1,6 +1,6 @@
-//! Every figure that the study guide states, keyed to its section, and what `study` prints.
+//! Checks every figure in the study guide, by section, and the output of `fencepost study`.
 //!
-//! The figures are computed from runs of the world; the code of the sections has no part in it.
+//! The figures are computed from executions of the model, independently of the section renderers.
 
 use fencepost::report::Invocation;
 use fencepost::report::human::ReportOptions;

@@ -1,4 +1,4 @@
-//! The verbs that explain the program: the catalogue, the schema, completions and the manual.
+//! The informational subcommands: `models`, `schema`, `completions` and `man`.
 
 use std::process::Command;
 

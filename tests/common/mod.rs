@@ -1,4 +1,4 @@
-//! Models for tests: the study guide's, and arbitrary small ones.
+//! Shared test fixtures: the study-guide model and small random models.
 
 #![allow(
     dead_code,

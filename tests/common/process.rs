@@ -1,4 +1,4 @@
-//! The program as a process: run to its end, and what it said.
+//! Runs the `fencepost` binary to completion and captures its output and exit code.
 
 #![allow(dead_code, reason = "every test file uses its own part of this")]
 

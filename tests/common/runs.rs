@@ -1,5 +1,4 @@
-//! Finished checks for tests: of the catalogue, with texts that attack whoever shows them, and with
-//! counterexamples of any length.
+//! Finished checks as test fixtures: built-in models, names that attempt injection, and long counterexamples.
 
 #![allow(
     dead_code,

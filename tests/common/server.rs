@@ -1,4 +1,4 @@
-//! The Explorer in a process of its own, as a user starts it.
+//! Starts `fencepost explore` as a child process for tests.
 
 #![allow(dead_code, reason = "every test file uses its own part of this")]
 

@@ -1,8 +1,7 @@
-//! The plain search and the fast one against stateright's breadth-first search: same verdicts, same
-//! distinct states.
+//! Differential tests: the plain and fast engines match stateright's BFS in verdicts and state counts.
 //!
-//! A stateright run asks one property, and beside it something that is never true, so that it does
-//! not stop at the first discovery.
+//! Each stateright run checks one property plus an unreachable one, so that it does not stop at the first
+//! discovery.
 
 use fencepost_loader::{Fencing, Model as Spec};
 use fencepost_search::fast::{Fast, Reductions};

@@ -1,4 +1,4 @@
-//! The catalogue: every verdict in it is run, and held against what is known from elsewhere.
+//! Checks the built-in models against their expected verdicts and independently known results.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -1,6 +1,5 @@
-//! The fast search, which walks slots and groups, against the plain one, which walks the interpreter: the
-//! same states, the same transitions, the same verdicts and the same counterexamples, with any number of
-//! threads, with reductions and without.
+//! Differential tests of the fast engine (compiled model) against the plain one (interpreter): states,
+//! transitions, verdicts and counterexamples, for various thread counts, with and without symmetry reduction.
 
 use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::{Fast, Reductions};

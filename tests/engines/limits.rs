@@ -1,4 +1,4 @@
-//! Limits, interruption and mistakes of the model: what a search says that cannot be finished.
+//! Results of searches that end early through a limit, an interrupt or a model error.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

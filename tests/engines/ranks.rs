@@ -1,5 +1,4 @@
-//! Renaming tokens and versions changes no verdict: a bounded world is explored with its real tokens
-//! too, and both searches must agree.
+//! Normalising tokens and versions to ranks preserves verdicts: bounded models are searched with and without it.
 
 use std::sync::Arc;
 

@@ -1,7 +1,6 @@
-//! Mistakes in model files and overrides, and what a person is told about each.
+//! Loading model files and overrides, and the diagnostics for invalid ones.
 //!
-//! The reports are kept as snapshots, a theme in one file, so that they can be read one below the
-//! other.
+//! Diagnostics are snapshots, one file per topic, so that they can be reviewed together.
 
 use std::fmt::Write;
 use std::fs;

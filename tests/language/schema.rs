@@ -1,4 +1,4 @@
-//! The JSON Schema of model files: it says what the parser says, as far as a schema can.
+//! The JSON Schema of model files agrees with the parser wherever a schema can express the rule.
 
 use fencepost::catalogue;
 use fencepost_loader::{ModelFile, schema};

@@ -1,4 +1,4 @@
-//! The reports for CI systems: JUnit and annotations of GitHub Actions, several at once, into files.
+//! JUnit reports and GitHub annotations, including several formats in one command and output to files.
 
 use std::fs;
 use std::path::Path;

@@ -50,14 +50,14 @@ const CONDITIONS: &[Condition] = conditions!(
 const _: () = assert!(Property::ALL.len() <= CONDITIONS.len());
 
 impl Fencepost {
-    pub(super) fn new(checked: Product, listing: Listing, failure: Failure) -> Fencepost {
-        let safety = checked
+    pub(super) fn new(product: Product, listing: Listing, failure: Failure) -> Fencepost {
+        let safety = product
             .asked
             .iter()
             .filter(|property| !property.is_about_loops());
         Fencepost {
             properties: safety.map(|property| (property, OnceLock::new())).collect(),
-            initial: State::initial(checked),
+            initial: State::initial(product),
             listing,
             memory: MemoryGuard::default(),
             failure,

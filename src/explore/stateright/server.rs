@@ -19,7 +19,7 @@ use crate::explore::http::{self, Response};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Stateright {
-    pub(in crate::explore) checked: Product,
+    pub(in crate::explore) product: Product,
     addr: SocketAddr,
     failure: Failure,
 }
@@ -37,8 +37,8 @@ impl Stateright {
     pub fn start(model: &Model, outcome: &Outcome, listing: &Listing) -> io::Result<Stateright> {
         // stateright accepts port 0 but does not report which port it was given.
         let addr = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let checked = Product::new(&model.program, outcome.asked);
-        let server = Stateright::spawn(checked, listing, addr)?;
+        let product = Product::new(&model.program, outcome.asked);
+        let server = Stateright::spawn(product, listing, addr)?;
         loop {
             server.health()?;
             match TcpStream::connect(addr) {
@@ -51,11 +51,11 @@ impl Stateright {
         }
     }
 
-    fn spawn(checked: Product, listing: &Listing, addr: SocketAddr) -> io::Result<Stateright> {
+    fn spawn(product: Product, listing: &Listing, addr: SocketAddr) -> io::Result<Stateright> {
         let failure = Failure::default();
-        let model = Fencepost::new(checked.clone(), listing.clone(), failure.clone());
+        let model = Fencepost::new(product.clone(), listing.clone(), failure.clone());
         let server = Stateright {
-            checked,
+            product,
             addr,
             failure: failure.clone(),
         };
@@ -97,14 +97,14 @@ mod tests {
     #[test]
     fn a_failure_of_stateright_stops_the_front_server_with_the_reason() {
         let file = crate::resolve("study-guide").unwrap().remove(0);
-        let checked = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
+        let product = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
         let listing = Listing {
             world: String::new(),
             findings: Vec::new(),
         };
         let front = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
         // The port is taken, so stateright panics.
-        let stateright = Stateright::spawn(checked, &listing, front.addr()).unwrap();
+        let stateright = Stateright::spawn(product, &listing, front.addr()).unwrap();
         let served = front.serve_with(&stateright, &listing, &AtomicBool::new(false));
         let error = served.unwrap_err().to_string();
         assert!(

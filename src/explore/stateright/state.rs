@@ -11,7 +11,7 @@ use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_trace::Trace;
 
 pub(super) struct State {
-    checked: Arc<Product>,
+    product: Arc<Product>,
     pub node: ProductState,
     /// Why the last action could not be executed. Such a state has no successors.
     pub error: Option<String>,
@@ -28,10 +28,10 @@ struct Edge {
 }
 
 impl State {
-    pub(super) fn initial(checked: Product) -> Arc<State> {
+    pub(super) fn initial(product: Product) -> Arc<State> {
         Arc::new(State {
-            node: checked.initial(),
-            checked: Arc::new(checked),
+            node: product.initial(),
+            product: Arc::new(product),
             error: None,
             parent: None,
             edges: OnceLock::new(),
@@ -47,7 +47,7 @@ impl State {
 
     fn edges(&self) -> &[Edge] {
         self.edges.get_or_init(|| {
-            let events = self.checked.events(&self.node).into_iter();
+            let events = self.product.events(&self.node).into_iter();
             events
                 .map(|event| Edge {
                     event,
@@ -68,7 +68,7 @@ impl State {
             Err(error) => (self.node.clone(), Some(error)),
         };
         let state = Arc::new(State {
-            checked: Arc::clone(&self.checked),
+            product: Arc::clone(&self.product),
             node,
             error,
             parent: Some((Arc::clone(self), index)),
@@ -80,7 +80,7 @@ impl State {
 
     /// Only fails beyond the states that Fencepost's search reached: it handles both errors itself.
     fn step(&self, event: &Event) -> Result<ProductState, String> {
-        match self.checked.told(&self.node, event) {
+        match self.product.told(&self.node, event) {
             Ok(step) if step.lagged.is_none() => Ok(step.node),
             Ok(_) => Err(
                 "a counter needs a bound here, but the search stopped too early to set \
@@ -100,7 +100,7 @@ impl State {
     }
 
     pub(super) fn trace(&self, loop_from: Option<usize>) -> Trace {
-        Trace::of_choices(&self.checked, &self.choices(), loop_from)
+        Trace::of_choices(&self.product, &self.choices(), loop_from)
     }
 }
 

@@ -6,7 +6,7 @@ use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, view};
 
 use super::moves::mark;
-use super::parts::{cell, table, world_name};
+use super::parts::{cell, configuration_name, table};
 use crate::check::Status;
 use crate::report::{Case, Invocation, advice, finding, human};
 
@@ -40,7 +40,7 @@ fn heading(case: &Case<'_>) -> String {
     format!(
         "<h2>{}</h2>\n<p class=\"hint\">{}</p>\n",
         markup(&capital(&finding::title(case.run, case.row, &case.trace))),
-        markup(&world_name(case.run)),
+        markup(&configuration_name(case.run)),
     )
 }
 
@@ -82,7 +82,7 @@ fn markup_lines(text: &str) -> String {
 
 /// The script turns each list item into a button that shows the resulting state.
 fn steps(case: &Case<'_>) -> String {
-    let step = |(position, told): (usize, view::StepView)| {
+    let step = |(position, view): (usize, view::StepView)| {
         let step = &case.trace.steps[position];
         let marks: String = step.violated.iter().map(mark).collect();
         let begins = case.trace.loop_from == Some(position);
@@ -94,7 +94,7 @@ fn steps(case: &Case<'_>) -> String {
         format!(
             "<li><span class=\"time\">t={}</span> <span class=\"what\">{}</span> {marks}{begins}</li>\n",
             step.seen_at(),
-            markup(&told.event)
+            markup(&view.event)
         )
     };
     let steps = view::steps(&case.trace).into_iter().enumerate();

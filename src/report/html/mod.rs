@@ -15,7 +15,7 @@ use super::{Case, Invocation};
 use crate::check::Run;
 use moves::Moves;
 
-const FRAME: &str = include_str!("page.html");
+const TEMPLATE: &str = include_str!("page.html");
 const STYLE: &str = concat!(
     include_str!("../../explore/page/base.css"),
     include_str!("page.css")
@@ -28,11 +28,11 @@ const SCRIPT: &str = include_str!("page.js");
 /// If JSON serialisation fails.
 pub fn page(runs: &[Run], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(runs);
-    let mut worlds = String::new();
+    let mut sections = String::new();
     let mut cases = String::new();
     let mut moves = Vec::new();
     for (run, ids) in runs.iter().zip(&ids) {
-        worlds += &verdicts::section(run, ids);
+        sections += &verdicts::section(run, ids);
         for (position, row) in run.rows_by_weight() {
             if let Some(case) = Case::of(run, row) {
                 let id = &ids[position];
@@ -43,10 +43,10 @@ pub fn page(runs: &[Run], invocation: &Invocation) -> serde_json::Result<String>
         }
     }
     let moves = json_in_html(&serde_json::to_string(&moves)?);
-    Ok(filled(&[
+    Ok(fill_template(&[
         ("title", &title(runs)),
         ("style", STYLE),
-        ("worlds", &worlds),
+        ("worlds", &sections),
         ("cases", &cases),
         ("moves", &moves),
         ("script", SCRIPT),
@@ -61,9 +61,9 @@ fn title(runs: &[Run]) -> String {
 }
 
 /// Substitutes placeholders in one pass, so inserted text is never expanded.
-fn filled(parts: &[(&str, &str)]) -> String {
+fn fill_template(parts: &[(&str, &str)]) -> String {
     let mut page = String::new();
-    for piece in FRAME.split("{{") {
+    for piece in TEMPLATE.split("{{") {
         match piece.split_once("}}") {
             Some((place, rest)) => {
                 let part = parts.iter().find(|(name, _)| *name == place);
@@ -83,19 +83,19 @@ mod tests {
     #[test]
     fn every_place_of_the_frame_is_filled_and_parts_stay_as_they_are() {
         assert_eq!(
-            FRAME.matches("{{").count(),
+            TEMPLATE.matches("{{").count(),
             9,
             "title and version stand in two places"
         );
-        let page = filled(&[("title", "{{style}}"), ("style", "x")]);
+        let page = fill_template(&[("title", "{{style}}"), ("style", "x")]);
         assert!(page.contains("{{style}}"), "a part is not looked into");
     }
 
     #[test]
     fn the_page_loads_nothing_from_elsewhere() {
-        for part in [FRAME, STYLE, SCRIPT] {
+        for part in [TEMPLATE, STYLE, SCRIPT] {
             assert!(!part.contains("http:") && !part.contains("https:") && !part.contains("url("));
         }
-        assert!(FRAME.contains("default-src 'none'"));
+        assert!(TEMPLATE.contains("default-src 'none'"));
     }
 }

@@ -5,7 +5,7 @@ use fencepost_trace::escape::markup;
 
 use crate::check::Run;
 
-pub(super) fn world_name(run: &Run) -> String {
+pub(super) fn configuration_name(run: &Run) -> String {
     let variant = run.job.variant.as_ref();
     let variant = variant.map(|name| format!("variant {name}"));
     let set = run.job.overrides.iter().map(Override::argument);

@@ -2,7 +2,7 @@
 
 use fencepost_trace::escape::markup;
 
-use super::parts::{cell, table, world_name};
+use super::parts::{cell, configuration_name, table};
 use crate::check::{Row, Run, Status};
 use crate::report::assumptions::Assumptions;
 use crate::report::{coverage, human, warning};
@@ -26,7 +26,7 @@ pub(super) fn section(run: &Run, ids: &[String]) -> String {
     format!(
         "<section class=\"world\"><h2>{}</h2>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
          <p class=\"hint\">{}. Assumptions: {}.</p>{}{}</section>\n",
-        markup(&world_name(run)),
+        markup(&configuration_name(run)),
         markup(&job.summary),
         markup(&run.job.model.line()),
         table_of(run, ids),

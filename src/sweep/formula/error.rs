@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use fencepost_language::document::{Location, SourceText, SpecError};
 
-pub(super) fn mistake(
+pub(super) fn error_at(
     text: &Arc<SourceText>,
     span: Range<usize>,
     title: &str,

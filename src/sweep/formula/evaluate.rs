@@ -2,23 +2,23 @@
 
 use std::ops::Range;
 
-use super::tree::{Arithmetic, Comparison, Extreme, Truth, Whole, WholeWhat};
+use super::tree::{Arithmetic, BoolExpr, Comparison, Extreme, IntExpr, IntExprKind};
 
 #[derive(Debug)]
-pub(super) struct Fault {
+pub(super) struct EvalError {
     pub what: &'static str,
     pub span: Range<usize>,
 }
 
 /// `and` and `or` do not short-circuit, so one operand cannot hide an error in the other.
-pub(super) fn truth(truth: &Truth, values: &[u16]) -> Result<bool, Fault> {
-    let inner = |part| self::truth(part, values);
-    Ok(match truth {
-        Truth::Not(part) => !inner(part)?,
-        Truth::Both(left, right) => inner(left)? & inner(right)?,
-        Truth::Either(left, right) => inner(left)? | inner(right)?,
-        Truth::Comparison(left, comparison, right) => {
-            let (left, right) = (whole(left, values)?, whole(right, values)?);
+pub(super) fn boolean(boolean: &BoolExpr, values: &[u16]) -> Result<bool, EvalError> {
+    let inner = |expr| self::boolean(expr, values);
+    Ok(match boolean {
+        BoolExpr::Not(expr) => !inner(expr)?,
+        BoolExpr::And(left, right) => inner(left)? & inner(right)?,
+        BoolExpr::Or(left, right) => inner(left)? | inner(right)?,
+        BoolExpr::Comparison(left, comparison, right) => {
+            let (left, right) = (integer(left, values)?, integer(right, values)?);
             match comparison {
                 Comparison::Less => left < right,
                 Comparison::AtMost => left <= right,
@@ -31,33 +31,33 @@ pub(super) fn truth(truth: &Truth, values: &[u16]) -> Result<bool, Fault> {
     })
 }
 
-fn whole(part: &Whole, values: &[u16]) -> Result<i64, Fault> {
-    let inner = |part| whole(part, values);
-    let number = match &part.what {
-        WholeWhat::Literal(number) => Some(*number),
-        WholeWhat::Axis(position, _) => values.get(*position).map(|value| i64::from(*value)),
-        WholeWhat::Negative(part) => inner(part)?.checked_neg(),
-        WholeWhat::Extreme(extreme, parts) => {
-            let numbers = parts.iter().map(inner).collect::<Result<Vec<_>, _>>()?;
+fn integer(expr: &IntExpr, values: &[u16]) -> Result<i64, EvalError> {
+    let inner = |expr| integer(expr, values);
+    let number = match &expr.what {
+        IntExprKind::Literal(number) => Some(*number),
+        IntExprKind::Axis(position, _) => values.get(*position).map(|value| i64::from(*value)),
+        IntExprKind::Negative(expr) => inner(expr)?.checked_neg(),
+        IntExprKind::Extreme(extreme, operands) => {
+            let numbers = operands.iter().map(inner).collect::<Result<Vec<_>, _>>()?;
             match extreme {
                 Extreme::Min => numbers.into_iter().min(),
                 Extreme::Max => numbers.into_iter().max(),
             }
         }
-        WholeWhat::Arithmetic(left, operation, right) => {
+        IntExprKind::Arithmetic(left, operation, right) => {
             let (left, right) = (inner(left)?, inner(right)?);
             match operation {
                 Arithmetic::Plus => left.checked_add(right),
                 Arithmetic::Minus => left.checked_sub(right),
                 Arithmetic::Times => left.checked_mul(right),
-                Arithmetic::Over if right == 0 => {
-                    return Err(fault("the formula divides by zero", part));
+                Arithmetic::Divide if right == 0 => {
+                    return Err(eval_error("the formula divides by zero", expr));
                 }
-                Arithmetic::Over => floor_division(left, right),
+                Arithmetic::Divide => floor_division(left, right),
             }
         }
     };
-    number.ok_or_else(|| fault("a number leaves the range of 64 bits", part))
+    number.ok_or_else(|| eval_error("a number leaves the range of 64 bits", expr))
 }
 
 fn floor_division(left: i64, right: i64) -> Option<i64> {
@@ -66,9 +66,9 @@ fn floor_division(left: i64, right: i64) -> Option<i64> {
     Some(quotient - i64::from(is_too_high))
 }
 
-fn fault(what: &'static str, part: &Whole) -> Fault {
-    Fault {
+fn eval_error(what: &'static str, expr: &IntExpr) -> EvalError {
+    EvalError {
         what,
-        span: part.span.clone(),
+        span: expr.span.clone(),
     }
 }

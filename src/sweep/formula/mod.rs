@@ -14,16 +14,16 @@ use std::sync::Arc;
 use fencepost_language::document::{SourceText, SpecError};
 
 use super::Axis;
-use error::mistake;
-use tree::Truth;
+use error::error_at;
+use tree::BoolExpr;
 
-const LONGEST: usize = 1000;
+const MAX_LENGTH: usize = 1000;
 
 /// A formula over the axes of a sweep.
 #[derive(Clone, Debug)]
 pub struct Formula {
     text: Arc<SourceText>,
-    truth: Truth,
+    boolean: BoolExpr,
 }
 
 impl Formula {
@@ -33,13 +33,18 @@ impl Formula {
     /// On a syntax error, an unknown axis or a type error.
     pub fn parse(argument: &str, axes: &[Axis]) -> Result<Formula, SpecError> {
         let text = SourceText::argument("--formula", argument);
-        if argument.len() > LONGEST {
-            let title = format!("a formula has at most {LONGEST} characters");
-            return Err(mistake(&text, LONGEST..argument.len(), &title, "too long"));
+        if argument.len() > MAX_LENGTH {
+            let title = format!("a formula has at most {MAX_LENGTH} characters");
+            return Err(error_at(
+                &text,
+                MAX_LENGTH..argument.len(),
+                &title,
+                "too long",
+            ));
         }
         let tree = parse::parse(&text)?;
-        let truth = resolve::truth(&text, axes, &tree)?;
-        Ok(Formula { text, truth })
+        let boolean = resolve::boolean(&text, axes, &tree)?;
+        Ok(Formula { text, boolean })
     }
 
     /// Evaluates the formula, given one value per axis.
@@ -47,9 +52,9 @@ impl Formula {
     /// # Errors
     /// On division by zero or 64-bit overflow.
     pub fn holds(&self, values: &[u16]) -> Result<bool, SpecError> {
-        evaluate::truth(&self.truth, values).map_err(|fault| {
-            let title = format!("{} in this cell: {values:?}", fault.what);
-            mistake(&self.text, fault.span, &title, "here")
+        evaluate::boolean(&self.boolean, values).map_err(|eval_error| {
+            let title = format!("{} in this cell: {values:?}", eval_error.what);
+            error_at(&self.text, eval_error.span, &title, "here")
         })
     }
 
@@ -223,12 +228,12 @@ mod tests {
         fn a_formula_written_out_says_the_same(
             text in any_formula(), pause in 0..50_u16, ttl in 0..50_u16,
         ) {
-            prop_assume!(text.len() <= LONGEST);
+            prop_assume!(text.len() <= MAX_LENGTH);
             let formula = Formula::parse(&text, &axes()).unwrap();
-            let written = formula.truth.to_string();
-            prop_assume!(written.len() <= LONGEST); // It has more parentheses than the text.
+            let written = formula.boolean.to_string();
+            prop_assume!(written.len() <= MAX_LENGTH); // It has more parentheses than the text.
             let again = Formula::parse(&written, &axes()).unwrap();
-            prop_assert_eq!(again.truth.to_string(), written);
+            prop_assert_eq!(again.boolean.to_string(), written);
             let values = [pause, ttl];
             prop_assert_eq!(formula.holds(&values).ok(), again.holds(&values).ok());
         }

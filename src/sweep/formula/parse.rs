@@ -13,8 +13,8 @@ use winnow::prelude::*;
 use winnow::stream::LocatingSlice;
 use winnow::token::{take_till, take_while};
 
-use super::error::mistake;
-use super::tree::{Arithmetic, Comparison, Extreme, Part, What};
+use super::error::error_at;
+use super::tree::{Arithmetic, Comparison, Expr, ExprKind, Extreme};
 
 type Input<'a> = LocatingSlice<&'a str>;
 type Error = ErrMode<ContextError>;
@@ -22,19 +22,18 @@ type Error = ErrMode<ContextError>;
 const RESERVED: [&str; 5] = ["and", "or", "not", "min", "max"];
 
 /// Bounds the parser's recursion.
-const DEEPEST: usize = 50;
+const MAX_DEPTH: usize = 50;
 
-pub(super) fn parse(text: &Arc<SourceText>) -> Result<Part, SpecError> {
+pub(super) fn parse(text: &Arc<SourceText>) -> Result<Expr, SpecError> {
     if let Some(at) = too_deep(&text.content) {
-        let title = format!("parentheses are nested more than {DEEPEST} deep");
-        return Err(mistake(text, at..at + 1, &title, "one too many"));
+        let title = format!("parentheses are nested more than {MAX_DEPTH} deep");
+        return Err(error_at(text, at..at + 1, &title, "one too many"));
     }
-    let whole = delimited(
+    let mut whole = delimited(
         multispace0,
-        either,
+        disjunction,
         eof.context(expected("an operator or the end")),
     );
-    let mut whole = whole;
     whole
         .parse(LocatingSlice::new(text.content.as_str()))
         .map_err(|error| {
@@ -42,7 +41,7 @@ pub(super) fn parse(text: &Arc<SourceText>) -> Result<Part, SpecError> {
             let end = text.content.trim_end().len().max(start);
             let label = label(error.inner());
             let title = "this is not a formula";
-            let error = mistake(text, start..end, title, &label);
+            let error = error_at(text, start..end, title, &label);
             if label.contains("`and`") {
                 error.help(["compare twice: `1 < pause and pause < 5`"])
             } else {
@@ -63,7 +62,7 @@ fn too_deep(formula: &str) -> Option<usize> {
             ')' => depth = depth.saturating_sub(1),
             _ => {}
         }
-        if depth > DEEPEST {
+        if depth > MAX_DEPTH {
             return Some(at);
         }
     }
@@ -99,40 +98,40 @@ fn keyword<'a>(word: &'static str) -> impl Parser<Input<'a>, (&'a str, Range<usi
     token(plain_name.verify(move |name: &str| name == word))
 }
 
-fn either(input: &mut Input<'_>) -> Result<Part, Error> {
-    let mut left = both(input)?;
+fn disjunction(input: &mut Input<'_>) -> Result<Expr, Error> {
+    let mut left = conjunction(input)?;
     while opt(keyword("or")).parse_next(input)?.is_some() {
-        let right = cut_err(both).parse_next(input)?;
-        left = Part::over(left, right, What::Either);
+        let right = cut_err(conjunction).parse_next(input)?;
+        left = Expr::binary(left, right, ExprKind::Or);
     }
     Ok(left)
 }
 
-fn both(input: &mut Input<'_>) -> Result<Part, Error> {
+fn conjunction(input: &mut Input<'_>) -> Result<Expr, Error> {
     let mut left = negation(input)?;
     while opt(keyword("and")).parse_next(input)?.is_some() {
         let right = cut_err(negation).parse_next(input)?;
-        left = Part::over(left, right, What::Both);
+        left = Expr::binary(left, right, ExprKind::And);
     }
     Ok(left)
 }
 
-fn negation(input: &mut Input<'_>) -> Result<Part, Error> {
+fn negation(input: &mut Input<'_>) -> Result<Expr, Error> {
     let word = keyword("not").map(|(_, span)| span);
     let words: Vec<Range<usize>> = repeat(0.., word).parse_next(input)?;
     let inner = comparison(input)?;
-    Ok(wrapped(words, inner, What::Not))
+    Ok(wrapped(words, inner, ExprKind::Not))
 }
 
 /// Applies a prefix operator once per span.
-fn wrapped(places: Vec<Range<usize>>, inner: Part, make: fn(Box<Part>) -> What) -> Part {
-    places.into_iter().rev().fold(inner, |inner, place| Part {
+fn wrapped(places: Vec<Range<usize>>, inner: Expr, make: fn(Box<Expr>) -> ExprKind) -> Expr {
+    places.into_iter().rev().fold(inner, |inner, place| Expr {
         span: place.start..inner.span.end,
         what: make(Box::new(inner)),
     })
 }
 
-fn comparison(input: &mut Input<'_>) -> Result<Part, Error> {
+fn comparison(input: &mut Input<'_>) -> Result<Expr, Error> {
     let left = sum(input)?;
     let Some(sign) = opt(comparison_sign).parse_next(input)? else {
         return Ok(left);
@@ -144,8 +143,8 @@ fn comparison(input: &mut Input<'_>) -> Result<Part, Error> {
         let chained = expected("`and`: comparisons do not chain");
         return cut_err(fail.context(chained)).parse_next(input);
     }
-    Ok(Part::over(left, right, |left, right| {
-        What::Comparison(left, sign, right)
+    Ok(Expr::binary(left, right, |left, right| {
+        ExprKind::Comparison(left, sign, right)
     }))
 }
 
@@ -162,60 +161,60 @@ fn comparison_sign(input: &mut Input<'_>) -> Result<Comparison, Error> {
     .parse_next(input)
 }
 
-fn sum(input: &mut Input<'_>) -> Result<Part, Error> {
+fn sum(input: &mut Input<'_>) -> Result<Expr, Error> {
     let plus = sign("+").value(Arithmetic::Plus);
     let minus = sign("-").value(Arithmetic::Minus);
     left_to_right(product, alt((plus, minus)), input)
 }
 
-fn product(input: &mut Input<'_>) -> Result<Part, Error> {
+fn product(input: &mut Input<'_>) -> Result<Expr, Error> {
     let times = sign("*").value(Arithmetic::Times);
-    let over = sign("/").value(Arithmetic::Over);
-    left_to_right(negative, alt((times, over)), input)
+    let divide = sign("/").value(Arithmetic::Divide);
+    left_to_right(negative, alt((times, divide)), input)
 }
 
 fn left_to_right<'a>(
-    operand: fn(&mut Input<'a>) -> Result<Part, Error>,
+    operand: fn(&mut Input<'a>) -> Result<Expr, Error>,
     mut operator: impl Parser<Input<'a>, Arithmetic, Error>,
     input: &mut Input<'a>,
-) -> Result<Part, Error> {
+) -> Result<Expr, Error> {
     let mut left = operand(input)?;
     while let Some(operation) = opt(operator.by_ref()).parse_next(input)? {
         let right = cut_err(operand).parse_next(input)?;
-        left = Part::over(left, right, |left, right| {
-            What::Arithmetic(left, operation, right)
+        left = Expr::binary(left, right, |left, right| {
+            ExprKind::Arithmetic(left, operation, right)
         });
     }
     Ok(left)
 }
 
-fn negative(input: &mut Input<'_>) -> Result<Part, Error> {
+fn negative(input: &mut Input<'_>) -> Result<Expr, Error> {
     let minus = sign("-").map(|(_, span)| span);
     let signs: Vec<Range<usize>> = repeat(0.., minus).parse_next(input)?;
     let inner = operand(input)?;
-    Ok(wrapped(signs, inner, What::Negative))
+    Ok(wrapped(signs, inner, ExprKind::Negative))
 }
 
-fn operand(input: &mut Input<'_>) -> Result<Part, Error> {
+fn operand(input: &mut Input<'_>) -> Result<Expr, Error> {
     alt((number, extreme, name, parentheses))
         .context(expected(OPERAND))
         .parse_next(input)
 }
 
-fn number(input: &mut Input<'_>) -> Result<Part, Error> {
-    let number = digit1.try_map(|digits: &str| digits.parse().map(What::Literal));
+fn number(input: &mut Input<'_>) -> Result<Expr, Error> {
+    let number = digit1.try_map(|digits: &str| digits.parse().map(ExprKind::Literal));
     token(number)
-        .map(|(what, span)| Part { span, what })
+        .map(|(what, span)| Expr { span, what })
         .parse_next(input)
 }
 
-fn name(input: &mut Input<'_>) -> Result<Part, Error> {
+fn name(input: &mut Input<'_>) -> Result<Expr, Error> {
     let plain = plain_name.verify(|name: &str| !RESERVED.contains(&name));
     let quoted = delimited('"', take_till(1.., '"'), '"');
     token(alt((plain, quoted)))
-        .map(|(name, span)| Part {
+        .map(|(name, span)| Expr {
             span,
-            what: What::Name(name.to_string()),
+            what: ExprKind::Name(name.to_string()),
         })
         .parse_next(input)
 }
@@ -228,7 +227,7 @@ fn plain_name<'a>(input: &mut Input<'a>) -> Result<&'a str, Error> {
     (first, rest).take().parse_next(input)
 }
 
-fn extreme(input: &mut Input<'_>) -> Result<Part, Error> {
+fn extreme(input: &mut Input<'_>) -> Result<Expr, Error> {
     let mut word = alt((
         keyword("min").map(|(_, span)| (Extreme::Min, span)),
         keyword("max").map(|(_, span)| (Extreme::Max, span)),
@@ -238,25 +237,25 @@ fn extreme(input: &mut Input<'_>) -> Result<Part, Error> {
         .context(expected("`(`"))
         .parse_next(input);
     open?;
-    let parts: Vec<Part> = cut_err(separated(1.., sum, sign(","))).parse_next(input)?;
+    let operands: Vec<Expr> = cut_err(separated(1.., sum, sign(","))).parse_next(input)?;
     let close = cut_err(sign(")"))
         .context(expected("`,` or `)`"))
         .parse_next(input);
     let (_, close) = close?;
-    Ok(Part {
+    Ok(Expr {
         span: span.start..close.end,
-        what: What::Extreme(extreme, parts),
+        what: ExprKind::Extreme(extreme, operands),
     })
 }
 
-fn parentheses(input: &mut Input<'_>) -> Result<Part, Error> {
+fn parentheses(input: &mut Input<'_>) -> Result<Expr, Error> {
     let close = cut_err(sign(")")).context(expected("an operator or `)`"));
-    let inner = (sign("("), cut_err(either), close);
+    let inner = (sign("("), cut_err(disjunction), close);
     let whole = preceded(multispace0, inner);
     whole
-        .map(|((_, open), part, (_, close))| Part {
+        .map(|((_, open), expr, (_, close))| Expr {
             span: open.start..close.end,
-            what: part.what,
+            what: expr.what,
         })
         .parse_next(input)
 }

@@ -6,15 +6,15 @@ use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{SourceText, SpecError};
 
 use super::Axis;
-use super::error::mistake;
-use super::tree::{Part, Truth, What, Whole, WholeWhat};
+use super::error::error_at;
+use super::tree::{BoolExpr, Expr, ExprKind, IntExpr, IntExprKind};
 
-pub(super) fn truth(
+pub(super) fn boolean(
     text: &Arc<SourceText>,
     axes: &[Axis],
-    part: &Part,
-) -> Result<Truth, SpecError> {
-    Resolver { text, axes }.truth(part)
+    expr: &Expr,
+) -> Result<BoolExpr, SpecError> {
+    Resolver { text, axes }.boolean(expr)
 }
 
 struct Resolver<'a> {
@@ -23,60 +23,60 @@ struct Resolver<'a> {
 }
 
 impl Resolver<'_> {
-    fn truth(&self, part: &Part) -> Result<Truth, SpecError> {
-        let boxed = |part: &Part| self.truth(part).map(Box::new);
-        Ok(match &part.what {
-            What::Comparison(left, comparison, right) => {
-                Truth::Comparison(self.whole(left)?, *comparison, self.whole(right)?)
+    fn boolean(&self, expr: &Expr) -> Result<BoolExpr, SpecError> {
+        let boxed = |expr: &Expr| self.boolean(expr).map(Box::new);
+        Ok(match &expr.what {
+            ExprKind::Comparison(left, comparison, right) => {
+                BoolExpr::Comparison(self.integer(left)?, *comparison, self.integer(right)?)
             }
-            What::Not(inner) => Truth::Not(boxed(inner)?),
-            What::Both(left, right) => Truth::Both(boxed(left)?, boxed(right)?),
-            What::Either(left, right) => Truth::Either(boxed(left)?, boxed(right)?),
-            What::Literal(_)
-            | What::Name(_)
-            | What::Negative(_)
-            | What::Arithmetic(..)
-            | What::Extreme(..) => {
+            ExprKind::Not(inner) => BoolExpr::Not(boxed(inner)?),
+            ExprKind::And(left, right) => BoolExpr::And(boxed(left)?, boxed(right)?),
+            ExprKind::Or(left, right) => BoolExpr::Or(boxed(left)?, boxed(right)?),
+            ExprKind::Literal(_)
+            | ExprKind::Name(_)
+            | ExprKind::Negative(_)
+            | ExprKind::Arithmetic(..)
+            | ExprKind::Extreme(..) => {
                 let title = "a number is not a statement that a cell could agree with";
-                let error = mistake(self.text, part.span.clone(), title, "a number");
+                let error = error_at(self.text, expr.span.clone(), title, "a number");
                 return Err(error.help(["compare it with something, as in `pause > 12`"]));
             }
         })
     }
 
-    fn whole(&self, part: &Part) -> Result<Whole, SpecError> {
-        let boxed = |part: &Part| self.whole(part).map(Box::new);
-        let what = match &part.what {
-            What::Literal(number) => WholeWhat::Literal(*number),
-            What::Name(name) => {
-                let position = self.axis(name, part)?;
-                WholeWhat::Axis(position, self.axes[position].key().to_string())
+    fn integer(&self, expr: &Expr) -> Result<IntExpr, SpecError> {
+        let boxed = |expr: &Expr| self.integer(expr).map(Box::new);
+        let what = match &expr.what {
+            ExprKind::Literal(number) => IntExprKind::Literal(*number),
+            ExprKind::Name(name) => {
+                let position = self.axis(name, expr)?;
+                IntExprKind::Axis(position, self.axes[position].key().to_string())
             }
-            What::Negative(inner) => WholeWhat::Negative(boxed(inner)?),
-            What::Arithmetic(left, operation, right) => {
-                WholeWhat::Arithmetic(boxed(left)?, *operation, boxed(right)?)
+            ExprKind::Negative(inner) => IntExprKind::Negative(boxed(inner)?),
+            ExprKind::Arithmetic(left, operation, right) => {
+                IntExprKind::Arithmetic(boxed(left)?, *operation, boxed(right)?)
             }
-            What::Extreme(extreme, parts) => {
-                let parts = parts.iter().map(|part| self.whole(part));
-                WholeWhat::Extreme(*extreme, parts.collect::<Result<_, _>>()?)
+            ExprKind::Extreme(extreme, operands) => {
+                let operands = operands.iter().map(|expr| self.integer(expr));
+                IntExprKind::Extreme(*extreme, operands.collect::<Result<_, _>>()?)
             }
-            What::Comparison(..) | What::Not(_) | What::Both(..) | What::Either(..) => {
+            ExprKind::Comparison(..) | ExprKind::Not(_) | ExprKind::And(..) | ExprKind::Or(..) => {
                 let title = "a number is needed here, and this is a statement";
-                return Err(mistake(
+                return Err(error_at(
                     self.text,
-                    part.span.clone(),
+                    expr.span.clone(),
                     title,
                     "true or false",
                 ));
             }
         };
-        Ok(Whole {
-            span: part.span.clone(),
+        Ok(IntExpr {
+            span: expr.span.clone(),
             what,
         })
     }
 
-    fn axis(&self, name: &str, part: &Part) -> Result<usize, SpecError> {
+    fn axis(&self, name: &str, expr: &Expr) -> Result<usize, SpecError> {
         let is_whole_name = |axis: &Axis| axis.key() == name || axis.short() == name;
         if let Some(position) = self.axes.iter().position(is_whole_name) {
             return Ok(position);
@@ -91,7 +91,7 @@ impl Resolver<'_> {
                 .unwrap_or(0)),
             0 => {
                 let title = format!("no axis is called {}", quoted(name));
-                let error = mistake(self.text, part.span.clone(), &title, "unknown name");
+                let error = error_at(self.text, expr.span.clone(), &title, "unknown name");
                 let names = short().chain(self.axes.iter().map(Axis::key));
                 Err(error
                     .note(format!("the axes are {}", listed(short(), "and")))
@@ -99,7 +99,7 @@ impl Resolver<'_> {
             }
             _ => {
                 let title = format!("two axes are called {}", quoted(name));
-                let error = mistake(self.text, part.span.clone(), &title, "which of them?");
+                let error = error_at(self.text, expr.span.clone(), &title, "which of them?");
                 Err(error.help([format!("say {}", listed(short(), "or"))]))
             }
         }

@@ -4,47 +4,47 @@ use std::fmt;
 use std::ops::Range;
 
 #[derive(Clone, Debug)]
-pub(super) struct Part {
+pub(super) struct Expr {
     pub span: Range<usize>,
-    pub what: What,
+    pub what: ExprKind,
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum What {
+pub(super) enum ExprKind {
     Literal(i64),
     Name(String),
-    Negative(Box<Part>),
-    Arithmetic(Box<Part>, Arithmetic, Box<Part>),
-    Extreme(Extreme, Vec<Part>),
-    Comparison(Box<Part>, Comparison, Box<Part>),
-    Not(Box<Part>),
-    Both(Box<Part>, Box<Part>),
-    Either(Box<Part>, Box<Part>),
+    Negative(Box<Expr>),
+    Arithmetic(Box<Expr>, Arithmetic, Box<Expr>),
+    Extreme(Extreme, Vec<Expr>),
+    Comparison(Box<Expr>, Comparison, Box<Expr>),
+    Not(Box<Expr>),
+    And(Box<Expr>, Box<Expr>),
+    Or(Box<Expr>, Box<Expr>),
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Whole {
+pub(super) struct IntExpr {
     pub span: Range<usize>,
-    pub what: WholeWhat,
+    pub what: IntExprKind,
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum WholeWhat {
+pub(super) enum IntExprKind {
     Literal(i64),
     /// The value of the axis at this position.
     Axis(usize, String),
-    Negative(Box<Whole>),
-    Arithmetic(Box<Whole>, Arithmetic, Box<Whole>),
+    Negative(Box<IntExpr>),
+    Arithmetic(Box<IntExpr>, Arithmetic, Box<IntExpr>),
     /// Has at least one operand.
-    Extreme(Extreme, Vec<Whole>),
+    Extreme(Extreme, Vec<IntExpr>),
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Truth {
-    Comparison(Whole, Comparison, Whole),
-    Not(Box<Truth>),
-    Both(Box<Truth>, Box<Truth>),
-    Either(Box<Truth>, Box<Truth>),
+pub(super) enum BoolExpr {
+    Comparison(IntExpr, Comparison, IntExpr),
+    Not(Box<BoolExpr>),
+    And(Box<BoolExpr>, Box<BoolExpr>),
+    Or(Box<BoolExpr>, Box<BoolExpr>),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ pub(super) enum Arithmetic {
     Minus,
     Times,
     /// Rounds down.
-    Over,
+    Divide,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,50 +72,50 @@ pub(super) enum Comparison {
     Greater,
 }
 
-impl Part {
-    pub(super) fn over(
-        first: Part,
-        second: Part,
-        make: impl FnOnce(Box<Part>, Box<Part>) -> What,
-    ) -> Part {
-        Part {
+impl Expr {
+    pub(super) fn binary(
+        first: Expr,
+        second: Expr,
+        make: impl FnOnce(Box<Expr>, Box<Expr>) -> ExprKind,
+    ) -> Expr {
+        Expr {
             span: first.span.start..second.span.end,
             what: make(Box::new(first), Box::new(second)),
         }
     }
 }
 
-impl fmt::Display for Whole {
+impl fmt::Display for IntExpr {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.what {
-            WholeWhat::Literal(number) => write!(f, "{number}"),
-            WholeWhat::Axis(_, name) => write!(f, "\"{name}\""),
-            WholeWhat::Negative(inner) => write!(f, "-({inner})"),
-            WholeWhat::Arithmetic(left, op, right) => {
+            IntExprKind::Literal(number) => write!(f, "{number}"),
+            IntExprKind::Axis(_, name) => write!(f, "\"{name}\""),
+            IntExprKind::Negative(inner) => write!(f, "-({inner})"),
+            IntExprKind::Arithmetic(left, op, right) => {
                 let sign = match op {
                     Arithmetic::Plus => '+',
                     Arithmetic::Minus => '-',
                     Arithmetic::Times => '*',
-                    Arithmetic::Over => '/',
+                    Arithmetic::Divide => '/',
                 };
                 write!(f, "({left} {sign} {right})")
             }
-            WholeWhat::Extreme(extreme, parts) => {
+            IntExprKind::Extreme(extreme, operands) => {
                 let name = match extreme {
                     Extreme::Min => "min",
                     Extreme::Max => "max",
                 };
-                let parts: Vec<_> = parts.iter().map(ToString::to_string).collect();
-                write!(f, "{name}({})", parts.join(", "))
+                let operands: Vec<_> = operands.iter().map(ToString::to_string).collect();
+                write!(f, "{name}({})", operands.join(", "))
             }
         }
     }
 }
 
-impl fmt::Display for Truth {
+impl fmt::Display for BoolExpr {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Truth::Comparison(left, op, right) => {
+            BoolExpr::Comparison(left, op, right) => {
                 let sign = match op {
                     Comparison::Less => "<",
                     Comparison::AtMost => "<=",
@@ -126,9 +126,9 @@ impl fmt::Display for Truth {
                 };
                 write!(f, "{left} {sign} {right}")
             }
-            Truth::Not(inner) => write!(f, "not ({inner})"),
-            Truth::Both(left, right) => write!(f, "({left}) and ({right})"),
-            Truth::Either(left, right) => write!(f, "({left}) or ({right})"),
+            BoolExpr::Not(inner) => write!(f, "not ({inner})"),
+            BoolExpr::And(left, right) => write!(f, "({left}) and ({right})"),
+            BoolExpr::Or(left, right) => write!(f, "({left}) or ({right})"),
         }
     }
 }

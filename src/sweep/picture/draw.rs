@@ -5,24 +5,24 @@ use plotters::element::{PathElement, Rectangle};
 use plotters::style::Color;
 
 use super::layout::{Layout, Point, axis_name};
-use super::paint::{self, Anchor, BODY, INK, PAPER, TEXT, TITLE, ground, letters, line};
-use super::signs::{Area, Drawn, sign};
+use super::markers::{Area, Drawn, marker};
+use super::paint::{self, Anchor, BODY, INK, PAPER, TEXT, TITLE, background, line, text_style};
 use crate::sweep::{Grid, Kind, ticks};
 
 /// Cells smaller than this, in pixels, share a marker with their neighbours.
-const SMALLEST_WITH_SIGN: i32 = 9;
+const MIN_MARKER_CELL: i32 = 9;
 
 pub(super) fn draw<B: DrawingBackend>(area: &Area<B>, grid: &Grid, layout: &Layout) -> Drawn<B> {
     area.fill(&PAPER)?;
     let picture = Picture { area, grid, layout };
     picture.title()?;
     picture.fixed()?;
-    picture.grounds()?;
-    picture.mesh()?;
-    picture.signs()?;
+    picture.backgrounds()?;
+    picture.grid_lines()?;
+    picture.markers()?;
     picture.boundaries()?;
-    picture.axis_across()?;
-    picture.axis_up()?;
+    picture.x_axis()?;
+    picture.y_axis()?;
     picture.legend()?;
     picture.caption()
 }
@@ -35,7 +35,7 @@ struct Picture<'a, B: DrawingBackend> {
 
 impl<B: DrawingBackend> Picture<'_, B> {
     fn write(&self, text: &str, at: Point, size: i32, anchor: Anchor) -> Drawn<B> {
-        self.area.draw_text(text, &letters(size, anchor), at)
+        self.area.draw_text(text, &text_style(size, anchor), at)
     }
 
     fn stroke(&self, points: Vec<Point>, style: plotters::style::ShapeStyle) -> Drawn<B> {
@@ -61,7 +61,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
     }
 
     /// Merges adjacent cells of one kind into a single rectangle.
-    fn grounds(&self) -> Drawn<B> {
+    fn backgrounds(&self) -> Drawn<B> {
         for row in 0..self.grid.rows() {
             let columns: Vec<usize> = (0..self.grid.columns()).collect();
             for run in columns.chunk_by(|one, other| self.kind(*one, row) == self.kind(*other, row))
@@ -73,14 +73,14 @@ impl<B: DrawingBackend> Picture<'_, B> {
                     self.layout.corner(*first, row),
                     (self.layout.x(last + 1), self.layout.y(row)),
                 ];
-                let color = ground(self.kind(*first, row));
+                let color = background(self.kind(*first, row));
                 self.area.draw(&Rectangle::new(corners, color.filled()))?;
             }
         }
         Ok(())
     }
 
-    fn mesh(&self) -> Drawn<B> {
+    fn grid_lines(&self) -> Drawn<B> {
         if self.layout.cell() < 6 {
             return Ok(());
         }
@@ -102,16 +102,16 @@ impl<B: DrawingBackend> Picture<'_, B> {
         Ok(())
     }
 
-    fn signs(&self) -> Drawn<B> {
+    fn markers(&self) -> Drawn<B> {
         let cell = self.layout.cell().max(1);
-        let every = usize::try_from((SMALLEST_WITH_SIGN + cell - 1) / cell).unwrap_or(1);
-        let reach = (cell / 2 - 3).clamp(2, 5);
+        let every = usize::try_from((MIN_MARKER_CELL + cell - 1) / cell).unwrap_or(1);
+        let radius = (cell / 2 - 3).clamp(2, 5);
         for row in (0..self.grid.rows()).step_by(every) {
             for column in (0..self.grid.columns()).step_by(every) {
                 let (left, top) = self.layout.corner(column, row);
                 let (right, bottom) = (self.layout.x(column + 1), self.layout.y(row));
                 let centre = (i32::midpoint(left, right), i32::midpoint(top, bottom));
-                sign(self.area, self.kind(column, row), centre, reach)?;
+                marker(self.area, self.kind(column, row), centre, radius)?;
             }
         }
         Ok(())
@@ -147,7 +147,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
         self.area.draw(&Rectangle::new(corners, line(TEXT, 1)))
     }
 
-    fn axis_across(&self) -> Drawn<B> {
+    fn x_axis(&self) -> Drawn<B> {
         let axis = self.grid.across();
         let middle =
             |column: usize| i32::midpoint(self.layout.x(column), self.layout.x(column + 1));
@@ -162,15 +162,10 @@ impl<B: DrawingBackend> Picture<'_, B> {
             self.stroke(vec![(x, y), (x, y + 5)], line(TEXT, 1))?;
             self.write(&value.to_string(), (x, y + 9), BODY, Anchor::Below)?;
         }
-        self.write(
-            &axis_name(axis),
-            self.layout.name_across(),
-            BODY,
-            Anchor::Below,
-        )
+        self.write(&axis_name(axis), self.layout.x_label(), BODY, Anchor::Below)
     }
 
-    fn axis_up(&self) -> Drawn<B> {
+    fn y_axis(&self) -> Drawn<B> {
         let Some(axis) = self.grid.up() else {
             return Ok(());
         };
@@ -186,7 +181,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
         }
         self.write(
             &axis_name(axis),
-            self.layout.name_up(),
+            self.layout.y_label(),
             BODY,
             Anchor::Upwards,
         )
@@ -198,9 +193,9 @@ impl<B: DrawingBackend> Picture<'_, B> {
             let (x, y) = self.layout.legend_line(number);
             let corners = [(x, y), (x + side, y + side)];
             self.area
-                .draw(&Rectangle::new(corners, paint::ground(*kind).filled()))?;
+                .draw(&Rectangle::new(corners, paint::background(*kind).filled()))?;
             self.area.draw(&Rectangle::new(corners, line(TEXT, 1)))?;
-            sign(self.area, *kind, (x + side / 2, y + side / 2), 5)?;
+            marker(self.area, *kind, (x + side / 2, y + side / 2), 5)?;
             let text = self.grid.legend_entry(*kind);
             self.write(&text, (x + side + 10, y + side / 2), BODY, Anchor::Left)?;
         }

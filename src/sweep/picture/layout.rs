@@ -16,7 +16,7 @@ const BELOW: i32 = 62;
 /// Line height as a multiple of the font size.
 const LEADING: f64 = 1.45;
 const LARGEST_CELL: i32 = 64;
-const TALLEST: i32 = 600;
+const MAX_PLOT_HEIGHT: i32 = 600;
 
 pub(super) struct Layout {
     pub title: Vec<String>,
@@ -45,8 +45,8 @@ impl Layout {
         } else {
             cell_width * columns
         };
-        let cell_height = (TALLEST / rows).min(cell_width.max(8)).max(1);
-        let cell_height = cell_height.max(room_for_name(grid) / rows + 1);
+        let cell_height = (MAX_PLOT_HEIGHT / rows).min(cell_width.max(8)).max(1);
+        let cell_height = cell_height.max(y_label_height(grid) / rows + 1);
         let shown = |kind: &Kind| grid.count(*kind) > 0;
         Layout {
             top: fixed_top(title.len()) + text_height(fixed.len(), BODY) + MARGIN / 2,
@@ -56,7 +56,7 @@ impl Layout {
             caption: caption.collect(),
             columns,
             rows,
-            plot: (plot_width, (cell_height * rows).min(TALLEST)),
+            plot: (plot_width, (cell_height * rows).min(MAX_PLOT_HEIGHT)),
         }
     }
 
@@ -94,11 +94,11 @@ impl Layout {
         (MARGIN, top + text_height(line, BODY) + BODY / 2)
     }
 
-    pub(super) fn name_across(&self) -> Point {
+    pub(super) fn x_label(&self) -> Point {
         (LEFT + self.plot.0 / 2, self.y(0) + 32)
     }
 
-    pub(super) fn name_up(&self) -> Point {
+    pub(super) fn y_label(&self) -> Point {
         (MARGIN + BODY / 2, self.top + self.plot.1 / 2)
     }
 
@@ -122,7 +122,11 @@ pub(super) fn heading(grid: &Grid) -> String {
 
 fn fixed(grid: &Grid) -> Option<String> {
     // Keep each name on the same line as its value.
-    let numbers: Vec<_> = grid.fixed.iter().map(|one| sentences::whole(one)).collect();
+    let numbers: Vec<_> = grid
+        .fixed
+        .iter()
+        .map(|one| sentences::non_breaking(one))
+        .collect();
     (!numbers.is_empty()).then(|| format!("The same in every cell: {}", numbers.join(", ")))
 }
 
@@ -131,7 +135,7 @@ fn fixed_top(title: usize) -> i32 {
 }
 
 /// The plot height that the vertical axis's name needs.
-fn room_for_name(grid: &Grid) -> i32 {
+fn y_label_height(grid: &Grid) -> i32 {
     let letters = grid.up().map_or(0, |axis| axis_name(axis).chars().count());
     i32::try_from(letters).unwrap_or(0) * BODY * 6 / 10
 }

@@ -6,8 +6,8 @@
 mod draw;
 mod error;
 mod layout;
+mod markers;
 mod paint;
-mod signs;
 
 use fencepost_trace::escape::markup;
 use plotters::backend::{BitMapBackend, SVGBackend};
@@ -39,7 +39,7 @@ fn described(svg: &str, grid: &Grid) -> Option<String> {
     let root = svg.find("<svg ")?;
     let end = root + svg[root..].find('>')?;
     let (before, after) = svg.split_at(end);
-    let title = markup(&spoken(grid));
+    let title = markup(&accessible_title(grid));
     let found = sentences::verdicts(grid).join(" ");
     let found = markup(&sentences::with_spaces(&found));
     Some(format!(
@@ -48,7 +48,7 @@ fn described(svg: &str, grid: &Grid) -> Option<String> {
     ))
 }
 
-fn spoken(grid: &Grid) -> String {
+fn accessible_title(grid: &Grid) -> String {
     let axes = grid.axes().iter().map(axis_name).collect::<Vec<_>>();
     format!("{}: {}", heading(grid), axes.join(" against "))
 }

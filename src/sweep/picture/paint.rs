@@ -21,7 +21,7 @@ pub(super) const TITLE: i32 = 21;
 pub(super) const BODY: i32 = 16;
 
 /// From the Okabe-Ito palette; the colours differ in lightness too.
-pub(super) fn ground(kind: Kind) -> RGBColor {
+pub(super) fn background(kind: Kind) -> RGBColor {
     match kind {
         Kind::Clean => RGBColor(240, 240, 236),
         Kind::LostUpdate => RGBColor(240, 228, 66),
@@ -49,7 +49,7 @@ pub(super) enum Anchor {
     Upwards,
 }
 
-pub(super) fn letters(size: i32, anchor: Anchor) -> TextStyle<'static> {
+pub(super) fn text_style(size: i32, anchor: Anchor) -> TextStyle<'static> {
     let font = (FAMILY, size).into_font();
     let (font, horizontal, vertical) = match anchor {
         Anchor::Left => (font, HPos::Left, VPos::Center),

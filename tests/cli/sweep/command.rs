@@ -1,4 +1,4 @@
-//! What a person sees.
+//! The terminal output of `fencepost sweep`: grid, legend and boundary.
 
 use crate::process::{command, fencepost, stderr, stdout};
 

@@ -1,4 +1,4 @@
-//! The dense grid of the study guide, section 6.5: every pause and every lease.
+//! Sweeps the full pause-by-lease grid of study guide 6.5 and compares it with closed forms.
 
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};

@@ -1,4 +1,4 @@
-//! What is written: pictures, tables, and nothing by halves.
+//! The SVG, PNG, CSV and JSON files of a sweep, which are written atomically.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! One clear message for each mistake, exit code 2, and nothing written.
+//! An invalid sweep prints one error, exits with 2 and writes no files.
 
 use crate::process::{fencepost, stderr, stdout};
 

@@ -1,4 +1,4 @@
-//! Sweeps: the dense grid against its formula, what is written, and what is refused.
+//! Tests of `fencepost sweep`: results, output files and invalid input.
 
 mod command;
 mod dense;

@@ -1,4 +1,4 @@
-//! The bounds that matter: what the sweeps say that the pages of the catalogue tell people to try.
+//! Runs the sweeps that the catalogue's models suggest, and checks where each system starts to fail.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! A cluster on the command line: what each process prints, and how it ends.
+//! Cluster search from the command line: each process's output and exit code.
 
 use std::io::Write;
 use std::process::{Child, Output, Stdio};

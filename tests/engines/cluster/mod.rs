@@ -1,5 +1,4 @@
-//! Several processes that search together: the outcome of one, and an error on every process when
-//! something is wrong.
+//! Distributed search gives the single-process result, and a failure reaches every process.
 
 mod command;
 mod together;

@@ -1,4 +1,4 @@
-//! Members of a cluster in one process: the outcome of one alone, and who refuses whom.
+//! Cluster members within one process: results match a local search, and mismatched peers are rejected.
 
 use std::io::Write;
 use std::net::TcpStream;

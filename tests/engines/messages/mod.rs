@@ -1,4 +1,4 @@
-//! Messages that travel: small models whose verdicts can be told by hand.
+//! Delayed, lost and duplicated messages, on models small enough to derive the verdicts by reasoning.
 
 mod relays;
 

@@ -1,4 +1,4 @@
-//! What servers send to one another, where that takes its time: small models whose verdicts can be told by hand.
+//! Server-to-server messages in flight, on models small enough to derive the verdicts by reasoning.
 
 use fencepost_semantics::property::{Property, PropertySet};
 

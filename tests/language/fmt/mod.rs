@@ -1,4 +1,4 @@
-//! The formatter: whatever it lays out says the same as before, and is laid out for good.
+//! The formatter preserves meaning and is idempotent.
 
 mod random;
 

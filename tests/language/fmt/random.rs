@@ -1,4 +1,4 @@
-//! Random programs as text, written in random styles. They parse, and mean nothing.
+//! Generates randomly formatted programs that are syntactically valid but need not type-check.
 
 /// How a program is written.
 #[derive(Clone, Copy, PartialEq, Eq)]

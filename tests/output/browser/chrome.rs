@@ -1,4 +1,4 @@
-//! A headless Chromium with one tab.
+//! Drives a headless Chromium with one tab.
 
 use std::cell::RefCell;
 use std::io::{BufRead, BufReader};

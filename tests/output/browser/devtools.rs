@@ -1,4 +1,4 @@
-//! As much of Chromium's DevTools protocol as these tests need: calls, answers, and a few events.
+//! A minimal client for Chromium's DevTools protocol: commands, responses and a few events.
 
 use std::net::TcpStream;
 

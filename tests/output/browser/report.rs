@@ -1,4 +1,4 @@
-//! The page of a report, opened from disk.
+//! The HTML report in Chromium: content, navigation, printing and small screens.
 
 use fencepost::check::Run;
 use fencepost::report::{TraceFormat, files, html};

@@ -1,4 +1,4 @@
-//! ITF, read by the crate `itf` of those who made the format.
+//! ITF traces parse with the `itf` crate and keep their content.
 
 use fencepost::report::TraceFormat;
 use fencepost_semantics::property::Property;

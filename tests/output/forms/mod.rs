@@ -1,5 +1,5 @@
-//! One trace, many forms: each is read by something that is not ours, none can be broken by a name, and
-//! none by a long trace. The forms that only a browser can read are tried in `tests/output/browser`.
+//! Trace formats, checked with third-party parsers, hostile names and long traces. Formats that need a browser
+//! are tested in `tests/output/browser`.
 
 mod itf_reader;
 mod names;

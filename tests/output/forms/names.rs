@@ -1,4 +1,4 @@
-//! No name can become markup, syntax or a command of a terminal.
+//! Names from a model cannot inject markup, diagram syntax or terminal commands into a trace.
 
 use fencepost::report::{TraceFormat, files, human};
 

@@ -1,5 +1,6 @@
-//! JSON, held against its schemas by a validator that is not ours. Set-up: `apt-get install
-//! python3-jsonschema`, then `cargo test --test output forms -- --ignored`.
+//! Validates JSON traces and reports against their schemas with a third-party validator.
+//!
+//! Set-up: `apt-get install python3-jsonschema`, then `cargo test --test output forms -- --ignored`.
 
 use std::io::Write;
 use std::path::Path;

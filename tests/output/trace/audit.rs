@@ -1,4 +1,4 @@
-//! Whether leases overlap, worked out by a reader who has nothing but the printed text.
+//! Recomputes lease overlap from the printed timeline alone and compares it with the monitor.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Traces: what is replayed, drawn and told.
+//! Tests of trace replay, timelines, SVG images and explanations.
 
 mod audit;
 mod pictures;

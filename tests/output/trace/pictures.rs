@@ -1,4 +1,4 @@
-//! Pictures are XML, say who they are, and show names as they are.
+//! SVG traces are well-formed XML, have a title and show names verbatim.
 
 use std::sync::Arc;
 

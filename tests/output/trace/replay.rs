@@ -1,4 +1,4 @@
-//! Replayed paths: times, tokens, values, and events in words.
+//! Replaying a path recovers its ticks, tokens, values and event descriptions.
 
 use fencepost_loader::{Fencing, Model};
 use fencepost_semantics::interpreter::Event;

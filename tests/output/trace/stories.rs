@@ -1,4 +1,4 @@
-//! The cheapest violation of every property, drawn and told. The snapshots are read line by line.
+//! Snapshots of the timeline and explanation of each property's cheapest counterexample.
 
 use fencepost_loader::{Fencing, Model};
 use fencepost_semantics::property::Property;

@@ -1,5 +1,5 @@
-//! What a story says, held against the path that it tells: each clause with a tick is looked up among what
-//! was seen in that tick. A clause that nobody here knows is a failure, so that none goes unchecked.
+//! Checks each timed clause of an explanation against the observations of that tick. An unrecognised clause
+//! fails, so none goes unchecked.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,4 @@
-//! Who is cut off, whose messages are lost, and who is promised the lock by some servers only: what a timeline and
-//! a story say of it, and what they do not.
+//! How timelines and explanations describe partitions, lost messages and grants by only some servers.
 
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;

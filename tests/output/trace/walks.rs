@@ -1,4 +1,4 @@
-//! Whatever happens, in whatever model: nothing panics, nothing is too wide, every picture is XML.
+//! Rendering random paths never panics, exceeds the line width or produces invalid XML.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Small models, and the paths that a search finds in them.
+//! Fixtures for trace tests: small models and their counterexamples.
 
 use fencepost::catalogue;
 use fencepost_loader::{Fencing, Model, Override};

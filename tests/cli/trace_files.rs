@@ -1,4 +1,4 @@
-//! Counterexamples and reports as files, tried as a process.
+//! Writing counterexamples and reports with `--trace-format`, `--trace-out` and `--report`.
 
 use std::fs;
 use std::path::Path;

@@ -4,25 +4,25 @@ use fencepost_language::program::{ClientId, Machine, PauseTarget, Sender, Thread
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState, ThreadStatus};
 
-use super::obstacle::{Obstacle, SchedulePart, Trouble};
+use super::obstacle::{Obstacle, Reason, SchedulePart};
 use super::plan::{Intent, Plan};
 
-pub(super) struct Walk<'a> {
+pub(super) struct Executor<'a> {
     pub(super) model: &'a Model,
-    pub(super) checked: Product,
+    pub(super) product: Product,
     pub(super) plan: &'a Plan,
     pub(super) node: ProductState,
     pub(super) tick: u64,
     pub(super) rounds_done: Vec<u16>,
     /// Indexed like `Plan::happens`.
-    pub(super) has_happened: Vec<bool>,
+    pub(super) fired: Vec<bool>,
     /// Events that were enabled in this tick, to suggest if a scheduled one is not.
-    pub(super) could: Vec<String>,
+    pub(super) alternatives: Vec<String>,
     pub(super) was_paused: Vec<bool>,
     pub(super) events: Vec<Event>,
 }
 
-impl Walk<'_> {
+impl Executor<'_> {
     pub(super) fn thread_of(&self, client: ClientId) -> ThreadId {
         self.model.program.clients[usize::from(client)]
             .threads
@@ -33,7 +33,7 @@ impl Walk<'_> {
         PauseTarget::Node(self.model.program.clients[usize::from(client)].node)
     }
 
-    pub(super) fn stands(&self, client: ClientId) -> ThreadStatus {
+    pub(super) fn status(&self, client: ClientId) -> ThreadStatus {
         self.node
             .state
             .stands(&self.model.program, self.thread_of(client))
@@ -63,7 +63,7 @@ impl Walk<'_> {
         let mut own = links
             .zip(&self.node.state.letters)
             .filter(|(link, _)| link.from == Sender::of(own));
-        own.any(|(_, letters)| letters.iter().any(|letter| letter.is_awaited))
+        own.any(|(_, messages)| messages.iter().any(|message| message.is_awaited))
     }
 
     pub(super) fn label_after_arrival(&self, client: ClientId) -> String {
@@ -84,27 +84,27 @@ impl Walk<'_> {
         self.plan.courses[client].intent(tick, self.rounds_done[client])
     }
 
-    pub(super) fn possible(&self) -> Vec<Event> {
-        self.checked.events(&self.node)
+    pub(super) fn enabled(&self) -> Vec<Event> {
+        self.product.events(&self.node)
     }
 
-    pub(super) fn is_possible(&self, event: &Event) -> bool {
-        self.possible().contains(event)
+    pub(super) fn is_enabled(&self, event: &Event) -> bool {
+        self.enabled().contains(event)
     }
 
-    pub(super) fn happen(&mut self, event: Event) {
+    pub(super) fn fire(&mut self, event: Event) {
         let client = match event {
             Event::Act { thread, .. } => {
                 Some(self.model.program.threads[usize::from(thread)].client)
             }
             _ => None,
         };
-        let was_under_way =
+        let was_mid_round =
             client.is_some_and(|client| self.is_at_first_step(client) == Some(false));
         let mut seen = Vec::new();
         // The later replay reports any model error in this step.
-        if let Ok(told) = self.checked.step_for_people(&self.node, &event, &mut seen) {
-            self.node = told.node;
+        if let Ok(step) = self.product.step_for_people(&self.node, &event, &mut seen) {
+            self.node = step.node;
         }
         let rests = |seen: &Observation| match seen {
             Observation::Rests(client) => Some(*client),
@@ -117,9 +117,9 @@ impl Walk<'_> {
         // A round can end without a `Rests` observation, if the client never waits or requests no lock.
         if let Some(client) = client
             && !rested.contains(&client)
-            && was_under_way
+            && was_mid_round
             && (self.is_at_first_step(client) == Some(true)
-                || self.stands(client) == ThreadStatus::Away)
+                || self.status(client) == ThreadStatus::Away)
         {
             self.rounds_done[usize::from(client)] += 1;
         }
@@ -128,7 +128,7 @@ impl Walk<'_> {
 
     /// Returns `None` if the client has not arrived or has finished.
     fn is_at_first_step(&self, client: ClientId) -> Option<bool> {
-        match self.stands(client) {
+        match self.status(client) {
             ThreadStatus::Next(label) => Some(label == self.label_after_arrival(client)),
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => None,
         }
@@ -138,18 +138,18 @@ impl Walk<'_> {
         &self,
         client: ClientId,
         spot: SchedulePart,
-        trouble: Trouble,
+        reason: Reason,
     ) -> Obstacle {
         Obstacle {
             client,
             tick: self.tick,
             spot,
-            trouble,
-            last: self.last_deed(client),
+            reason,
+            last: self.last_step(client),
         }
     }
 
-    fn last_deed(&self, client: ClientId) -> Option<String> {
-        Obstacle::last_deed(self.model, &self.events, client)
+    fn last_step(&self, client: ClientId) -> Option<String> {
+        Obstacle::last_step(self.model, &self.events, client)
     }
 }

@@ -2,16 +2,16 @@
 
 use fencepost::report::sanitise::Sanitised;
 
-pub(super) const WRONG_INPUT: u8 = 2;
+pub(super) const INVALID_INPUT: u8 = 2;
 
-pub(super) enum Stop {
+pub(super) enum CliError {
     /// Invalid arguments or model file. Holds the complete message.
-    WrongInput(String),
+    InvalidInput(String),
     /// Invalid input, already rendered and possibly coloured.
-    Mistake(Sanitised),
+    Diagnostic(Sanitised),
     /// An internal error. Holds the complete message.
-    Defect(String),
+    Internal(String),
 }
 
 /// The exit code, or the error that ended the command.
-pub(super) type Outcome = Result<u8, Stop>;
+pub(super) type CliResult = Result<u8, CliError>;

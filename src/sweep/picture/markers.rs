@@ -13,29 +13,29 @@ use crate::sweep::Kind;
 pub(super) type Area<B> = DrawingArea<B, Shift>;
 pub(super) type Drawn<B> = Result<(), DrawingAreaErrorKind<<B as DrawingBackend>::ErrorType>>;
 
-pub(super) fn sign<B: DrawingBackend>(
+pub(super) fn marker<B: DrawingBackend>(
     area: &Area<B>,
     kind: Kind,
     (x, y): Point,
-    reach: i32,
+    radius: i32,
 ) -> Drawn<B> {
     let stroke =
         |from: Point, to: Point| area.draw(&PathElement::new(vec![from, to], line(INK, 1)));
     match kind {
         Kind::Clean => Ok(()),
         Kind::StaleOverwrite => {
-            stroke((x - reach, y - reach), (x + reach, y + reach))?;
-            stroke((x - reach, y + reach), (x + reach, y - reach))
+            stroke((x - radius, y - radius), (x + radius, y + radius))?;
+            stroke((x - radius, y + radius), (x + radius, y - radius))
         }
-        Kind::LostUpdate => area.draw(&Circle::new((x, y), reach, line(INK, 1))),
+        Kind::LostUpdate => area.draw(&Circle::new((x, y), radius, line(INK, 1))),
         Kind::Other => {
             let corners = vec![
-                (x - reach, y + reach),
-                (x + reach, y + reach),
-                (x, y - reach),
+                (x - radius, y + radius),
+                (x + radius, y + radius),
+                (x, y - radius),
             ];
             area.draw(&Polygon::new(corners, INK.filled()))
         }
-        Kind::Unknown => stroke((x - reach, y + reach), (x + reach, y - reach)),
+        Kind::Unknown => stroke((x - radius, y + radius), (x + radius, y - radius)),
     }
 }

@@ -1,5 +1,4 @@
-//! Nothing that a file, an option or a variable says is obeyed by a terminal or by the runner of a CI system,
-//! in whatever form the program answers.
+//! Text from files, options and environment variables cannot inject terminal or CI commands in any output format.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -201,7 +200,7 @@ fn a_line_that_wraps_begins_no_command() {
     assert!(shown.contains("\n::error file=model.toml,"), "{shown}");
 }
 
-/// What is written for programs has nothing that the door would change.
+/// Sanitising leaves machine-readable output unchanged.
 #[test]
 #[ignore = "exhaustive"]
 fn what_is_ours_is_shown_as_it_is() {
