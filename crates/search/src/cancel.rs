@@ -88,8 +88,8 @@ impl Deadline {
     fn lacks(&self, bytes: usize) -> Option<Limit> {
         let needed = memory::resident().unwrap_or(0).saturating_add(bytes);
         match self.limits.memory {
-            Some(most) if needed > most => Some(Limit::Memory(most)),
-            _ => (!memory::has_room_for(bytes.saturating_mul(2))).then_some(Limit::NoMemory),
+            Some(max) if needed > max => Some(Limit::Memory(max)),
+            _ => (!memory::can_allocate(bytes.saturating_mul(2))).then_some(Limit::NoMemory),
         }
     }
 }

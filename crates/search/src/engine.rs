@@ -1,4 +1,4 @@
-//! The interface that every search engine implements.
+//! The [`Engine`] trait, which every search algorithm implements, and its input.
 
 use std::sync::Arc;
 
@@ -7,17 +7,16 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use super::outcome::{Failure, Limits, Outcome};
 
-/// What is searched: a program, and the properties asked of it.
+/// The input of a search.
 #[derive(Clone, Debug)]
 pub struct Task {
-    /// The program.
+    /// The program to explore.
     pub program: Arc<Program>,
-    /// The properties.
+    /// The properties to check.
     pub asked: PropertySet,
 }
 
 impl Task {
-    /// The same with more properties.
     pub(super) fn with(&self, more: PropertySet) -> Task {
         Task {
             asked: self.asked.union(more),
@@ -26,40 +25,43 @@ impl Task {
     }
 }
 
-/// A way to walk the whole space of a program.
+/// A state-space search algorithm.
 pub trait Engine {
-    /// Explores every state of the abstract model, or as many as the limits allow. For verdicts use
-    /// `explore` of this module, which also checks that the abstractions were exact.
+    /// Explores every state of the abstract model, within the limits. For verdicts use
+    /// [`explore`](crate::explore), which also checks that the abstractions were exact.
     ///
     /// # Errors
-    /// If the model makes a mistake, or the checker panics; the error has the path that leads there.
+    ///
+    /// A run-time error of the model or a panic of the checker, with the path to it.
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure>;
 
-    /// For an engine that searches with other processes: one for further searches that only this process knows it needs.
+    /// For a distributed engine: a local one, for follow-up searches that the other processes do
+    /// not know about.
     fn local(&self) -> Option<Box<dyn Engine>> {
         None
     }
 
-    /// As [`Engine::explore`], and of some properties of infinite executions besides it tells those that
-    /// none violates. Of the others nothing is known.
+    /// Like [`Engine::explore`], and also returns those `liveness` properties that were shown to
+    /// hold. The others remain undecided.
     ///
     /// # Errors
+    ///
     /// As [`Engine::explore`].
     fn explore_and_rule_out(
         &self,
         task: &Task,
-        endless: PropertySet,
+        liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
-        let mut outcome = self.explore(&task.with(endless), limits)?;
+        let mut outcome = self.explore(&task.with(liveness), limits)?;
         let is_open = |property: &Property| outcome.violations.contains_key(property);
         let ruled_out = match outcome.is_whole() {
-            true => endless.iter().filter(|it| !is_open(it)).collect(),
+            true => liveness.iter().filter(|it| !is_open(it)).collect(),
             false => PropertySet::EMPTY,
         };
         outcome
             .violations
-            .retain(|property, _| !endless.contains(*property));
+            .retain(|property, _| !liveness.contains(*property));
         Ok((outcome, ruled_out))
     }
 }

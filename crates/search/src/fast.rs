@@ -1,4 +1,7 @@
-//! The fast search as an engine: a program is compiled to slots and groups, and these are searched.
+//! The default engine: compiles the program and runs the parallel or the symbolic search.
+//!
+//! The compiler speculates, for example that promises can be derived from grants. A result obtained
+//! under a failed assumption is never used for a verdict.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -21,15 +24,15 @@ use super::{
     Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Task, symbolic,
 };
 
-/// Up to so many states are looked at one by one before all of them are looked at together.
-const FEW: usize = 1 << 17;
+/// States to explore explicitly before trying the symbolic search.
+const EXPLICIT_STATES: usize = 1 << 17;
 
-/// The fast search on one machine.
+/// The default engine, which searches the compiled model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fast {
-    /// How many threads search, at least one.
+    /// Number of worker threads, at least one.
     pub threads: usize,
-    /// Which states are explored for others.
+    /// The symmetry reductions to apply.
     pub reductions: Reductions,
 }
 
@@ -44,16 +47,16 @@ impl Default for Fast {
 
 impl Engine for Fast {
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        let swift = self.swift(self.reductions);
+        let parallel = self.parallel(self.reductions);
         let search = |limits: &Limits| {
-            let outcome = self.rounds(task, limits, |rules, limits| {
-                let found = swift.explore(rules, limits)?;
-                self.settled(rules, limits, found).map(Some)
+            let outcome = self.compile_and_search(task, limits, |rules, limits| {
+                let found = parallel.explore(rules, limits)?;
+                self.decide_open(rules, limits, found).map(Some)
             })?;
             Ok((outcome, PropertySet::EMPTY))
         };
         let (outcome, _) = cancellable(task, limits, || {
-            self.or_by_sets(task, limits, PropertySet::EMPTY, search)
+            self.explicit_or_symbolic(task, limits, PropertySet::EMPTY, search)
         })?;
         Ok(outcome)
     }
@@ -61,25 +64,25 @@ impl Engine for Fast {
     fn explore_and_rule_out(
         &self,
         task: &Task,
-        endless: PropertySet,
+        liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
-        let swift = self.swift(self.reductions);
-        let both = task.with(endless);
+        let parallel = self.parallel(self.reductions);
+        let both = task.with(liveness);
         let search = |limits: &Limits| {
-            let open = Cell::new(endless);
-            let outcome = self.rounds(&both, limits, |rules, limits| {
-                let found = swift.rule_out(rules, limits)?;
+            let open = Cell::new(liveness);
+            let outcome = self.compile_and_search(&both, limits, |rules, limits| {
+                let found = parallel.rule_out(rules, limits)?;
                 open.set(found.open);
                 Ok(Some(found))
             })?;
             Ok((outcome, open.get()))
         };
         let (outcome, open) = cancellable(&both, limits, || {
-            self.or_by_sets(&both, limits, endless, search)
+            self.explicit_or_symbolic(&both, limits, liveness, search)
         })?;
         let ruled_out = match outcome.is_whole() {
-            true => endless.iter().filter(|it| !open.contains(*it)).collect(),
+            true => liveness.iter().filter(|it| !open.contains(*it)).collect(),
             false => PropertySet::EMPTY,
         };
         Ok((outcome, ruled_out))
@@ -87,18 +90,17 @@ impl Engine for Fast {
 }
 
 impl Fast {
-    /// The search itself, with these reductions.
-    fn swift(&self, reductions: Reductions) -> ParallelSearch {
+    fn parallel(&self, reductions: Reductions) -> ParallelSearch {
         ParallelSearch {
             threads: self.threads,
             reductions,
         }
     }
 
-    /// Searches state by state. If messages travel to several servers and there are many states, it is tried
-    /// first to learn of all of them together that nothing is violated. With the outcome come the properties
-    /// that are left open, which may only be some of these.
-    fn or_by_sets(
+    /// Runs the explicit `search`, but tries a symbolic proof first if the space is large and
+    /// messages go to several servers. Also returns the undecided properties, a subset of
+    /// `may_be_open`.
+    fn explicit_or_symbolic(
         &self,
         task: &Task,
         limits: &Limits,
@@ -113,7 +115,7 @@ impl Fast {
             return search(limits);
         }
         let few = Limits {
-            states: Some(limits.spent.states + FEW),
+            states: Some(limits.spent.states + EXPLICIT_STATES),
             ..limits.clone()
         };
         let (outcome, open) = search(&few)?;
@@ -122,7 +124,7 @@ impl Fast {
             return Ok((outcome, open));
         }
         if outcome.violations.is_empty()
-            && let Some((outcome, open)) = by_sets(task, limits)
+            && let Some((outcome, open)) = symbolic_outcome(task, limits)
             && open.iter().all(|open| may_be_open.contains(open))
         {
             let time = begin.elapsed();
@@ -131,46 +133,47 @@ impl Fast {
         search(limits)
     }
 
-    /// Searches together with the other processes of a team. The outcome is known to process 0; what every
-    /// other process gets has seen nothing.
+    /// Searches on a cluster. Process 0 gets the outcome; the others get an empty one.
     ///
     /// # Errors
-    /// As [`Engine::explore`], or if not all processes take part from the beginning to the end.
+    ///
+    /// As [`Engine::explore`], or if a peer is lost.
     pub fn explore_together(
         &self,
         task: &Task,
         limits: &Limits,
-        team: &ClusterSession,
+        session: &ClusterSession,
     ) -> Result<Outcome, Failure> {
-        let swift = self.swift(self.reductions);
-        self.rounds(task, limits, |rules, limits| {
-            let found = swift.explore_together(rules, limits, team)?;
-            let settled = |found| self.settled(rules, limits, found);
-            found.map(settled).transpose()
+        let parallel = self.parallel(self.reductions);
+        self.compile_and_search(task, limits, |rules, limits| {
+            let found = parallel.explore_together(rules, limits, session)?;
+            let decide_open = |found| self.decide_open(rules, limits, found);
+            found.map(decide_open).transpose()
         })
     }
 
-    /// As [`Engine::explore_and_rule_out`], together with the other processes of a team. What is ruled out
-    /// only process 0 could know, and all have to go on with the same walks: so nobody says it.
+    /// Like [`Engine::explore_and_rule_out`], on a cluster. It reports nothing as ruled out: only
+    /// process 0 would know, and all processes must run the same passes.
     ///
     /// # Errors
+    ///
     /// As [`Fast::explore_together`].
     pub fn rule_out_together(
         &self,
         task: &Task,
-        endless: PropertySet,
+        liveness: PropertySet,
         limits: &Limits,
-        team: &ClusterSession,
+        session: &ClusterSession,
     ) -> Result<Outcome, Failure> {
-        let swift = self.swift(self.reductions);
-        self.rounds(&task.with(endless), limits, |rules, limits| {
-            swift.rule_out_together(rules, limits, team)
+        let parallel = self.parallel(self.reductions);
+        self.compile_and_search(&task.with(liveness), limits, |rules, limits| {
+            parallel.rule_out_together(rules, limits, session)
         })
     }
 
-    /// Searches, once more if what was assumed of promises turns out not to be so. Nothing found: another
-    /// process has it.
-    fn rounds(
+    /// Compiles and searches, again if promises turn out not to be derivable. `search` returns
+    /// `None` when another process has the result.
+    fn compile_and_search(
         &self,
         task: &Task,
         limits: &Limits,
@@ -187,7 +190,7 @@ impl Fast {
                 .map_err(|message| Failure::new(Cause::Model, message))?;
             let compiled = Arc::new(compiled);
             let rules: Arc<dyn NextState> = Arc::<Compiled>::clone(&compiled);
-            let found = search(&rules, limits).map_err(|failure| told(task, failure));
+            let found = search(&rules, limits).map_err(|failure| locate_error(task, failure));
             if compiled.is_underived() {
                 options.derives_promises = false;
                 continue;
@@ -215,9 +218,8 @@ impl Fast {
         }
     }
 
-    /// What was found, with nothing left open: if need be it searches again among states in which clients
-    /// keep their names. A process of a team does so alone.
-    fn settled(
+    /// Decides open properties by searching again, locally, without client symmetry.
+    fn decide_open(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
@@ -230,7 +232,7 @@ impl Fast {
             clients: false,
             ..self.reductions
         };
-        self.swift(reductions).explore(rules, limits)
+        self.parallel(reductions).explore(rules, limits)
     }
 }
 
@@ -253,14 +255,14 @@ fn cancellable(
     })
 }
 
-/// What is known of all states together, if nothing is violated, and the properties that are left open.
-fn by_sets(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySet)> {
+/// The symbolic outcome and its undecided properties, if no safety property is violated.
+fn symbolic_outcome(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySet)> {
     let options = Options {
         derives_promises: false,
         ..Options::default()
     };
     let compiled = Compiled::new(&task.program, task.asked, options).ok()?;
-    // A panic happens once more when states are looked at one by one, and is told then.
+    // A panic recurs in the explicit search, which reports it.
     let found = guarded(|| symbolic::explore(&compiled, limits), Vec::new);
     let found = found.ok()?.filter(|_| !compiled.has_lagged())?;
     let open = found.open;
@@ -272,33 +274,33 @@ fn by_sets(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySet)> {
     Some((outcome, open))
 }
 
-/// A mistake of the model as the interpreter tells it, which knows where it stands.
-fn told(task: &Task, failure: Failure) -> Failure {
+/// Replays a model error in the interpreter, which knows its source location.
+fn locate_error(task: &Task, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
         return failure;
     }
-    let checked = Product::new(&task.program, task.asked);
-    let mut node = checked.initial();
+    let product = Product::new(&task.program, task.asked);
+    let mut node = product.initial();
     for choice in &failure.choices {
-        let event = checked.events(&node).into_iter().nth(*choice);
-        match event.map(|event| checked.step(&node, &event)) {
+        let event = product.events(&node).into_iter().nth(*choice);
+        match event.map(|event| product.step(&node, &event)) {
             Some(Ok(next)) => node = next,
             _ => return failure,
         }
     }
-    // The path leads to the state in which it is made; the first that makes it is what people are told.
-    for (choice, event) in checked.events(&node).iter().enumerate() {
-        if let Err(mistake) = checked.step(&node, event) {
+    // The path ends before the error; report the first transition that fails.
+    for (choice, event) in product.events(&node).iter().enumerate() {
+        if let Err(error) = product.step(&node, event) {
             let mut choices = failure.choices;
             choices.push(choice);
             return Failure {
-                message: mistake.to_string(),
+                message: error.to_string(),
                 choices,
                 ..failure
             };
         }
     }
-    match checked.stopped_time(&node) {
+    match product.stopped_time(&node) {
         Some(stopped) => Failure {
             message: stopped.error.message,
             ..failure
@@ -307,7 +309,7 @@ fn told(task: &Task, failure: Failure) -> Failure {
     }
 }
 
-/// The first class whose numbers are no ranks.
+/// The first counter class for which the rank abstraction was inexact.
 fn lagged(task: &Task, compiled: &Compiled) -> Option<ClassId> {
     if !compiled.has_lagged() {
         return None;
@@ -390,8 +392,8 @@ delay = [1, 2]
 "#;
 
     #[test]
-    fn sets_of_states_tell_what_states_tell() {
-        let file = ModelFile::parse("vote.toml", VOTE).expect("no mistake");
+    fn symbolic_and_explicit_outcomes_agree() {
+        let file = ModelFile::parse("vote.toml", VOTE).expect("no error");
         let model = file.model(None, &[]).expect("a model");
         let asked = [Property::GrantOverlap, Property::DoubleGrant];
         let task = Task {
@@ -399,14 +401,15 @@ delay = [1, 2]
             asked: asked.into_iter().collect(),
         };
         let limits = Limits::default();
-        let (by_sets, open) = by_sets(&task, &limits).expect("nothing is violated");
+        let (symbolic_outcome, open) =
+            symbolic_outcome(&task, &limits).expect("nothing is violated");
         let fast = Fast {
             reductions: Reductions::NONE,
             ..Fast::default()
         };
-        let fast = fast.explore(&task, &limits).expect("no mistake");
+        let fast = fast.explore(&task, &limits).expect("no error");
         let seen = |outcome: Outcome| (outcome.states, outcome.transitions, outcome.coverage);
         assert!(open.is_empty() && fast.violations.is_empty());
-        assert_eq!(seen(by_sets), seen(fast));
+        assert_eq!(seen(symbolic_outcome), seen(fast));
     }
 }

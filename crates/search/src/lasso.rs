@@ -1,8 +1,8 @@
-//! Infinite executions: a way in, and then a loop that violates a property (see [`AcceptanceCondition`]).
+//! Lasso search on an explicit graph: the reference engine's liveness check.
 //!
-//! The explored graph is finite, so an infinite execution stays, from some point on, inside one strongly
-//! connected part of the graph of the transitions that its loop may have. If such a part has all that the
-//! loop has to have, it is a counterexample, and without one there is none.
+//! A lasso is a stem followed by a cycle that meets an [`AcceptanceCondition`]. In a finite graph
+//! one exists exactly if a strongly connected component (Kosaraju's algorithm) of the allowed
+//! transitions meets every condition.
 
 use std::collections::{HashMap, HashSet};
 
@@ -12,49 +12,50 @@ use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::sequential::cheapest_path;
 
-/// A transition that a loop may have: without faults, between states that it may be in.
+/// A fault-free transition that the cycle may take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Edge {
-    /// Where it starts.
+    /// Source state.
     pub from: usize,
-    /// Where it leads.
+    /// Target state.
     pub to: usize,
-    /// Its place among the transitions of the state it starts from.
+    /// Index among the transitions of the source.
     pub choice: usize,
-    /// What happens in it.
+    /// Acceptance marks.
     pub marks: u32,
 }
 
-/// A loop, and the state in which it begins and ends.
+/// An accepting cycle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lasso {
-    /// The state that the way in leads to.
+    /// The state where the stem ends and the cycle starts.
     pub entry: usize,
-    /// What is chosen in each state of the loop.
+    /// The index of each transition of the cycle.
     pub choices: Vec<usize>,
 }
 
-/// Finds the loop, if there is one: with the cheapest way in to a state from which a transition inside it
-/// has the first of the marks that it needs; then the first choice that has it, then the cheapest way
-/// through the others and back; of ways that cost the same, the one whose choices come first. `facts` are
-/// those of each state, `best` says which of some states has the cheapest way in.
+/// Finds the canonical accepting cycle: the cheapest stem to a transition with the first required
+/// mark, the first such transition, then the cheapest path back through the other conditions. Ties
+/// are broken lexicographically.
+///
+/// `facts` is indexed by state. `best` selects the state with the cheapest stem.
 #[must_use]
 pub fn find(
     facts: &[u64],
     edges: &[Edge],
-    wanted: &AcceptanceCondition,
+    condition: &AcceptanceCondition,
     best: impl Fn(Vec<usize>) -> Option<usize>,
 ) -> Option<Lasso> {
-    let part = strongly_connected_parts(facts.len(), edges);
+    let component = components(facts.len(), edges);
     let mut inside: Vec<Edge> = edges
         .iter()
         .copied()
-        .filter(|edge| part[edge.from] == part[edge.to])
+        .filter(|edge| component[edge.from] == component[edge.to])
         .collect();
-    let has_all = parts_with_all(&part, &inside, facts, wanted);
-    inside.retain(|edge| has_all.contains(&part[edge.from]));
-    let first = wanted.each.first().copied().unwrap_or(u32::MAX);
-    let begins = |edge: &&Edge| edge.marks & first != 0 || wanted.each.is_empty();
+    let has_all = accepting_components(&component, &inside, facts, condition);
+    inside.retain(|edge| has_all.contains(&component[edge.from]));
+    let first = condition.each.first().copied().unwrap_or(u32::MAX);
+    let begins = |edge: &&Edge| edge.marks & first != 0 || condition.each.is_empty();
     let entry = best(inside.iter().filter(begins).map(|edge| edge.from).collect())?;
     let begin = inside
         .iter()
@@ -62,30 +63,32 @@ pub fn find(
         .filter(|edge| edge.from == entry)
         .min_by_key(|edge| edge.choice)?;
     let mut choices = vec![begin.choice];
-    choices.extend(way_back(&inside, begin, facts, wanted));
+    choices.extend(close_cycle(&inside, begin, facts, condition));
     Some(Lasso { entry, choices })
 }
 
-/// The parts that have every mark that the loop needs, and in which every slow thread goes on or has
-/// nothing to do.
-fn parts_with_all(
-    part: &[usize],
+/// The components that have every required mark and meet every fairness condition.
+fn accepting_components(
+    component: &[usize],
     inside: &[Edge],
     facts: &[u64],
-    wanted: &AcceptanceCondition,
+    condition: &AcceptanceCondition,
 ) -> HashSet<usize> {
     let mut marks: HashMap<usize, Vec<u32>> = HashMap::new();
     for edge in inside {
-        marks.entry(part[edge.from]).or_default().push(edge.marks);
+        marks
+            .entry(component[edge.from])
+            .or_default()
+            .push(edge.marks);
     }
     let mut states: HashMap<usize, u64> = HashMap::new();
     for edge in inside {
-        *states.entry(part[edge.from]).or_default() |= facts[edge.from];
+        *states.entry(component[edge.from]).or_default() |= facts[edge.from];
     }
     let has_all = |number: &usize| {
         let has = |mask: u32| marks[number].iter().any(|marks| marks & mask != 0);
-        wanted.each.iter().all(|mask| has(*mask))
-            && wanted
+        condition.each.iter().all(|mask| has(*mask))
+            && condition
                 .fair
                 .iter()
                 .all(|(mask, fact)| has(*mask) || states[number] & fact != 0)
@@ -93,8 +96,8 @@ fn parts_with_all(
     marks.keys().copied().filter(has_all).collect()
 }
 
-/// For each state the strongly connected part it belongs to.
-fn strongly_connected_parts(states: usize, edges: &[Edge]) -> Vec<usize> {
+/// The component of each state.
+fn components(states: usize, edges: &[Edge]) -> Vec<usize> {
     let mut graph = DiGraph::<(), (), usize>::with_capacity(states, edges.len());
     for _ in 0..states {
         graph.add_node(());
@@ -102,29 +105,28 @@ fn strongly_connected_parts(states: usize, edges: &[Edge]) -> Vec<usize> {
     for edge in edges {
         graph.add_edge(NodeIndex::new(edge.from), NodeIndex::new(edge.to), ());
     }
-    let mut part = vec![0; states];
+    let mut component = vec![0; states];
     for (number, members) in kosaraju_scc(&graph).into_iter().enumerate() {
         for member in members {
-            part[member.index()] = number;
+            component[member.index()] = number;
         }
     }
-    part
+    component
 }
 
-/// The cheapest choices that lead from behind the first transition of a loop back to its beginning, through
-/// all that the loop has to have.
-fn way_back(
+/// The cheapest path that closes the cycle after `begin` and meets every condition.
+fn close_cycle(
     inside: &[Edge],
     begin: &Edge,
     facts: &[u64],
-    wanted: &AcceptanceCondition,
+    condition: &AcceptanceCondition,
 ) -> Vec<usize> {
     let mut leaving: HashMap<usize, Vec<&Edge>> = HashMap::new();
     for edge in inside {
         leaving.entry(edge.from).or_default().push(edge);
     }
-    let all = (1_u64 << (wanted.each.len() + wanted.fair.len())) - 1;
-    let had = |so_far: u64, edge: &Edge| so_far | had_by(edge, facts, wanted);
+    let all = (1_u64 << (condition.each.len() + condition.fair.len())) - 1;
+    let had = |so_far: u64, edge: &Edge| so_far | conditions_met(edge, facts, condition);
     let start = (begin.to, had(0, begin));
     let successors = |(state, so_far): &(usize, u64)| {
         let edges = leaving.get(state).into_iter().flatten();
@@ -136,10 +138,10 @@ fn way_back(
         .expect("the component is strongly connected and meets every condition")
 }
 
-/// What a transition contributes, one bit each.
-fn had_by(edge: &Edge, facts: &[u64], wanted: &AcceptanceCondition) -> u64 {
-    let each = wanted.each.iter().map(|mask| edge.marks & mask != 0);
-    let fair = wanted
+/// Bit set of the conditions that an edge meets.
+fn conditions_met(edge: &Edge, facts: &[u64], condition: &AcceptanceCondition) -> u64 {
+    let each = condition.each.iter().map(|mask| edge.marks & mask != 0);
+    let fair = condition
         .fair
         .iter()
         .map(|(mask, fact)| edge.marks & mask != 0 || facts[edge.from] & fact != 0);
@@ -164,7 +166,7 @@ mod tests {
         }
     }
 
-    fn wanted(each: &[u32]) -> AcceptanceCondition {
+    fn condition(each: &[u32]) -> AcceptanceCondition {
         AcceptanceCondition {
             property: Property::StuckLock,
             with: 0,
@@ -175,25 +177,25 @@ mod tests {
         }
     }
 
-    /// States are cheaper the lower their number.
-    fn find_in(edges: &[Edge], wanted: &AcceptanceCondition) -> Option<Lasso> {
-        find(&[0; 4], edges, wanted, |states| states.into_iter().min())
+    /// Lower-numbered states count as cheaper.
+    fn find_in(edges: &[Edge], condition: &AcceptanceCondition) -> Option<Lasso> {
+        find(&[0; 4], edges, condition, |states| states.into_iter().min())
     }
 
     #[test]
-    fn a_loop_without_what_it_needs_is_no_lasso() {
+    fn a_cycle_without_the_required_mark_is_rejected() {
         let edges = [edge(0, 1, TICK), edge(1, 2, 0), edge(2, 1, 0)];
-        assert_eq!(find_in(&edges, &wanted(&[TICK])), None);
+        assert_eq!(find_in(&edges, &condition(&[TICK])), None);
     }
 
     #[test]
-    fn without_a_way_back_there_is_none() {
+    fn an_acyclic_graph_has_no_lasso() {
         let edges = [edge(0, 1, TICK), edge(0, 2, TICK), edge(1, 3, TICK)];
-        assert_eq!(find_in(&edges, &wanted(&[TICK])), None);
+        assert_eq!(find_in(&edges, &condition(&[TICK])), None);
     }
 
     #[test]
-    fn a_loop_begins_with_the_first_mark_and_comes_back() {
+    fn a_cycle_starts_with_the_first_mark() {
         let edges = [
             edge(0, 1, 0),
             edge(1, 2, TICK),
@@ -204,16 +206,19 @@ mod tests {
             entry: 1,
             choices: vec![0, 0, 0],
         };
-        assert_eq!(find_in(&edges, &wanted(&[TICK])), Some(lasso));
+        assert_eq!(find_in(&edges, &condition(&[TICK])), Some(lasso));
         let itself = Lasso {
             entry: 2,
             choices: vec![0],
         };
-        assert_eq!(find_in(&[edge(2, 2, TICK)], &wanted(&[TICK])), Some(itself));
+        assert_eq!(
+            find_in(&[edge(2, 2, TICK)], &condition(&[TICK])),
+            Some(itself)
+        );
     }
 
     #[test]
-    fn all_marks_are_gone_through() {
+    fn a_cycle_visits_every_required_mark() {
         let second = Edge {
             choice: 1,
             ..edge(1, 2, WANTS)
@@ -223,14 +228,14 @@ mod tests {
             entry: 1,
             choices: vec![0, 1, 0],
         };
-        assert_eq!(find_in(&edges, &wanted(&[TICK, WANTS])), Some(lasso));
+        assert_eq!(find_in(&edges, &condition(&[TICK, WANTS])), Some(lasso));
     }
 
     #[test]
-    fn a_slow_thread_goes_on_or_has_nothing_to_do() {
+    fn fairness_needs_a_step_or_a_disabled_state() {
         let fair = AcceptanceCondition {
             fair: vec![(WANTS, 1)],
-            ..wanted(&[TICK])
+            ..condition(&[TICK])
         };
         let edges = [edge(1, 1, TICK)];
         let first = |states: Vec<usize>| states.into_iter().min();

@@ -1,8 +1,11 @@
-//! How the space is walked.
+//! State-space search. An [`Engine`] turns a program into an [`Outcome`].
 //!
-//! A space is states and transitions. The interpreter is one ([`fencepost_semantics::interpreter`]); the compiled world
-//! is one, of slots and groups ([`rules`]), and the fast search knows nothing else. An [`Engine`] turns a
-//! program into an [`Outcome`].
+//! - [`Fast`], the default, searches the compiled model explicitly ([`parallel`]) or symbolically.
+//! - [`Reference`] searches the interpreter's states and is the oracle for the others.
+//! - [`StaterightBfs`] is an independent cross-check.
+//!
+//! [`explore`] drives an engine. It splits the properties into passes, and searches again whenever
+//! an abstraction turns out to be inexact.
 
 pub(crate) mod cancel;
 mod engine;
@@ -39,31 +42,31 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::static_cutoffs;
 
-/// The walks that answer what is asked: one for all properties that a transition can violate, and one for
-/// each of those of infinite executions.
+/// Splits properties into search passes: one for all safety properties and one per liveness
+/// property.
 ///
-/// An infinite execution is a loop. Among the monitors of other properties it would be found later than
-/// need be, since their memory has to come round as well. So the walk that looks for it carries none, and
-/// what is found does not depend on what else is asked. That there is no loop is the same with all of them:
-/// the first walk rules out as many as it can ([`Engine::explore_and_rule_out`]).
+/// A liveness pass carries no other monitors. Their state would have to repeat too, making the
+/// lasso longer and dependent on what else is checked. Whether a cycle exists does not depend on
+/// them, so the first pass rules out what it can ([`Engine::explore_and_rule_out`]).
 #[must_use]
 pub fn walks(asked: PropertySet) -> Vec<PropertySet> {
     let at_once: PropertySet = asked
         .iter()
         .filter(|property| !property.is_about_loops())
         .collect();
-    let endless = asked.iter().filter(|property| property.is_about_loops());
-    let endless = endless.map(|property| [property].into_iter().collect());
+    let liveness = asked.iter().filter(|property| property.is_about_loops());
+    let liveness = liveness.map(|property| [property].into_iter().collect());
     std::iter::once(at_once)
-        .chain(endless)
+        .chain(liveness)
         .filter(|asked: &PropertySet| !asked.is_empty())
         .collect()
 }
 
-/// Explores with an engine, in as many [`walks`] as it takes. The counts are those of the first one,
-/// which has most to remember; the limit of time is for all together.
+/// Checks a model in as many passes ([`walks`]) as needed. The counts are those of the first pass,
+/// which has the most monitor state. All passes share the timeout.
 ///
 /// # Errors
+///
 /// As [`Engine::explore`].
 pub fn explore(
     engine: &(impl Engine + ?Sized),
@@ -74,7 +77,6 @@ pub fn explore(
     explore_program(engine, &model.program, asked, limits)
 }
 
-/// As [`explore`], of a program that need not come from a file.
 pub(crate) fn explore_program(
     engine: &(impl Engine + ?Sized),
     program: &Arc<Program>,
@@ -84,7 +86,8 @@ pub(crate) fn explore_program(
     Ok(explore_widened(engine, program, asked, limits)?.0)
 }
 
-/// As [`explore_program`], with the program that was searched in the end, in which counterexamples replay.
+/// Like [`explore`], and also returns the program finally searched, in which counterexamples
+/// replay.
 pub fn explore_widened(
     engine: &(impl Engine + ?Sized),
     program: &Arc<Program>,
@@ -147,8 +150,8 @@ fn explore_values(
             asked,
         };
         let mut outcome = match needs_interpreter {
-            true => all_walks(&Reference, &task, limits)?,
-            false => all_walks(engine, &task, limits)?,
+            true => all_passes(&Reference, &task, limits)?,
+            false => all_passes(engine, &task, limits)?,
         };
         if outcome.has_met(Cutoff::LiveIds) {
             needs_interpreter = true;
@@ -164,7 +167,7 @@ fn explore_values(
             }
             return Ok((outcome, program));
         };
-        // Its numbers are no ranks: the search begins anew, and bounds them.
+        // The rank abstraction is inexact for this class: bound its counters and start over.
         let mut bounded = Program::clone(&program);
         let class = &mut bounded.classes[usize::from(class)];
         class.ranks = false;
@@ -177,7 +180,7 @@ fn explore_values(
     }
 }
 
-fn all_walks(
+fn all_passes(
     engine: &(impl Engine + ?Sized),
     task: &Task,
     limits: &Limits,
@@ -188,17 +191,17 @@ fn all_walks(
         ..task.clone()
     };
     let first = walks.next().unwrap_or(PropertySet::EMPTY);
-    let endless = walks.clone().fold(PropertySet::EMPTY, PropertySet::union);
-    let is_endless = first.iter().any(Property::is_about_loops);
-    let (mut outcome, ruled_out) = match is_endless || endless.is_empty() {
+    let liveness = walks.clone().fold(PropertySet::EMPTY, PropertySet::union);
+    let is_liveness = first.iter().any(Property::is_about_loops);
+    let (mut outcome, ruled_out) = match is_liveness || liveness.is_empty() {
         true => (engine.explore(&of(first), limits)?, PropertySet::EMPTY),
-        false => engine.explore_and_rule_out(&of(first), endless, limits)?,
+        false => engine.explore_and_rule_out(&of(first), liveness, limits)?,
     };
     for walk in walks {
         if walk.iter().all(|property| ruled_out.contains(property)) {
             continue;
         }
-        // Also after the first was cut off: in a cluster all processes walk the same walks.
+        // Even after a cutoff, because all processes of a cluster must run the same passes.
         let next = engine.explore(&of(walk), limits)?;
         outcome.violations.extend(next.violations);
         outcome.cut_off = outcome.cut_off.or(next.cut_off);

@@ -1,7 +1,7 @@
-//! How much memory this process has, and whether the system would give it more.
+//! Memory probes: resident size, allocator limits, and free memory of the machine and cgroup.
 //!
-//! A program that is refused memory ends on the spot, and so does one that takes the last of a machine.
-//! So a search asks before it takes more, and stops with what it knows.
+//! A failed allocation or the OOM killer would end the process, so a search checks before it grows
+//! and stops with a partial result.
 
 use std::fs;
 use std::hint::black_box;
@@ -10,37 +10,34 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::Limit;
 
-/// What a search leaves for all that comes after it: the way to a counterexample, and the report.
+/// Bytes kept free for rebuilding counterexamples and reporting.
 const RESERVE: usize = 64 << 20;
 
-/// Tables double when they are full, and some are a large part of what there is: so much of it, as a
-/// divisor, may be needed at once before anybody asks again.
-const PART: usize = 4;
+/// Tables double when full, so resident size divided by this may be needed between two checks.
+const HEADROOM_DIVISOR: usize = 4;
 
-/// What this process has in memory, in bytes, where the system says so.
+/// Resident set size in bytes, if the system reports it.
 #[must_use]
 pub fn resident() -> Option<usize> {
     let status = fs::read_to_string("/proc/self/status").ok()?;
     number(&status, "VmRSS:")
 }
 
-/// Whether there is room for so many bytes more, and for what is needed in any case.
-pub(crate) fn has_room_for(bytes: usize) -> bool {
+/// Whether `bytes` more, plus headroom, are available.
+pub(crate) fn can_allocate(bytes: usize) -> bool {
     let taken = resident().unwrap_or(0);
-    let wanted = bytes.saturating_add(RESERVE + taken / PART);
+    let wanted = bytes.saturating_add(RESERVE + taken / HEADROOM_DIVISOR);
     is_granted(wanted) && available().is_none_or(|left| left >= wanted)
 }
 
-/// Whether this process would be given so many bytes. It is, and hands them back without using them:
-/// that takes no memory, and finds every limit that there may be (`ulimit -v` for one).
+/// Allocates and frees `bytes` without touching them, which detects limits such as `ulimit -v`.
 fn is_granted(bytes: usize) -> bool {
     let mut probe: Vec<u8> = Vec::new();
-    // Or the compiler would leave out what nobody looks at.
+    // Keeps the allocation from being optimised away.
     black_box(&mut probe).try_reserve_exact(bytes).is_ok()
 }
 
-/// What the machine has left, and the container, where they say so: systems promise more than they have,
-/// and end a program that takes them at their word.
+/// Free memory of the machine and cgroups. With overcommit, a successful allocation proves nothing.
 fn available() -> Option<usize> {
     let machine = fs::read_to_string("/proc/meminfo").ok();
     let machine = machine.and_then(|text| number(&text, "MemAvailable:"));
@@ -49,8 +46,8 @@ fn available() -> Option<usize> {
     machine.into_iter().chain(groups).min()
 }
 
-/// What is left in the control groups that a process is in, by the text that the system has about them.
-/// Each of them has a limit of its own, which holds for those inside it.
+/// The least free memory among a cgroup and its ancestors. `own` is the text of
+/// `/proc/self/cgroup`.
 fn left_in_groups(root: &Path, own: &str) -> Option<usize> {
     let group = own.lines().find_map(|line| line.strip_prefix("0::/"))?;
     let groups = Path::new(group).ancestors();
@@ -59,14 +56,14 @@ fn left_in_groups(root: &Path, own: &str) -> Option<usize> {
 
 fn left_in(group: &Path) -> Option<usize> {
     let read = |file| fs::read_to_string(group.join(file)).ok();
-    let most: usize = read("memory.max")?.trim().parse().ok()?; // Or "max", for no limit.
+    let max: usize = read("memory.max")?.trim().parse().ok()?; // Or "max", for no limit.
     let taken: usize = read("memory.current")?.trim().parse().ok()?;
-    // What files have in memory is given up when it is needed.
+    // The page cache is reclaimable.
     let files = read("memory.stat").and_then(|stat| number(&stat, "file"));
-    Some(most.saturating_sub(taken.saturating_sub(files.unwrap_or(0))))
+    Some(max.saturating_sub(taken.saturating_sub(files.unwrap_or(0))))
 }
 
-/// The number behind a name at the beginning of a line, in bytes.
+/// Parses the line `NAME VALUE [kB]` into bytes.
 fn number(text: &str, name: &str) -> Option<usize> {
     let mut lines = text.lines().map(str::split_whitespace);
     let mut words = lines.find_map(|mut words| (words.next() == Some(name)).then_some(words))?;
@@ -77,21 +74,21 @@ fn number(text: &str, name: &str) -> Option<usize> {
     }
 }
 
-/// Looks every now and then whether there is memory left, for searches that keep no account of it.
+/// A periodic free-memory check for searches that do not track their allocations.
 #[derive(Debug, Default)]
 pub struct MemoryGuard {
-    asked: AtomicUsize,
+    calls: AtomicUsize,
 }
 
-/// How many states are explored before it is looked again: they take some megabytes.
-const EVERY: usize = 256;
+/// States between checks; they take a few megabytes.
+const PROBE_INTERVAL: usize = 256;
 
 impl MemoryGuard {
-    /// Asked for each state that is explored. `at_once` says how much more may be needed in one piece.
+    /// Call once per explored state. `at_once` gives the largest single allocation to expect.
     pub fn limit(&self, at_once: impl FnOnce() -> usize) -> Option<Limit> {
-        let asked = self.asked.fetch_add(1, Ordering::Relaxed) + 1;
-        let is_due = asked.is_multiple_of(EVERY);
-        (is_due && !has_room_for(at_once())).then_some(Limit::NoMemory)
+        let calls = self.calls.fetch_add(1, Ordering::Relaxed) + 1;
+        let is_due = calls.is_multiple_of(PROBE_INTERVAL);
+        (is_due && !can_allocate(at_once())).then_some(Limit::NoMemory)
     }
 }
 
@@ -100,14 +97,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_gets_more_than_there_is() {
-        assert!(has_room_for(1 << 20));
-        assert!(!has_room_for(1 << 60), "no machine has that");
+    fn an_impossible_allocation_is_refused() {
+        assert!(can_allocate(1 << 20));
+        assert!(!can_allocate(1 << 60), "no machine has that");
     }
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn what_was_used_is_resident() {
+    fn touched_memory_is_resident() {
         let before = resident().unwrap();
         let block = black_box(vec![1_u8; 50 << 20]);
         let more = resident().unwrap() - before;
@@ -118,10 +115,10 @@ mod tests {
     #[test]
     fn the_tightest_group_counts() {
         let root = tempfile::tempdir().unwrap();
-        let group = |name: &str, most: &str, current: &str, files: &str| {
+        let group = |name: &str, max: &str, current: &str, files: &str| {
             let group = root.path().join(name);
             fs::create_dir_all(&group).unwrap();
-            fs::write(group.join("memory.max"), most).unwrap();
+            fs::write(group.join("memory.max"), max).unwrap();
             fs::write(group.join("memory.current"), current).unwrap();
             let stat = format!("anon 5\nfile {files}\nfile_mapped 7\n");
             fs::write(group.join("memory.stat"), stat).unwrap();

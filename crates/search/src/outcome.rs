@@ -1,4 +1,6 @@
-//! What a search found.
+//! The types that all engines share: limits, progress, outcomes, verdicts and failures.
+//!
+//! A property is proved only if the search was complete and no cutoff affects it.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -14,66 +16,64 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Level, Property, PropertySet};
 use serde::{Deserialize, Serialize};
 
-/// When to stop before the space is exhausted.
+/// Resource limits of a search. `None` means unlimited.
 #[derive(Clone, Debug, Default)]
 pub struct Limits {
-    /// The most distinct states to visit; `None` for all.
+    /// Maximum number of distinct states.
     pub states: Option<usize>,
-    /// The most memory, in bytes, that this process may take; `None` for all there is.
+    /// Maximum memory of this process, in bytes.
     pub memory: Option<usize>,
-    /// The longest time that the search may take.
+    /// Timeout.
     pub time: Option<Duration>,
-    /// Set by somebody else when the search shall stop.
+    /// Set this flag to stop the search.
     pub interrupt: Option<Arc<AtomicBool>>,
-    /// Where a search tells how far it is.
+    /// Receives progress updates.
     pub watch: Option<Arc<ProgressHandle>>,
-    /// What other searches have taken of these limits before; nothing, if each has its own.
+    /// What earlier searches have used of these limits.
     pub spent: SharedUsage,
 }
 
-/// What several searches have taken so far of limits that they share.
+/// Resources used by searches that share their limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SharedUsage {
-    /// When the first of them began; `None` if the time counts from the beginning of the next.
+    /// Start of the first search; `None` counts from the start of the next.
     pub since: Option<Instant>,
-    /// How many distinct states they have found.
+    /// Distinct states found.
     pub states: usize,
 }
 
-/// How far a search is, for somebody who looks on from another thread.
+/// Progress counters that another thread can read.
 #[derive(Debug, Default)]
 pub struct ProgressHandle {
     /// Distinct states found so far.
     pub states: AtomicUsize,
     /// Transitions on the cheapest path to the state that is explored now.
     pub depth: AtomicUsize,
-    /// Found and not yet explored.
+    /// Size of the frontier.
     pub waiting: AtomicUsize,
 }
 
 impl ProgressHandle {
-    /// Tells how far the search is.
-    pub(crate) fn tell(&self, extent: Progress) {
-        self.states.store(extent.states, Ordering::Relaxed);
-        self.depth.store(extent.depth, Ordering::Relaxed);
-        self.waiting.store(extent.waiting, Ordering::Relaxed);
+    pub(crate) fn publish(&self, progress: Progress) {
+        self.states.store(progress.states, Ordering::Relaxed);
+        self.depth.store(progress.depth, Ordering::Relaxed);
+        self.waiting.store(progress.waiting, Ordering::Relaxed);
     }
 }
 
-/// How far a search is.
+/// A snapshot of a search's progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
     /// Distinct states found so far.
     pub states: usize,
     /// Transitions on the cheapest path to the state that is explored now.
     pub depth: usize,
-    /// Found and not yet explored; in the fast search with those that will turn out to be known.
+    /// Size of the frontier. The parallel search may count duplicates.
     pub waiting: usize,
 }
 
 impl Limits {
-    /// The same limits, of which the time counts from now, unless it does already: for all searches that
-    /// are given them.
+    /// Starts the timeout, unless it is running, so that several searches can share it.
     #[must_use]
     pub fn begun(&self) -> Limits {
         let since = self.spent.since.unwrap_or_else(Instant::now);
@@ -82,29 +82,29 @@ impl Limits {
         begun
     }
 
-    /// The limit that a search has reached which began then and is so far. Memory is not looked at:
-    /// only an engine that keeps account of its memory can.
-    pub(crate) fn exceeded(&self, begin: Instant, extent: Progress) -> Option<Limit> {
+    /// Publishes progress and checks every limit but memory, which each engine tracks itself.
+    pub(crate) fn exceeded(&self, begin: Instant, progress: Progress) -> Option<Limit> {
         if let Some(watch) = &self.watch {
-            watch.tell(extent);
+            watch.publish(progress);
         }
-        self.too_many(extent.states).or_else(|| self.is_over(begin))
+        self.too_many(progress.states)
+            .or_else(|| self.is_over(begin))
     }
 
-    /// Whether a search that has found so many states has found more than it may.
+    /// The state limit, if `states` exceeds what is left of it.
     pub fn too_many(&self, states: usize) -> Option<Limit> {
         let all = self.spent.states.saturating_add(states);
-        self.states.filter(|most| all > *most).map(Limit::States)
+        self.states.filter(|max| all > *max).map(Limit::States)
     }
 
-    /// Whether the time is up, or somebody has asked to stop.
+    /// Checks for a timeout or an interrupt.
     pub fn is_over(&self, begin: Instant) -> Option<Limit> {
         let interrupted = self.interrupt.as_ref();
         if interrupted.is_some_and(|flag| flag.load(Ordering::Relaxed)) {
             return Some(Limit::Interrupted);
         }
         let begin = self.spent.since.unwrap_or(begin);
-        let time = self.time.filter(|most| begin.elapsed() > *most);
+        let time = self.time.filter(|max| begin.elapsed() > *max);
         time.map(Limit::Time)
     }
 }
@@ -112,58 +112,57 @@ impl Limits {
 /// A limit that stopped a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Limit {
-    /// So many distinct states had been found, and there were more.
+    /// There are more states than this.
     States(usize),
-    /// So many bytes of memory were allowed, and more were needed.
+    /// More than this many bytes were needed.
     Memory(usize),
-    /// More memory was needed than the system has, or gives to this process.
+    /// The system has no more memory for this process.
     NoMemory,
-    /// The time was up.
+    /// The timeout expired.
     Time(Duration),
-    /// Somebody asked to stop.
+    /// The interrupt flag was set.
     Interrupted,
 }
 
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Limit::States(most) => write!(f, "the limit of {}", counted(most, "state")),
+            Limit::States(max) => write!(f, "the limit of {}", counted(max, "state")),
             Limit::Memory(bytes) => write!(f, "the limit of {} MiB of memory", bytes >> 20),
             Limit::NoMemory => f.write_str("a lack of memory"),
-            Limit::Time(most) => write!(f, "the limit of {} s", most.as_secs_f64()),
+            Limit::Time(max) => write!(f, "the limit of {} s", max.as_secs_f64()),
             Limit::Interrupted => f.write_str("an interruption"),
         }
     }
 }
 
-/// What a search found, and how much of the space it has seen.
+/// The violations and statistics of a search.
 #[derive(Clone, Debug, Default)]
 pub struct Outcome {
-    /// The properties that were asked.
+    /// The properties checked.
     pub asked: PropertySet,
     /// Distinct states.
     pub states: usize,
-    /// Transitions taken, those into states already seen included.
+    /// Transitions taken, including those to visited states.
     pub transitions: usize,
-    /// The most transitions that the cheapest path to any state has; 0 if states were not looked at one by
-    /// one.
+    /// Length of the longest cheapest path; 0 after a symbolic search.
     pub depth: usize,
-    /// What cut the search off; `None` if the whole space was explored. In a search that was cut off
-    /// counterexamples are real, but there may be others that come first.
+    /// The limit that stopped the search, if any. Counterexamples are then real but may not be
+    /// minimal.
     pub cut_off: Option<Limit>,
-    /// A counterexample of each violated property.
+    /// A counterexample for each violated property.
     pub violations: BTreeMap<Property, Counterexample>,
-    /// Whether these counterexamples are the cheapest there are.
+    /// Whether the counterexamples are minimal: fewest faults, then fewest steps.
     pub cheapest: bool,
-    /// Whether states that differ only in names were explored once.
+    /// Whether symmetry reduction was on.
     pub reduced: bool,
-    /// Bounds that the search itself had to set, one phrase each: of numbers that could not be renamed to
-    /// ranks, and the reasons behind [`Outcome::undecided`].
+    /// Descriptions of the bounds that the search imposed on counters, and the reasons behind
+    /// [`Outcome::undecided`].
     pub bounds: Vec<String>,
-    /// What was never taken, if the search was complete.
+    /// Code coverage, if the search was complete.
     pub coverage: Option<Coverage>,
-    /// A class of counters whose numbers turned out not to be ranks: then nothing that was found means
-    /// anything, and the search has to begin anew without renaming it.
+    /// A counter class whose rank abstraction was inexact. The outcome is then invalid, and the
+    /// search must be repeated with that class bounded.
     pub lagged: Option<ClassId>,
     /// How long the search took.
     pub time: Duration,
@@ -172,14 +171,14 @@ pub struct Outcome {
 /// A path from the initial state that violates a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counterexample {
-    /// For each transition its place among those of its state, in order: the path of the Explorer. The
-    /// last one violates the property, unless there is a loop.
+    /// The index of each transition among those of its state, as in Explorer URLs. Unless the path
+    /// is a lasso, the last one violates the property.
     pub choices: Vec<usize>,
-    /// For an infinite execution: the transitions from this position on are repeated for ever.
+    /// For a lasso, the position where the cycle starts.
     pub loop_from: Option<usize>,
 }
 
-/// What is known of one property after a search.
+/// The result for one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// Holds in every execution of any length.
@@ -188,15 +187,15 @@ pub enum Verdict {
     ProvedWithin(Vec<String>),
     /// Does not hold.
     Violated(Counterexample),
-    /// A note, and this is an example of it.
+    /// The situation that a note describes is reachable; this is a witness.
     Reached(Counterexample),
-    /// The search was cut off before it knew. Where [`Outcome::undecided`] gives the reason, the limit is the number
-    /// of states within reach.
+    /// The search was cut off. If [`Outcome::undecided`] gives the reason, the limit is the number
+    /// of reachable states.
     Unknown(Limit),
 }
 
 impl Verdict {
-    /// The word for it, in reports and in the expectations of model files.
+    /// The verdict's name in reports and model expectations.
     #[must_use]
     pub fn word(&self) -> &'static str {
         match self {
@@ -208,7 +207,7 @@ impl Verdict {
         }
     }
 
-    /// The path that shows it, if it is one that a path shows.
+    /// The counterexample or witness, if any.
     #[must_use]
     pub fn counterexample(&self) -> Option<&Counterexample> {
         match self {
@@ -220,41 +219,40 @@ impl Verdict {
     }
 }
 
-/// The search could not be done.
+/// An error that ended a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
-    /// What went wrong.
+    /// The kind of error.
     pub cause: Cause,
-    /// What is to be said about it.
+    /// The error message.
     pub message: String,
-    /// If the model makes a mistake, or the checker panicked: the choices that lead there, the last one to
-    /// the mistake itself. For stopped time they lead to the first state of the cycle.
+    /// The path to a model error or panic, ending with the failing transition. For stopped time it
+    /// leads to the first state of the cycle.
     pub choices: Vec<usize>,
 }
 
-/// What can go wrong with a search.
+/// The kind of a [`Failure`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// The model makes a mistake that shows only while it runs, such as to leave a bound.
+    /// A run-time error of the model, such as a value out of range.
     Model,
-    /// The checker panicked: its own defect, not one of the model.
+    /// An internal error of the checker.
     World,
     /// The workers could not be started.
     Start,
-    /// The list of hosts, or the number of this process in it, is wrong.
+    /// The host list or process number is invalid.
     Hosts,
-    /// Another process did not appear in time.
+    /// A peer did not connect in time.
     Absent,
-    /// A limit, or Ctrl-C, ended the wait for another process.
+    /// A limit or Ctrl-C ended the wait for a peer.
     Stopped,
-    /// Another process searches something else, or has another version.
+    /// A peer has a different version, model or options.
     Mismatch,
-    /// Another process, or the connection to it, was lost during the search.
+    /// A peer was lost during the search.
     Lost,
 }
 
 impl Failure {
-    /// A failure that no path leads to.
     pub(crate) fn new(cause: Cause, message: impl Into<String>) -> Failure {
         Failure {
             cause,
@@ -273,13 +271,13 @@ impl fmt::Display for Failure {
 impl std::error::Error for Failure {}
 
 impl Outcome {
-    /// Whether the whole space was explored, and what was found means something.
+    /// Whether the search was complete and its rank abstraction exact.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.cut_off.is_none() && self.lagged.is_none()
     }
 
-    /// The bounds within which the verdicts hold: those of the model, and those that the search set.
+    /// The bounds within which the verdicts hold: the model's and the search's.
     #[must_use]
     pub fn bounds(&self, model: &Model) -> Vec<String> {
         let own = self
@@ -296,8 +294,8 @@ impl Outcome {
 
     /// Why a proof of the property would be vacuous: the event that a violation needs never happens.
     pub fn vacuity(&self, property: Property) -> Option<&'static str> {
-        let (deed, never) = Trigger::needed_by(property);
-        (!self.coverage.as_ref()?.deeds.contains(&deed)).then_some(never)
+        let (trigger, never) = Trigger::needed_by(property);
+        (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
     }
 
     /// Why a search that ran to its end cannot prove a property, if so: a limit of the checker, or a bound that
@@ -321,8 +319,7 @@ impl Outcome {
             .map(Cutoff::reason)
     }
 
-    /// The verdict on a property that was asked. `bounds` are those of the world: a complete search
-    /// of a bounded world proves only what lies within them.
+    /// The verdict on a checked property. A proof holds only within `bounds`.
     #[must_use]
     pub fn verdict(&self, property: Property, bounds: &[String]) -> Verdict {
         match (self.violations.get(&property), self.cut_off) {

@@ -1,11 +1,11 @@
-//! Which states are explored for others.
+//! Options for symmetry reduction. They change state counts, never verdicts.
 
-/// Which reductions a search uses.
+/// The symmetry reductions to apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reductions {
-    /// Servers are interchangeable.
+    /// Treat the servers of a service as interchangeable.
     pub servers: bool,
-    /// Clients with the same setup are interchangeable.
+    /// Treat identically configured clients as interchangeable.
     pub clients: bool,
 }
 
@@ -16,13 +16,13 @@ impl Default for Reductions {
 }
 
 impl Reductions {
-    /// All of them.
+    /// Server and client symmetry.
     pub const ALL: Reductions = Reductions {
         servers: true,
         clients: true,
     };
 
-    /// None: every state is explored for itself.
+    /// No reduction.
     pub const NONE: Reductions = Reductions {
         servers: false,
         clients: false,

@@ -1,4 +1,5 @@
-//! The plain search as an engine: it decides verdicts, on the interpreter or on any other space.
+//! The reference engine: [`sequential`] search and [`lasso`] detection without reductions. The
+//! other engines are tested against it.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -15,7 +16,7 @@ use super::memory::{self, MemoryGuard};
 use super::sequential::{self, Explored, Panicked};
 use super::{Cause, Counterexample, Engine, Failure, Limit, Limits, Outcome, Task};
 
-/// The plain search over the interpreter.
+/// Sequential search over the interpreter's states.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Reference;
 
@@ -32,20 +33,21 @@ impl Engine for Reference {
     }
 }
 
-/// Walks a whole space, and answers what is asked.
+/// Explores any state space and checks the given properties.
 ///
 /// # Errors
-/// If the model makes a mistake, or the checker panics.
+///
+/// A run-time error of the model or a panic of the checker.
 pub fn walk<S: StateSpace>(
     space: &S,
     asked: PropertySet,
     limits: &Limits,
 ) -> Result<Outcome, Failure> {
     let begin = Instant::now();
-    let lookout = MemoryGuard::default();
-    let stop = |extent| {
-        let limit = limits.exceeded(begin, extent);
-        limit.or_else(|| lookout.limit(|| 0))
+    let memory_guard = MemoryGuard::default();
+    let stop = |progress| {
+        let limit = limits.exceeded(begin, progress);
+        limit.or_else(|| memory_guard.limit(|| 0))
     };
     let deadline = Deadline::new(limits, begin);
     let _scope = deadline.enter();
@@ -58,7 +60,7 @@ pub fn walk<S: StateSpace>(
         Err(limit) => (BTreeMap::new(), Some(limit)),
     };
     if cut_off.is_none() {
-        match cancel::catch(|| endless(space, &found, begin, limits)).and_then(|it| it) {
+        match cancel::catch(|| liveness(space, &found, begin, limits)).and_then(|it| it) {
             Ok(more) => violations.extend(more),
             Err(limit) => cut_off = Some(limit),
         }
@@ -82,7 +84,7 @@ pub fn walk<S: StateSpace>(
     })
 }
 
-/// The cheapest path to a violation of each property that has one.
+/// The cheapest counterexample of each violated safety property.
 fn first_violations<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
@@ -103,11 +105,11 @@ fn first_violations<S: StateSpace>(
     asked.iter().filter_map(cheapest).collect()
 }
 
-/// What takes less memory is not worth a look.
-const LITTLE: usize = 1 << 20;
+/// Smaller allocations are not probed.
+const UNPROBED_BYTES: usize = 1 << 20;
 
-/// The infinite executions that are looked for, and exist: of each property the first.
-fn endless<S: StateSpace>(
+/// The cheapest lasso of each violated liveness property.
+fn liveness<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
     begin: Instant,
@@ -118,34 +120,37 @@ fn endless<S: StateSpace>(
     if loops.is_empty() {
         return Ok(BTreeMap::new());
     }
-    // The transitions, those of them that one loop may have, and the graph that they make.
+    // Edges are held three times: all, those allowed, and their graph.
     let needed = found.transitions * 3 * size_of::<Edge>() + found.len() * size_of::<[u64; 4]>();
-    if needed > LITTLE && !memory::has_room_for(needed) {
+    if needed > UNPROBED_BYTES && !memory::can_allocate(needed) {
         return Err(Limit::NoMemory);
     }
     let facts: Vec<u64> = (0..found.len())
         .map(|state| space.facts(found.state(state)))
         .collect();
     let edges = edges(space, found, begin, limits)?;
-    for wanted in &loops {
+    for condition in &loops {
         limits.is_over(begin).map_or(Ok(()), Err)?;
-        let lasso = lasso::find(&facts, &of(wanted, &edges, &facts), wanted, |states| {
-            found.best(states)
-        });
+        let lasso = lasso::find(
+            &facts,
+            &allowed_edges(condition, &edges, &facts),
+            condition,
+            |states| found.best(states),
+        );
         let Some(lasso) = lasso else {
             continue;
         };
-        let way_in = found.choices(lasso.entry);
-        let loop_from = Some(way_in.len());
-        let choices = way_in.into_iter().chain(lasso.choices).collect();
+        let stem = found.choices(lasso.entry);
+        let loop_from = Some(stem.len());
+        let choices = stem.into_iter().chain(lasso.choices).collect();
         let new = Counterexample { choices, loop_from };
         let faults = found.cost(lasso.entry).faults;
         let key = |faults: u32, it: &Counterexample| {
             (faults, it.choices.len(), it.choices.clone(), it.loop_from)
         };
         let is_better = |old: &(u32, Counterexample)| key(faults, &new) < key(old.0, &old.1);
-        if best.get(&wanted.property).is_none_or(is_better) {
-            best.insert(wanted.property, (faults, new));
+        if best.get(&condition.property).is_none_or(is_better) {
+            best.insert(condition.property, (faults, new));
         }
     }
     let violations = best.into_iter();
@@ -154,7 +159,7 @@ fn endless<S: StateSpace>(
         .collect())
 }
 
-/// Every transition without a fault.
+/// All fault-free transitions.
 fn edges<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
@@ -186,17 +191,17 @@ fn edges<S: StateSpace>(
     Ok(edges)
 }
 
-/// The transitions that this loop may have.
-fn of(wanted: &AcceptanceCondition, edges: &[Edge], facts: &[u64]) -> Vec<Edge> {
+/// The edges that a condition allows.
+fn allowed_edges(condition: &AcceptanceCondition, edges: &[Edge], facts: &[u64]) -> Vec<Edge> {
     let may_be_in = |state: usize| {
-        facts[state] & wanted.with == wanted.with && facts[state] & wanted.without == 0
+        facts[state] & condition.with == condition.with && facts[state] & condition.without == 0
     };
-    let may_be =
-        |edge: &&Edge| edge.marks & wanted.never == 0 && may_be_in(edge.from) && may_be_in(edge.to);
+    let may_be = |edge: &&Edge| {
+        edge.marks & condition.never == 0 && may_be_in(edge.from) && may_be_in(edge.to)
+    };
     edges.iter().filter(may_be).copied().collect()
 }
 
-/// What the search stumbled over.
 pub(super) fn failure(panicked: &Panicked) -> Failure {
     let cause = if panicked.is_mistake {
         Cause::Model

@@ -1,4 +1,4 @@
-//! What a search over slots and groups found.
+//! The result of a parallel or symbolic search, before the engine adds coverage and bounds.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,35 +6,34 @@ use std::time::Duration;
 use super::Limit;
 pub use fencepost_semantics::property::{Property, PropertySet};
 
-/// What a search found, and how much of the space it has seen.
+/// The violations and statistics of a search.
 #[derive(Clone, Debug)]
 pub struct SearchResult {
-    /// The properties that were asked.
+    /// The properties checked.
     pub asked: PropertySet,
     /// Distinct states.
     pub states: usize,
-    /// Transitions taken, those into states already seen included.
+    /// Transitions taken, including those to visited states.
     pub transitions: usize,
-    /// The most transitions that the cheapest path to any state has.
+    /// Length of the longest cheapest path.
     pub depth: usize,
-    /// What cut the search off; `None` if the whole space was explored. In a search that was cut off
-    /// counterexamples are real, but there may be others that come first.
+    /// The limit that stopped the search, if any. Counterexamples are then real but may not be
+    /// minimal.
     pub cut_off: Option<Limit>,
-    /// A counterexample of each violated property.
+    /// A counterexample for each violated property.
     pub violations: BTreeMap<Property, Choices>,
-    /// Whether these counterexamples are the cheapest there are.
+    /// Whether the counterexamples are minimal: fewest faults, then fewest steps.
     pub cheapest: bool,
-    /// Whether states that differ only in names were explored once.
+    /// Whether symmetry reduction was on.
     pub reduced: bool,
-    /// Properties that were left open: an infinite execution may violate them, but only states in which
-    /// clients keep their names tell, or nobody wants to know more.
+    /// Undecided liveness properties: they need a search without client symmetry, or no lasso was
+    /// requested.
     pub open: PropertySet,
     /// How long the search took.
     pub time: Duration,
 }
 
 impl SearchResult {
-    /// Nothing was seen.
     pub(crate) fn nothing(asked: PropertySet) -> SearchResult {
         SearchResult {
             asked,
@@ -51,11 +50,11 @@ impl SearchResult {
     }
 }
 
-/// An execution from the initial state, as what is chosen in each state.
+/// A path from the initial state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Choices {
-    /// For each transition its position among those of its state.
+    /// The index of each transition among those of its state.
     pub choices: Vec<usize>,
-    /// For an infinite execution: the transitions from this position on are repeated for ever.
+    /// For a lasso, the position where the cycle starts.
     pub loop_from: Option<usize>,
 }

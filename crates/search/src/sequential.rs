@@ -1,9 +1,8 @@
-//! The plain search: every state in order of its cost, each stored whole and compared whole.
+//! Sequential uniform-cost search (Dijkstra's algorithm) over uncompressed states.
 //!
-//! The cost of a state is the fewest faults of any path to it, and among those the fewest
-//! transitions. Between paths of equal cost the one whose choices come first wins, choice by choice:
-//! an order that does not depend on how the space is walked, so every engine can find the same path.
-//! This search decides verdicts, and stays the naive twin that faster engines are held against.
+//! Paths are ordered by faults, then length, then lexicographically by transition index. That order
+//! is independent of the traversal, so other engines can find the same counterexample. This search
+//! is their oracle and is deliberately unoptimised.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
@@ -15,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Limit, Progress, cancel};
 
-/// The fewest faults, then the fewest transitions, that lead to a state.
+/// The cost of a path, ordered by faults and then steps.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,
 )]
@@ -27,7 +26,7 @@ pub struct Cost {
 }
 
 impl Cost {
-    /// The cost after one more transition with so many faults.
+    /// The cost after a transition with the given number of faults.
     #[must_use]
     pub fn after_so_many(self, faults: u32) -> Cost {
         Cost {
@@ -46,39 +45,38 @@ impl Cost {
     }
 }
 
-/// How the cheapest path reaches a state.
+/// The last edge of a state's cheapest path.
 #[derive(Clone, Copy, Debug)]
 struct Arrival {
     cost: Cost,
-    /// The state before, and which of its actions leads here. `None` for an initial state.
+    /// Parent state and transition index; `None` for the initial state.
     from: Option<(usize, usize)>,
 }
 
-/// The explored part of a space.
+/// The visited states and their cheapest paths.
 #[derive(Debug)]
 pub struct Explored<S> {
-    /// Every distinct state that was found.
     states: IndexSet<S>,
     arrivals: Vec<Arrival>,
     /// How many transitions were taken.
     pub transitions: usize,
-    /// What stopped the search before its end.
+    /// The limit that stopped the search, if any.
     pub cut_off: Option<Limit>,
 }
 
-/// The model makes a mistake, or the checker panicked.
+/// A run-time error of the model or a panic of the checker.
 #[derive(Debug)]
 pub struct Panicked {
-    /// What is to be said about it.
+    /// The error message.
     pub message: String,
-    /// The choices that led there; to a mistake of the model the last one leads.
+    /// The path to the error, including a model's failing transition.
     pub choices: Vec<usize>,
-    /// Whether it is a mistake of the model, and not a defect of the checker.
+    /// Whether it is a model error rather than a panic.
     pub is_mistake: bool,
 }
 
 impl Panicked {
-    fn mistake(message: String, mut choices: Vec<usize>, last: Option<usize>) -> Panicked {
+    fn error(message: String, mut choices: Vec<usize>, last: Option<usize>) -> Panicked {
         choices.extend(last);
         Panicked {
             message,
@@ -98,7 +96,7 @@ impl<S: Eq + Hash> Explored<S> {
         }
     }
 
-    /// A state by its number.
+    /// The state with this number.
     #[must_use]
     pub fn state(&self, number: usize) -> &S {
         &self.states[number]
@@ -140,8 +138,7 @@ impl<S: Eq + Hash> Explored<S> {
         choices
     }
 
-    /// The state whose cheapest path is the best of all: the cheapest, and among equals the one whose
-    /// choices come first.
+    /// The state with the cheapest path; ties are broken lexicographically.
     #[must_use]
     pub fn best(&self, numbers: impl IntoIterator<Item = usize>) -> Option<usize> {
         numbers.into_iter().min_by(|one, other| {
@@ -151,14 +148,14 @@ impl<S: Eq + Hash> Explored<S> {
         })
     }
 
-    /// Makes room for so many states more. `None` if there is no memory for them.
-    fn make_room(&mut self, states: usize) -> Option<()> {
+    /// `None` if out of memory.
+    fn reserve(&mut self, states: usize) -> Option<()> {
         self.states.try_reserve(states).ok()?;
         self.arrivals.try_reserve(states).ok()
     }
 
-    /// Notes a path to a state. The answer is the state's number if it is cheaper than all before.
-    fn reach(&mut self, state: S, cost: Cost, from: Option<(usize, usize)>) -> Option<usize> {
+    /// Relaxes an edge. Returns the state's number if its cost improved.
+    fn relax(&mut self, state: S, cost: Cost, from: Option<(usize, usize)>) -> Option<usize> {
         cancel::checkpoint();
         let (number, is_new) = self.states.insert_full(state);
         let arrival = Arrival { cost, from };
@@ -177,7 +174,7 @@ impl<S: Eq + Hash> Explored<S> {
         None
     }
 
-    /// Whether the first of two paths of equal cost has the choices that come first.
+    /// Compares two paths of equal cost lexicographically.
     fn comes_first(&self, one: Option<(usize, usize)>, other: Option<(usize, usize)>) -> bool {
         match (one, other) {
             (Some((one, choice)), Some((other, other_choice))) if one == other => {
@@ -189,12 +186,11 @@ impl<S: Eq + Hash> Explored<S> {
     }
 }
 
-/// Explores every state that can be reached, cheapest first. `stop` is asked after each state, with
-/// the number of states found, whether a limit has been reached.
+/// Explores all reachable states, cheapest first. `stop` is polled after each state.
 ///
 /// # Errors
-/// If the model makes a mistake, or the checker panics; the path leads to the first in the order of the
-/// search.
+///
+/// The first model error or panic in search order.
 pub fn explore<S: StateSpace>(
     space: &S,
     stop: impl Fn(Progress) -> Option<Limit>,
@@ -215,7 +211,7 @@ fn explore_into<S: StateSpace>(
     let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
     let mut explored: usize = 0;
     let initial = guarded(|| space.initial(), Vec::new)?;
-    let reached = found.reach(initial, Cost::default(), None);
+    let reached = found.relax(initial, Cost::default(), None);
     waiting.entry(Cost::default()).or_default().extend(reached);
     while let Some((cost, numbers)) = waiting.pop_first() {
         // Of the errors at one cost, the one whose choices come first is reported.
@@ -232,17 +228,17 @@ fn explore_into<S: StateSpace>(
                 || found.choices(number),
             )?;
             if let Some((message, last)) = error {
-                errors.push(Panicked::mistake(message, found.choices(number), last));
+                errors.push(Panicked::error(message, found.choices(number), last));
                 continue;
             }
-            if found.make_room(successors.len()).is_none() {
+            if found.reserve(successors.len()).is_none() {
                 found.cut_off = Some(Limit::NoMemory);
                 break;
             }
             for (choice, (kind, state)) in successors.into_iter().flatten().enumerate() {
                 found.transitions += 1;
                 let cost = cost.after_so_many(kind.faults.into());
-                if let Some(number) = found.reach(state, cost, Some((number, choice))) {
+                if let Some(number) = found.relax(state, cost, Some((number, choice))) {
                     waiting.entry(cost).or_default().push_back(number);
                 }
             }
@@ -276,8 +272,8 @@ fn model_error<S: StateSpace>(
     failed.or_else(|| Some((space.stops_time(state, transitions)?, None)))
 }
 
-/// The choices of the cheapest path from one state to another; among paths of equal cost those whose
-/// choices come first. `successors` names each choice, whether it is a fault, and where it leads.
+/// The lexicographically first cheapest path between two states. `successors` returns `(choice,
+/// is_fault, target)` triples.
 pub fn cheapest_path<S: Eq + Hash + Clone>(
     from: S,
     to: &S,
@@ -285,20 +281,20 @@ pub fn cheapest_path<S: Eq + Hash + Clone>(
 ) -> Option<Vec<usize>> {
     let mut space = Explored::new();
     let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
-    let start = space.reach(from, Cost::default(), None);
+    let start = space.relax(from, Cost::default(), None);
     waiting.entry(Cost::default()).or_default().extend(start);
     while let Some((cost, numbers)) = waiting.pop_first() {
         for number in numbers {
             if space.cost(number) != cost {
                 continue;
             }
-            // All that is cheaper has been explored by now, so nothing better is to come.
+            // All cheaper states are expanded, so this path is final.
             if space.state(number) == to {
                 return Some(space.choices(number));
             }
             for (choice, is_fault, state) in successors(&space.states[number]) {
                 let cost = cost.after(is_fault);
-                if let Some(number) = space.reach(state, cost, Some((number, choice))) {
+                if let Some(number) = space.relax(state, cost, Some((number, choice))) {
                     waiting.entry(cost).or_default().push_back(number);
                 }
             }
@@ -334,11 +330,11 @@ mod tests {
     use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
     use fencepost_semantics::property::PropertySet;
 
-    /// Counts to `end` by ones, or by twos at the price of `fault` faults; may make a mistake on the way.
+    /// Counts to `end` by ones, or by twos at a cost of `fault` faults.
     struct Count {
         end: u32,
         fault: u8,
-        mistake_at: Option<u32>,
+        error_at: Option<u32>,
     }
 
     impl StateSpace for Count {
@@ -352,7 +348,7 @@ mod tests {
             let ways = [(2, self.fault), (1, 0)].map(|(by, faults)| (state + by, faults));
             let ways = ways.into_iter().filter(|(next, _)| *next <= self.end);
             ways.map(|(next, faults)| {
-                if Some(next) == self.mistake_at {
+                if Some(next) == self.error_at {
                     return Err(format!("no further than {state}"));
                 }
                 Ok((TransitionLabel { faults, marks: 0 }, next))
@@ -381,15 +377,15 @@ mod tests {
         None
     }
 
-    fn most(states: usize) -> impl Fn(Progress) -> Option<Limit> {
-        move |extent| (extent.states > states).then_some(Limit::States(states))
+    fn max(states: usize) -> impl Fn(Progress) -> Option<Limit> {
+        move |progress| (progress.states > states).then_some(Limit::States(states))
     }
 
     fn count(end: u32, fault: u8) -> Count {
         Count {
             end,
             fault,
-            mistake_at: None,
+            error_at: None,
         }
     }
 
@@ -424,16 +420,16 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_cuts_off_and_says_so() {
-        assert!(explore(&count(9, 0), most(5)).unwrap().cut_off.is_some());
-        let all = explore(&count(9, 0), most(10)).unwrap();
+    fn a_reached_limit_is_reported() {
+        assert!(explore(&count(9, 0), max(5)).unwrap().cut_off.is_some());
+        let all = explore(&count(9, 0), max(10)).unwrap();
         assert!(all.cut_off.is_none(), "there are just ten");
     }
 
     #[test]
-    fn a_mistake_becomes_an_error_with_the_path_that_led_to_it() {
+    fn a_model_error_carries_its_path() {
         let model = Count {
-            mistake_at: Some(3),
+            error_at: Some(3),
             ..count(9, 0)
         };
         let found = explore(&model, no_limit).unwrap_err();

@@ -1,12 +1,12 @@
-//! stateright's own breadth-first search as an [`Engine`]: a cross-check of the others.
+//! stateright's breadth-first search as an [`Engine`], to cross-check the others.
 //!
-//! It asks one property a run, since with several its trace is the last discovery and not the first,
-//! and beside it something that is never true, so that it does not stop early. Its counterexamples
-//! are real, but the cheapest only by the number of steps, if at all; and it does not see cycles, so
-//! properties of infinite executions are left to [`Reference`]. It counts neither states nor memory
-//! while it runs, so of the limits it keeps those of time and interruption, and it stops where memory runs
-//! out: from then on no state has successors, until it is over. What it has found then are choices, and to
-//! make a path of them it walks the model once more, which has to be the one that it has searched.
+//! Each run checks one property, because with several stateright keeps the last discovery instead
+//! of the first. Counterexamples are real but need not be minimal. Liveness is delegated to
+//! [`Reference`].
+//!
+//! State and memory limits are not enforced. On a timeout, interrupt or memory shortage the model
+//! stops yielding successors. It yields them again afterwards, because stateright rebuilds paths by
+//! replay.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -28,7 +28,7 @@ use super::{
 /// stateright's breadth-first search.
 #[derive(Clone, Copy, Debug)]
 pub struct StaterightBfs {
-    /// How many threads search, at least one.
+    /// Number of worker threads, at least one.
     pub threads: usize,
 }
 
@@ -40,23 +40,23 @@ impl Engine for StaterightBfs {
         self.walk(task, PropertySet::EMPTY, limits)
     }
 
-    /// It sees no cycles, and rules nothing out.
+    /// Rules nothing out, since BFS does not detect cycles.
     fn explore_and_rule_out(
         &self,
         task: &Task,
-        endless: PropertySet,
+        liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
         if task.asked.is_empty() {
-            return Reference.explore_and_rule_out(task, endless, limits);
+            return Reference.explore_and_rule_out(task, liveness, limits);
         }
-        let outcome = self.walk(task, endless, limits)?;
+        let outcome = self.walk(task, liveness, limits)?;
         Ok((outcome, PropertySet::EMPTY))
     }
 }
 
 impl StaterightBfs {
-    /// Looks for what a transition can violate, in the space in which others are watched too.
+    /// Checks the safety properties in a product that also has the monitors of `watched`.
     fn walk(&self, task: &Task, watched: PropertySet, limits: &Limits) -> Result<Outcome, Failure> {
         threads::check(self.threads)?;
         let begin = Instant::now();
@@ -75,28 +75,28 @@ impl StaterightBfs {
             time: begin.elapsed(),
         };
         let checked = Product::new(&task.program, task.asked.union(watched));
-        let met = Arc::new(Met {
+        let findings = Arc::new(Findings {
             traps: may_stop_time(&task.program).then(Traps::default),
-            ..Met::default()
+            ..Findings::default()
         });
         for property in task.asked.iter() {
-            let until = Until::new(limits, begin);
-            let to_the_end = ExhaustiveModel {
-                until: Some(Arc::clone(&until)),
-                met: Arc::clone(&met),
+            let stop = StopCondition::new(limits, begin);
+            let model = ExhaustiveModel {
+                stop: Some(Arc::clone(&stop)),
+                findings: Arc::clone(&findings),
                 ..ExhaustiveModel::of(checked.clone(), property)
             };
-            let counterexample = self.search(&to_the_end, &mut outcome)?;
+            let counterexample = self.search(&model, &mut outcome)?;
             outcome
                 .violations
                 .extend(counterexample.map(|found| (property, found)));
-            if met.mistake.get().is_some() {
-                // It has no path there, which people want to see.
+            if findings.error.get().is_some() {
+                // stateright has no path to the error; the reference engine finds one.
                 return Ok(Reference.explore_and_rule_out(task, watched, limits)?.0);
             }
-            outcome.lagged = met.lagged.get().copied();
+            outcome.lagged = findings.lagged.get().copied();
             outcome.bounds = checked.cutoffs.reasons();
-            outcome.cut_off = until.reached.get().copied();
+            outcome.cut_off = stop.reached.get().copied();
             if outcome.lagged.is_some() || outcome.cut_off.is_some() {
                 break;
             }
@@ -105,30 +105,29 @@ impl StaterightBfs {
         Ok(outcome)
     }
 
-    /// One run for one property, over the space of all that are asked.
     fn search(
         self,
-        to_the_end: &ExhaustiveModel,
+        model: &ExhaustiveModel,
         outcome: &mut Outcome,
     ) -> Result<Option<Counterexample>, Failure> {
         let run = || {
-            let checker = to_the_end.clone().checker();
+            let checker = model.clone().checker();
             checker.threads(self.threads.max(1)).spawn_bfs().join()
         };
         let checker = super::sequential::guarded(run, Vec::new)
             .map_err(|panicked| Failure::new(Cause::World, panicked.message))?;
-        if let Some(until) = &to_the_end.until {
-            until.is_walked.store(true, Ordering::Relaxed);
+        if let Some(stop) = &model.stop {
+            stop.is_finished.store(true, Ordering::Relaxed);
         }
         outcome.states = checker.unique_state_count();
-        outcome.transitions = checker.state_count() - 1; // It counts the initial state among them.
+        outcome.transitions = checker.state_count() - 1; // Excludes the initial state.
         outcome.depth = checker.max_depth() - 1;
         let rebuild = || {
-            let path = checker.discovery(to_the_end.property.name());
-            path.map(|path| counterexample(to_the_end, path))
+            let path = checker.discovery(model.property.name());
+            path.map(|path| counterexample(model, path))
         };
-        Ok(match &to_the_end.until {
-            Some(until) => until.run(&until.deadline().with_grace(), rebuild).flatten(),
+        Ok(match &model.stop {
+            Some(stop) => stop.run(&stop.deadline().with_grace(), rebuild).flatten(),
             None => rebuild(),
         })
     }
@@ -148,51 +147,47 @@ fn counterexample(model: &ExhaustiveModel, path: Path<ProductState, Event>) -> C
     }
 }
 
-/// The checked world for stateright's checkers, so that they walk all of it.
-///
-/// Asked only what the world violates, they stop at the last discovery, and their counts are those of
-/// a part. So beside the one property they are asked something that is never true.
+/// A stateright model that is always explored completely. stateright stops once every property has
+/// a discovery, so this adds an unsatisfiable `sometimes` property.
 #[derive(Clone, Debug)]
 pub struct ExhaustiveModel {
-    /// The world with the monitors of all properties that are asked of it.
+    /// The product of the model and all monitors.
     pub checked: Product,
-    /// The property that stateright is asked, one of those. Not `stuck-lock`, which no state violates.
+    /// The safety property to check; it must be among those monitored.
     pub property: Property,
-    /// What ends it early all the same.
-    until: Option<Arc<Until>>,
-    met: Arc<Met>,
+    stop: Option<Arc<StopCondition>>,
+    findings: Arc<Findings>,
 }
 
-/// What no search can go on from.
+/// Findings that invalidate the search.
 #[derive(Debug, Default)]
-struct Met {
-    mistake: OnceLock<String>,
+struct Findings {
+    error: OnceLock<String>,
     lagged: OnceLock<ClassId>,
     /// `None` if stopped time is not looked for.
     traps: Option<Traps<ProductState>>,
 }
 
-/// When to end a search, and why it was ended.
 #[derive(Debug)]
-struct Until {
+struct StopCondition {
     limits: Limits,
     begin: Instant,
-    lookout: MemoryGuard,
+    memory_guard: MemoryGuard,
     reached: OnceLock<Limit>,
-    /// Whether the search is over, so that nothing has to end any more.
-    is_walked: AtomicBool,
+    /// Set after the search, so that limits do not affect path replay.
+    is_finished: AtomicBool,
     /// Set once a state has so many events that limits must be checked between them.
     is_wide: AtomicBool,
 }
 
-impl Until {
-    fn new(limits: &Limits, begin: Instant) -> Arc<Until> {
-        Arc::new(Until {
+impl StopCondition {
+    fn new(limits: &Limits, begin: Instant) -> Arc<StopCondition> {
+        Arc::new(StopCondition {
             limits: limits.clone(),
             begin,
-            lookout: MemoryGuard::default(),
+            memory_guard: MemoryGuard::default(),
             reached: OnceLock::new(),
-            is_walked: AtomicBool::new(false),
+            is_finished: AtomicBool::new(false),
             is_wide: AtomicBool::new(false),
         })
     }
@@ -210,40 +205,40 @@ impl Until {
     }
 
     fn is_over(&self) -> bool {
-        if self.is_walked.load(Ordering::Relaxed) {
+        if self.is_finished.load(Ordering::Relaxed) {
             return false;
         }
-        // What waits for its turn is most of what it has, and doubles in one piece.
+        // The queue holds most of the memory and doubles in one allocation.
         let at_once = || memory::resident().unwrap_or(0);
         let limit = self.limits.is_over(self.begin);
-        if let Some(limit) = limit.or_else(|| self.lookout.limit(at_once)) {
-            let _ = self.reached.set(limit); // The first one counts.
+        if let Some(limit) = limit.or_else(|| self.memory_guard.limit(at_once)) {
+            let _ = self.reached.set(limit); // Keep the first.
         }
         self.reached.get().is_some()
     }
 }
 
 impl ExhaustiveModel {
-    /// This world, asked this property.
+    /// Wraps a product to check one property.
     #[must_use]
     pub fn of(checked: Product, property: Property) -> ExhaustiveModel {
         ExhaustiveModel {
             checked,
             property,
-            until: None,
-            met: Arc::default(),
+            stop: None,
+            findings: Arc::default(),
         }
     }
 
     /// The events of a node. Records a model error if time stops there.
     fn events(&self, node: &ProductState) -> Vec<Event> {
         let events = self.checked.events(node);
-        if let Some(traps) = &self.met.traps
-            && self.met.mistake.get().is_none()
+        if let Some(traps) = &self.findings.traps
+            && self.findings.error.get().is_none()
             && !events.iter().any(is_progress)
             && self.checked.is_trapped(node, traps)
         {
-            let _ = self.met.mistake.set(trap::MESSAGE.into());
+            let _ = self.findings.error.set(trap::MESSAGE.into());
         }
         events
     }
@@ -259,38 +254,38 @@ impl Model for ExhaustiveModel {
 
     fn actions(&self, node: &ProductState, actions: &mut Vec<Event>) {
         let searching = self
-            .until
+            .stop
             .as_ref()
-            .filter(|it| !it.is_walked.load(Ordering::Relaxed));
-        let Some(until) = searching else {
+            .filter(|it| !it.is_finished.load(Ordering::Relaxed));
+        let Some(stop) = searching else {
             return self.checked.actions(node, actions);
         };
-        if !until.is_over()
-            && let Some(events) = until.run(&until.deadline(), || self.events(node))
+        if !stop.is_over()
+            && let Some(events) = stop.run(&stop.deadline(), || self.events(node))
         {
             if events.len() > MEMORY_STRIDE {
-                until.is_wide.store(true, Ordering::Relaxed);
+                stop.is_wide.store(true, Ordering::Relaxed);
             }
             actions.extend(events);
         }
     }
 
     fn next_state(&self, node: &ProductState, event: Event) -> Option<ProductState> {
-        if let Some(until) = &self.until
-            && until.is_wide.load(Ordering::Relaxed)
-            && until.is_over()
+        if let Some(stop) = &self.stop
+            && stop.is_wide.load(Ordering::Relaxed)
+            && stop.is_over()
         {
             return None;
         }
         match self.checked.told(node, &event) {
             Ok(told) => {
                 if let Some(class) = told.lagged {
-                    let _ = self.met.lagged.set(class); // The first one counts.
+                    let _ = self.findings.lagged.set(class); // Keep the first.
                 }
                 Some(told.node)
             }
-            Err(mistake) => {
-                let _ = self.met.mistake.set(mistake.to_string());
+            Err(error) => {
+                let _ = self.findings.error.set(error.to_string());
                 None
             }
         }

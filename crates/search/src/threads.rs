@@ -1,4 +1,4 @@
-//! Threads, on machines that may refuse them.
+//! A thread-availability probe and a parallel map, for systems that limit threads or memory.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -8,17 +8,14 @@ use std::thread;
 use super::cancel::Deadline;
 use super::{Cause, Failure};
 
-/// The most threads that were seen to run at once.
+/// The largest thread count probed successfully.
 static SEEN: AtomicUsize = AtomicUsize::new(1);
 
-/// How much memory each has to get, so that it can begin to work.
+/// Bytes that each thread must be able to allocate.
 const SHARE: usize = 8 << 20;
 
-/// Makes sure that so many threads can run at once, and each gets memory. Who starts them one by one
-/// finds out when some of them wait for the others already.
-///
-/// # Errors
-/// If the machine refuses that.
+/// Checks that `count` threads can run and allocate at once. A failure while spawning the real
+/// workers would leave the earlier ones waiting.
 pub(crate) fn check(count: usize) -> Result<(), Failure> {
     if count <= SEEN.load(Ordering::Relaxed) {
         return Ok(());
@@ -26,20 +23,20 @@ pub(crate) fn check(count: usize) -> Result<(), Failure> {
     let gate = RwLock::new(());
     let all_run = thread::scope(|scope| {
         let closed = gate.write();
-        let (tell, told) = mpsc::channel();
-        // One after another: a thread that finds no memory at all as it begins could not even say so.
+        let (sender, receiver) = mpsc::channel();
+        // One at a time: a thread that starts without memory could not report it.
         let start = |_| {
-            let tell = tell.clone();
+            let sender = sender.clone();
             let wait = || {
                 let share = reserve(SHARE);
-                let _ = tell.send(share.is_some());
+                let _ = sender.send(share.is_some());
                 drop(gate.read());
-                drop((share, tell));
+                drop((share, sender));
             };
-            let has_room = reserve(2 * SHARE).is_some();
-            has_room
+            let has_capacity = reserve(2 * SHARE).is_some();
+            has_capacity
                 && thread::Builder::new().spawn_scoped(scope, wait).is_ok()
-                && told.recv() == Ok(true)
+                && receiver.recv() == Ok(true)
         };
         let all_run = (0..count).all(start);
         drop(closed);
@@ -52,14 +49,13 @@ pub(crate) fn check(count: usize) -> Result<(), Failure> {
     Ok(())
 }
 
-/// So much memory, if there is.
+/// `None` if out of memory.
 fn reserve(bytes: usize) -> Option<Vec<u8>> {
     let mut memory = Vec::new();
     let reserved = std::hint::black_box(&mut memory).try_reserve_exact(bytes);
     reserved.ok().map(|()| memory)
 }
 
-/// What there is to say where threads cannot be started.
 pub(crate) fn refused(count: usize) -> Failure {
     let what = match count {
         1 => "the thread that searches".to_string(),
@@ -72,8 +68,7 @@ pub(crate) fn refused(count: usize) -> Failure {
     Failure::new(Cause::Start, message)
 }
 
-/// What each of these comes to, worked out at the same time. A machine that refuses another thread is
-/// served by those there are.
+/// Order-preserving parallel map. Uses fewer threads if spawning fails.
 pub(crate) fn each<T: Send, R: Send>(
     items: impl IntoIterator<Item = T>,
     work: impl Fn(T) -> R + Sync,
@@ -107,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_item_is_worked_on_once_and_in_its_place() {
+    fn parallel_map_preserves_order() {
         let squares = each(0..100_u32, |number| number * number);
         assert!(
             squares
@@ -118,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn what_panicked_says_why() {
+    fn a_panic_keeps_its_message() {
         let run = || each([1, 2, 3], |number| assert_ne!(number, 2, "no twos"));
         let panic = catch_unwind(run).unwrap_err();
         let message = panic.downcast_ref::<String>().unwrap();

@@ -1,15 +1,14 @@
-//! What is told of clocks that differ from true time: how far they are off, how fast they run, and when
-//! they jump.
+//! Text and timeline rows for clock faults: offset, drift and jumps.
 
 use fencepost_language::clocks::{ClockOwner, Rate};
 use fencepost_language::program::{ClientId, Program, ServiceId};
 use fencepost_semantics::interpreter::Observation;
 
-use super::timeline::cell::Look;
+use super::timeline::cell::TextStyle;
 use super::timeline::row::Row;
 use super::{Frame, Step, Trace, phrase};
 
-/// Whose clock it is, as people say it: "A's clock", "the clock of lock 2".
+/// "A's clock", "the clock of lock 2".
 pub(super) fn clock(program: &Program, number: u8) -> String {
     let clock = &program.adversary.clocks.all[usize::from(number)];
     match clock.of {
@@ -18,7 +17,7 @@ pub(super) fn clock(program: &Program, number: u8) -> String {
     }
 }
 
-/// What each clock shows that can differ from true time.
+/// The name and reading of each modelled clock.
 pub(super) fn shown(program: &Program, now: &Frame) -> Vec<(String, String)> {
     let clocks = (0..).zip(&now.clocks);
     clocks
@@ -26,8 +25,8 @@ pub(super) fn shown(program: &Program, now: &Frame) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The clocks that differ from true time somewhere in a trace.
-pub(super) fn that_differ(trace: &Trace) -> Vec<usize> {
+/// The clocks that differ from true time somewhere in the trace.
+pub(super) fn skewed(trace: &Trace) -> Vec<usize> {
     let differs = |clock: &usize| {
         let mut steps = trace.steps.iter();
         steps.any(|step| i128::from(step.after.clocks[*clock]) != i128::from(step.seen_at()))
@@ -36,7 +35,6 @@ pub(super) fn that_differ(trace: &Trace) -> Vec<usize> {
     clocks.filter(differs).collect()
 }
 
-/// Whether the clock of a server of this service jumps in a step.
 pub(super) fn jumps_at(program: &Program, step: &Step, service: ServiceId) -> bool {
     step.seen.iter().any(|seen| match seen {
         Observation::Jumped { clock, .. } => {
@@ -49,21 +47,23 @@ pub(super) fn jumps_at(program: &Program, step: &Step, service: ServiceId) -> bo
     })
 }
 
-/// What happened to which clocks: "is 3 ahead", "jumps 2 back".
-fn told(seen: &[Observation]) -> Vec<(u8, String)> {
-    let mut told = Vec::new();
+/// Clock changes as phrases: "is 3 ahead", "jumps 2 back".
+fn changes(seen: &[Observation]) -> Vec<(u8, String)> {
+    let mut changes = Vec::new();
     for observation in seen {
         match observation {
             Observation::ClockSet { clock, rate, ahead } => {
                 let runs = (*rate != Rate::TRUE).then(|| format!("runs at {rate}"));
                 let is_off = (*ahead != 0).then(|| format!("is {}", off(*ahead)));
-                told.extend(is_off.into_iter().chain(runs).map(|text| (*clock, text)));
+                changes.extend(is_off.into_iter().chain(runs).map(|text| (*clock, text)));
             }
-            Observation::Jumped { clock, by } => told.push((*clock, format!("jumps {}", off(*by)))),
+            Observation::Jumped { clock, by } => {
+                changes.push((*clock, format!("jumps {}", off(*by))))
+            }
             _ => {}
         }
     }
-    told
+    changes
 }
 
 fn off(by: i32) -> String {
@@ -73,39 +73,38 @@ fn off(by: i32) -> String {
     }
 }
 
-/// What happens to clocks in one event, in words.
-pub(super) fn in_words(program: &Program, seen: &[Observation]) -> String {
+pub(super) fn describe(program: &Program, seen: &[Observation]) -> String {
     if are_right(seen) {
         return "all clocks show true time".to_string();
     }
-    let clocks = told(seen).into_iter();
+    let clocks = changes(seen).into_iter();
     let clocks = clocks.map(|(number, text)| format!("{} {text}", clock(program, number)));
     clocks.collect::<Vec<_>>().join(", ")
 }
 
-/// Whether there is nothing to tell of clocks.
+/// Whether no clock is offset, drifts or jumps in this event.
 pub(super) fn are_right(seen: &[Observation]) -> bool {
-    told(seen).is_empty()
+    changes(seen).is_empty()
 }
 
-/// The row of an event that happens to clocks: a jump is a fault, and how they run is none.
+/// The row of a clock event. A jump is a fault; drift and offset are not.
 pub(super) fn row(program: &Program, step: &Step) -> Row {
     let mut row = Row::of(program);
-    let look = match step.faults {
-        0 => Look::Plain,
-        _ => Look::Refused,
+    let style = match step.faults {
+        0 => TextStyle::Plain,
+        _ => TextStyle::Refused,
     };
     let mut service = |service: ServiceId, text: String| {
-        row.services[usize::from(service)].push(text, look);
+        row.services[usize::from(service)].push(text, style);
     };
-    let mut deeds: Vec<(ClientId, String, Look)> = Vec::new();
-    for (number, text) in told(&step.seen) {
+    let mut actions: Vec<(ClientId, String, TextStyle)> = Vec::new();
+    for (number, text) in changes(&step.seen) {
         let clock = &program.adversary.clocks.all[usize::from(number)];
         match clock.of {
             ClockOwner::Node(node) => {
                 let clients = (0..).zip(&program.clients);
                 let here = clients.filter(|(_, client)| client.node == node);
-                deeds.extend(here.map(|(id, _)| (id, format!("its clock {text}"), look)));
+                actions.extend(here.map(|(id, _)| (id, format!("its clock {text}"), style)));
             }
             ClockOwner::Server(of, _) if program.services[usize::from(of)].servers == 1 => {
                 service(of, format!("its clock {text}"));
@@ -118,6 +117,6 @@ pub(super) fn row(program: &Program, step: &Step) -> Row {
             }
         }
     }
-    row.deeds = deeds;
+    row.actions = actions;
     row
 }

@@ -1,14 +1,13 @@
-//! Crashes and restarts in words.
+//! Text and timeline rows for crashes, restarts and recoveries.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
 use fencepost_semantics::interpreter::{ClearedBy, Event, Observation};
 
 use super::phrase::{self, capital, listed};
-use super::timeline::cell::{Cell, Look};
+use super::timeline::cell::{Cell, TextStyle};
 use super::timeline::row::Row;
 use super::{Frame, Step, Trace, initial_state};
 
-/// The clients that live on a node.
 pub(super) fn clients_of(program: &Program, machine: Machine) -> Vec<ClientId> {
     let clients = (0..).zip(&program.clients);
     clients
@@ -17,7 +16,7 @@ pub(super) fn clients_of(program: &Program, machine: Machine) -> Vec<ClientId> {
         .collect()
 }
 
-/// The clients that have crashed and not come back.
+/// Clients that have crashed and not recovered.
 pub(super) fn down(program: &Program, now: &Frame) -> Vec<ClientId> {
     let clients = (0..).zip(&program.clients);
     clients
@@ -26,7 +25,7 @@ pub(super) fn down(program: &Program, now: &Frame) -> Vec<ClientId> {
         .collect()
 }
 
-/// What crashes, restarts or comes back in an event, and which of these it does.
+/// The machine and verb of a crash, restart or recovery.
 pub(super) fn of(event: &Event) -> Option<(Machine, &'static str)> {
     match event {
         Event::Crash(machine) => Some((*machine, "crashes")),
@@ -36,13 +35,13 @@ pub(super) fn of(event: &Event) -> Option<(Machine, &'static str)> {
     }
 }
 
-/// Whether a server of this service crashes, restarts or comes back in a step.
+/// Whether the step crashes, restarts or recovers a server of this service.
 pub(super) fn is_at(step: &Step, service: ServiceId) -> bool {
     matches!(of(&step.event), Some((Machine::Server(at, _), _)) if at == service)
 }
 
 /// "cell 2 restarts and forgets the lease of A", "A crashes".
-pub(super) fn in_words(trace: &Trace, position: usize) -> Option<String> {
+pub(super) fn describe(trace: &Trace, position: usize) -> Option<String> {
     let (machine, does) = of(&trace.steps[position].event)?;
     let program = trace.program();
     let who = match machine {
@@ -61,7 +60,7 @@ pub(super) fn in_words(trace: &Trace, position: usize) -> Option<String> {
 
 /// "Cell 2 restarted at tick 3.", for each server that crashed or restarted.
 pub(super) fn of_servers(trace: &Trace) -> Vec<String> {
-    let tell = |step: &Step| {
+    let sentence = |step: &Step| {
         let (machine, did) = match step.event {
             Event::Crash(machine) => (machine, "crashed"),
             Event::Restart { machine, .. } => (machine, "restarted"),
@@ -73,7 +72,7 @@ pub(super) fn of_servers(trace: &Trace) -> Vec<String> {
         let who = capital(&phrase::server(trace.program(), service, server));
         Some(format!("{who} {did} at tick {}.", step.tick))
     };
-    trace.steps.iter().filter_map(tell).collect()
+    trace.steps.iter().filter_map(sentence).collect()
 }
 
 /// "forgets the lease of A", if a server does.
@@ -92,13 +91,12 @@ fn forgotten(trace: &Trace, position: usize) -> Option<String> {
     (!whose.is_empty()).then(|| format!("forgets the lease of {}", listed(&whose)))
 }
 
-/// The row of the timeline: beside the clients that it happens to, or in the column of the service.
 pub(super) fn row(trace: &Trace, position: usize, machine: Machine, does: &str) -> Row {
     let program = trace.program();
     let mut row = Row::of(program);
-    let look = match trace.steps[position].faults {
-        0 => Look::Plain,
-        _ => Look::Refused,
+    let style = match trace.steps[position].faults {
+        0 => TextStyle::Plain,
+        _ => TextStyle::Refused,
     };
     match machine {
         Machine::Node(_) => {
@@ -106,16 +104,18 @@ pub(super) fn row(trace: &Trace, position: usize, machine: Machine, does: &str) 
             let text: Vec<String> = std::iter::once(does.to_string()).chain(begun).collect();
             let text = text.join("; ");
             let clients = clients_of(program, machine).into_iter();
-            row.deeds = clients.map(|client| (client, text.clone(), look)).collect();
+            row.actions = clients
+                .map(|client| (client, text.clone(), style))
+                .collect();
         }
         Machine::Server(service, server) => {
             let who = phrase::which(program, service, server);
-            let mut cell = Cell::new(format!("{who}{does}"), look);
+            let mut cell = Cell::new(format!("{who}{does}"), style);
             if let Some(forgets) = forgotten(trace, position) {
-                cell.push(forgets, Look::Plain);
+                cell.push(forgets, TextStyle::Plain);
             }
             for begun in initial_state::begun(trace, position) {
-                cell.push(begun, Look::Plain);
+                cell.push(begun, TextStyle::Plain);
             }
             row.services[usize::from(service)] = cell;
         }

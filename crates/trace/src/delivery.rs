@@ -1,27 +1,25 @@
-//! A message that arrives, or is lost on its way.
+//! Text for the delivery or loss of a message.
 
 use fencepost_language::program::{Program, ServerId, ServiceId};
 
 use super::phrase;
 
-/// What came of a message that arrived, or was lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Arrival {
-    /// The server that has sent it, with its service, if one did.
+pub(super) struct Delivery {
+    /// The sender, if it is a server.
     pub from: Option<(ServiceId, ServerId)>,
     pub service: ServiceId,
-    /// Whose message, and what it asks for.
+    /// Sender and operation: "A's write".
     pub what: String,
-    /// At which servers.
     pub servers: Vec<ServerId>,
-    /// What it brought about there.
+    /// The effect at the receiver.
     pub outcome: String,
     pub is_fault: bool,
-    /// Whether it is the answer that was lost.
-    pub is_answer: bool,
+    /// Whether a reply was lost, rather than a request.
+    pub is_reply: bool,
 }
 
-impl Arrival {
+impl Delivery {
     /// "A's write arrives: 'A'", "A's write is lost".
     pub(super) fn sentence(&self, program: &Program) -> String {
         let text = self.text(program);
@@ -33,8 +31,8 @@ impl Arrival {
         }
     }
 
-    /// Whether another arrival differs in nothing but its server.
-    pub(super) fn is_like(&self, other: &Arrival) -> bool {
+    /// Whether two deliveries differ only in their server.
+    pub(super) fn is_like(&self, other: &Delivery) -> bool {
         (self.service, &self.what, &self.outcome, self.is_fault)
             == (other.service, &other.what, &other.outcome, other.is_fault)
     }

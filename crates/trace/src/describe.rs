@@ -1,4 +1,5 @@
-//! One event in a sentence, one moment as a small table: for whoever steps through the space by hand.
+//! Describes one event as a sentence and one state as a text table. Also builds the timeline rows
+//! of events other than thread steps.
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{
@@ -9,10 +10,10 @@ use fencepost_semantics::interpreter::{
 };
 use fencepost_semantics::property::Property;
 
-use super::delivery::Arrival;
+use super::delivery::Delivery;
 use super::phrase::{self, on_some, third_person};
-use super::step_summary::Deed;
-use super::timeline::cell::{Cell, Look};
+use super::step_summary::StepSummary;
+use super::timeline::cell::{Cell, TextStyle};
 use super::timeline::row::Row;
 use super::{
     Frame, Trace, clocks, crash, initial_state, lost_replies, lost_requests, partition, refusal,
@@ -29,11 +30,11 @@ pub fn describe_event(trace: &Trace, position: usize) -> String {
         Event::Resume(of) => format!("{} resumes", paused(program, *of)),
         Event::Act { thread, .. } => act(trace, position, *thread),
         Event::Tick => tick(trace, position),
-        _ => happening_in_words(trace, position),
+        _ => describe_other(trace, position),
     }
 }
 
-/// The same of an event that could be the next in a state.
+/// Describes an event enabled in `node`; `None` if it raises a model error.
 pub fn describe_next(model: &Product, node: &ProductState, event: &Event) -> Option<String> {
     let next = std::slice::from_ref(event);
     let trace = Trace::replay_from(model, node.clone(), next, None).ok()?;
@@ -48,7 +49,6 @@ fn paused(program: &Program, of: PauseTarget) -> String {
     }
 }
 
-/// The clients that stand still while this is paused.
 pub(super) fn clients_of(program: &Program, of: PauseTarget) -> Vec<ClientId> {
     match of {
         PauseTarget::Node(node) => (0..)
@@ -62,15 +62,15 @@ pub(super) fn clients_of(program: &Program, of: PauseTarget) -> Vec<ClientId> {
 
 fn tick(trace: &Trace, position: usize) -> String {
     let mut text = "a tick passes".to_string();
-    for happening in passings(trace.program(), &trace.steps[position].seen) {
+    for effect in time_effects(trace.program(), &trace.steps[position].seen) {
         text += "; ";
-        text += &happening;
+        text += &effect;
     }
     text
 }
 
-/// What happens at the beginning of a tick by itself: leases expire, pauses of a fixed length end.
-pub(super) fn passings(program: &Program, seen: &[Observation]) -> Vec<String> {
+/// The effects of time passing, such as expired leases and ended pauses.
+pub(super) fn time_effects(program: &Program, seen: &[Observation]) -> Vec<String> {
     let mut texts = Vec::new();
     for (lock, client, servers) in expired(program, seen) {
         let name = phrase::name(program, client);
@@ -92,37 +92,41 @@ pub(super) fn passings(program: &Program, seen: &[Observation]) -> Vec<String> {
             _ => {}
         }
     }
-    texts.extend(partition::in_words(program, seen));
+    texts.extend(partition::describe(program, seen));
     texts
 }
 
-/// Adds to a row what happens by itself because time has passed, or a clock has jumped.
-pub(super) fn add_passings(row: &mut Row, program: &Program, seen: &[Observation]) {
+/// Adds the effects of a tick or clock jump to a row.
+pub(super) fn add_time_effects(row: &mut Row, program: &Program, seen: &[Observation]) {
     for (lock, client, servers) in expired(program, seen) {
         let name = phrase::name(program, client);
         let at = on_some(program, lock, &servers);
         let of = phrase::of_lock(program, lock);
         let service = usize::from(program.locks[usize::from(lock)].service);
-        row.services[service].push(format!("{name}'s lease{of} expires{at}"), Look::Plain);
+        row.services[service].push(format!("{name}'s lease{of} expires{at}"), TextStyle::Plain);
     }
     partition::add_to(row, program, seen);
     for seen in seen {
         if let Observation::Resumed(of) = seen {
             for client in clients_of(program, *of) {
-                row.deeds.push((client, "resumes".to_string(), Look::Plain));
+                row.actions
+                    .push((client, "resumes".to_string(), TextStyle::Plain));
             }
         }
         if let Observation::Believes {
             client, now: false, ..
         } = seen
         {
-            row.deeds
-                .push((*client, "no longer acts as holder".to_string(), Look::Plain));
+            row.actions.push((
+                *client,
+                "no longer acts as holder".to_string(),
+                TextStyle::Plain,
+            ));
         }
     }
 }
 
-/// For each lock and client the servers that ended its lease because its time was up.
+/// Expired leases, grouped by lock and client.
 pub(super) fn expired(
     program: &Program,
     seen: &[Observation],
@@ -151,9 +155,9 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
     let program = trace.program();
     let step = &trace.steps[position];
     let name = phrase::thread(program, thread);
-    let deed = Deed::of(trace, position, thread);
-    let text = match &deed {
-        Deed::Acquired {
+    let summary = StepSummary::of(trace, position, thread);
+    let text = match &summary {
+        StepSummary::Acquired {
             lock,
             token,
             granted,
@@ -163,38 +167,38 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
             let which = phrase::of_lock(program, *lock);
             format!("{name} acquires{which}: {} of {all}{token}", granted.len())
         }
-        Deed::Denied { lock, granted } => denied(trace, position, &name, *lock, granted),
-        Deed::Unanswered(lock) => {
+        StepSummary::Denied { lock, granted } => denied(trace, position, &name, *lock, granted),
+        StepSummary::Unanswered(lock) => {
             let which = phrase::of_lock(program, *lock).replacen(" of", " for", 1);
             format!("{name} asks{which} and nobody answers")
         }
-        Deed::Promised { lock, servers } => {
+        StepSummary::Promised { lock, servers } => {
             let servers = phrase::servers(program, *lock, servers);
             format!(
                 "{name} is promised {} by {servers}",
                 phrase::lock(program, *lock)
             )
         }
-        Deed::Waits { lock } => {
+        StepSummary::Waits { lock } => {
             let which = phrase::of_lock(program, *lock).replacen(" of", " for", 1);
             format!("{name} asks{which} and waits for the answer")
         }
-        Deed::Renewed { lock } => format!("{name} renews {}", phrase::lock(program, *lock)),
-        Deed::Read { accepted: true, .. } => format!("{name} reads"),
-        Deed::Read { data, .. } => {
+        StepSummary::Renewed { lock } => format!("{name} renews {}", phrase::lock(program, *lock)),
+        StepSummary::Read { accepted: true, .. } => format!("{name} reads"),
+        StepSummary::Read { data, .. } => {
             format!(
                 "{name} reads: refused{}",
                 because(&refusal::of_data(trace, position, *data))
             )
         }
-        Deed::Write { accepted: true, .. } => format!("{name} writes: accepted"),
-        Deed::Write { data, .. } => {
+        StepSummary::Write { accepted: true, .. } => format!("{name} writes: accepted"),
+        StepSummary::Write { data, .. } => {
             format!(
                 "{name} writes: refused{}",
                 because(&refusal::of_data(trace, position, *data))
             )
         }
-        Deed::Released { lock, servers } if servers.is_empty() => {
+        StepSummary::Released { lock, servers } if servers.is_empty() => {
             match kept(trace, position, program.client_of(thread), *lock) {
                 Some(kept) => format!("{name} releases: it {kept}"),
                 None => {
@@ -203,12 +207,12 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
                 }
             }
         }
-        Deed::Released { lock, servers } => {
+        StepSummary::Released { lock, servers } => {
             let all = phrase::servers_of(program, *lock);
             let of = phrase::of_lock(program, *lock);
             format!("{name} releases{of}: {} of {all}", servers.len())
         }
-        Deed::Checked {
+        StepSummary::Checked {
             service,
             operation,
             yes,
@@ -222,7 +226,7 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
                 (false, false) => format!("{name} {verb}: no"),
             }
         }
-        Deed::Called {
+        StepSummary::Called {
             service,
             operation,
             answer,
@@ -240,17 +244,17 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
                     let values = values.iter().map(|value| variables::shown(program, *value));
                     let changed =
                         variables::changed(program, trace.before(position), &step.after, *service);
-                    let told: Vec<_> = values.chain(changed).collect();
-                    if told.is_empty() {
+                    let parts: Vec<_> = values.chain(changed).collect();
+                    if parts.is_empty() {
                         String::new()
                     } else {
-                        format!(": {}", told.join(", "))
+                        format!(": {}", parts.join(", "))
                     }
                 }
             };
             format!("{name} {verb}{said}")
         }
-        Deed::Sent {
+        StepSummary::Sent {
             service,
             operation,
             servers,
@@ -260,17 +264,21 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
             let some = phrase::to_some(program, *service, servers).replace(" to", "");
             format!("{name} sends {operation} to {to}{some}")
         }
-        Deed::LookedAtTimer { runs: true } => format!("{name} looks at its clock: in time"),
-        Deed::LookedAtTimer { runs: false } => format!("{name} looks at its clock: too late"),
-        Deed::Effect { effect } => {
+        StepSummary::LookedAtTimer { runs: true } => format!("{name} looks at its clock: in time"),
+        StepSummary::LookedAtTimer { runs: false } => {
+            format!("{name} looks at its clock: too late")
+        }
+        StepSummary::Effect { effect } => {
             let verb = third_person(&phrase::plain(&program.effects[usize::from(*effect)]));
             format!("{name} {verb}")
         }
-        Deed::Served { .. } => format!("{name} serves what it read"),
-        Deed::Held(lock) => format!("{name} acts as holder{}", phrase::of_lock(program, *lock)),
-        Deed::Dropped(_) => format!("{name} stops acting as holder"),
-        Deed::Wants(lock) => format!("{name} wants {}", phrase::lock(program, *lock)),
-        Deed::WentOn => {
+        StepSummary::Served { .. } => format!("{name} serves what it read"),
+        StepSummary::Held(lock) => {
+            format!("{name} acts as holder{}", phrase::of_lock(program, *lock))
+        }
+        StepSummary::Dropped(_) => format!("{name} stops acting as holder"),
+        StepSummary::Wants(lock) => format!("{name} wants {}", phrase::lock(program, *lock)),
+        StepSummary::Continued => {
             let label = variables::label(program, trace.before(position), thread);
             match (replies::refusal(trace, position, thread), label) {
                 (Some((operation, how)), _) => format!("{name} goes on after {operation}: {how}"),
@@ -280,15 +288,15 @@ fn act(trace: &Trace, position: usize, thread: ThreadId) -> String {
             }
         }
     };
-    let requests = lost_requests::in_words(program, step, thread).into_iter();
+    let requests = lost_requests::describe(program, step, thread).into_iter();
     let requests = requests.map(|(_, lost)| lost.replace(": lost", " is lost"));
     let answers = lost_replies::answers(program, &step.seen).into_iter();
     let lost = requests.chain(answers.map(|(_, lost)| lost));
     let lost = lost.map(|lost| format!("; {lost}"));
-    text + aftermath(trace, position, thread, &deed) + &lost.collect::<String>()
+    text + reaction(trace, position, thread, &summary) + &lost.collect::<String>()
 }
 
-/// What a release has changed that ends no lease, although the client has one: "keeps its lease, holds 1".
+/// Describes a release that leaves the client's lease in place: "keeps its lease, holds 1".
 pub(super) fn kept(
     trace: &Trace,
     position: usize,
@@ -327,7 +335,7 @@ fn denied(
     format!("{name} asks{which}{reached} and is denied{granted}")
 }
 
-/// Whether the client gives back in this step what few servers granted it.
+/// Whether the client releases a partial quorum in this step.
 fn hands_back(trace: &Trace, position: usize, lock: LockId) -> bool {
     let step = &trace.steps[position];
     let client = step.client(trace.program());
@@ -337,7 +345,7 @@ fn hands_back(trace: &Trace, position: usize, lock: LockId) -> bool {
     })
 }
 
-/// " 2 of 3 servers" if it does not reach all.
+/// The servers reached, if some request was lost.
 fn reached(program: &Program, seen: &[Observation], lock: LockId) -> String {
     if !seen
         .iter()
@@ -372,46 +380,47 @@ fn verb(program: &Program, service: ServiceId, operation: u8) -> String {
     ))
 }
 
-/// Whether a thread that did nothing in this step came to the end of a round of its loop: after a `continue`.
+/// Whether the step only finishes a loop iteration, after a `continue`.
 pub(super) fn ends_round(trace: &Trace, position: usize, thread: ThreadId) -> bool {
     let line = variables::line(trace.program(), trace.before(position), thread);
     matches!(line, Some(Instruction::NextTick))
 }
 
-/// What the client makes of an answer it did not want.
-pub(super) fn aftermath(
+/// The client's reaction to a refusal, as a suffix.
+pub(super) fn reaction(
     trace: &Trace,
     position: usize,
     thread: ThreadId,
-    deed: &Deed,
+    summary: &StepSummary,
 ) -> &'static str {
-    if !deed.is_refusal() {
+    if !summary.is_refusal() {
         return "";
     }
     let step = &trace.steps[position];
     let client = trace.client_of(thread);
     let is_over = step.seen.contains(&Observation::Rests(client));
-    match deed {
-        // Nobody may have looked at the answer.
-        Deed::Called {
+    match summary {
+        // The client may have ignored the reply.
+        StepSummary::Called {
             answer: Response::Silence,
             ..
         } => "",
         _ if is_over => "; gives up",
-        Deed::Denied { lock, .. } | Deed::Unanswered(lock) if believes(step, client, *lock) => {
+        StepSummary::Denied { lock, .. } | StepSummary::Unanswered(lock)
+            if believes(step, client, *lock) =>
+        {
             "; goes on all the same"
         }
         _ => "",
     }
 }
 
-/// Whether a client acts as holder after a step.
 fn believes(step: &super::Step, client: ClientId, lock: LockId) -> bool {
     step.after.believes[usize::from(client)][usize::from(lock)]
 }
 
-/// What happens without a step of a thread, in words.
-fn happening_in_words(trace: &Trace, position: usize) -> String {
+/// Describes an event other than a thread step, pause or tick.
+fn describe_other(trace: &Trace, position: usize) -> String {
     let program = trace.program();
     let step = &trace.steps[position];
     match &step.event {
@@ -463,10 +472,12 @@ fn happening_in_words(trace: &Trace, position: usize) -> String {
                 None => format!("{name}'s call goes on"),
             }
         }
-        Event::Deliver { letter, .. } => match arrival(trace, position) {
-            Some(arrival) => arrival.sentence(program),
+        Event::Deliver {
+            letter: message_id, ..
+        } => match delivery(trace, position) {
+            Some(delivery) => delivery.sentence(program),
             None => {
-                let name = phrase::name(program, program.client_of(*letter));
+                let name = phrase::name(program, program.client_of(*message_id));
                 format!("an answer reaches {name}")
             }
         },
@@ -486,16 +497,16 @@ fn happening_in_words(trace: &Trace, position: usize) -> String {
             )
         }
         Event::Crash(_) | Event::Restart { .. } | Event::Recover { .. } => {
-            crash::in_words(trace, position).unwrap_or_default()
+            crash::describe(trace, position).unwrap_or_default()
         }
         Event::Part { .. } | Event::Heal => {
-            partition::in_words(program, &step.seen).unwrap_or_default()
+            partition::describe(program, &step.seen).unwrap_or_default()
         }
         Event::Begin { .. } => initial_state::first(trace, position),
         Event::Jump { .. } => {
-            let clocks = std::iter::once(clocks::in_words(program, &step.seen));
-            let passings = passings(program, &step.seen);
-            clocks.chain(passings).collect::<Vec<_>>().join("; ")
+            let clocks = std::iter::once(clocks::describe(program, &step.seen));
+            let time_effects = time_effects(program, &step.seen);
+            clocks.chain(time_effects).collect::<Vec<_>>().join("; ")
         }
         Event::Pause(_) | Event::Resume(_) | Event::Act { .. } | Event::Tick => String::new(),
     }
@@ -503,7 +514,7 @@ fn happening_in_words(trace: &Trace, position: usize) -> String {
 
 fn consequences(trace: &Trace, position: usize, service: ServiceId) -> String {
     let step = &trace.steps[position];
-    let told = consequence_list(trace, position, service);
+    let parts = consequence_list(trace, position, service);
     let refused = step.seen.iter().any(|seen| {
         matches!(
             seen,
@@ -513,25 +524,25 @@ fn consequences(trace: &Trace, position: usize, service: ServiceId) -> String {
             }
         )
     });
-    match (told.is_empty(), refused) {
+    match (parts.is_empty(), refused) {
         (true, true) => ": refused".to_string(),
         (true, false) => String::new(),
-        (false, _) => format!(": {}", told.join(", ")),
+        (false, _) => format!(": {}", parts.join(", ")),
     }
 }
 
 fn consequence_list(trace: &Trace, position: usize, service: ServiceId) -> Vec<String> {
     let program = trace.program();
     let step = &trace.steps[position];
-    let mut told = Vec::new();
+    let mut parts = Vec::new();
     for seen in &step.seen {
         match seen {
             Observation::Wrote { data, .. } => {
-                told.push(trace.show(&step.after.values[usize::from(*data)]));
+                parts.push(trace.show(&step.after.values[usize::from(*data)]));
             }
             Observation::Notified(client, notice) => {
                 let notice = phrase::plain(&program.notices[usize::from(*notice)].name);
-                told.push(format!(
+                parts.push(format!(
                     "tells {}: {notice}",
                     phrase::name(program, *client)
                 ));
@@ -539,18 +550,18 @@ fn consequence_list(trace: &Trace, position: usize, service: ServiceId) -> Vec<S
             _ => {}
         }
     }
-    told.extend(variables::changed(
+    parts.extend(variables::changed(
         program,
         trace.before(position),
         &step.after,
         service,
     ));
-    told.extend(server_messages::sent(program, &step.seen, service));
-    told
+    parts.extend(server_messages::sent(program, &step.seen, service));
+    parts
 }
 
-/// The row of an event that is no step of a thread: what servers do by themselves, faults, notices.
-pub(super) fn happening(trace: &Trace, position: usize) -> Row {
+/// The row of an event other than a thread step, pause or tick.
+pub(super) fn other_row(trace: &Trace, position: usize) -> Row {
     let program = trace.program();
     let step = &trace.steps[position];
     if let Some((machine, does)) = crash::of(&step.event) {
@@ -563,12 +574,12 @@ pub(super) fn happening(trace: &Trace, position: usize) -> Row {
         Event::Serve { service, act, .. } => {
             let it = &program.services[usize::from(*service)];
             let name = phrase::plain(&it.acts[usize::from(*act)].name);
-            row.services[place(*service)] = told(name, is_fault, trace, position, *service);
+            row.services[place(*service)] = effects_cell(name, is_fault, trace, position, *service);
         }
         Event::Fault { service, fault, .. } => {
             let it = &program.services[usize::from(*service)];
             let name = phrase::plain(&it.faults[usize::from(*fault)].name).replace('-', " ");
-            row.services[place(*service)] = told(
+            row.services[place(*service)] = effects_cell(
                 format!("fault: {name}"),
                 is_fault,
                 trace,
@@ -577,10 +588,10 @@ pub(super) fn happening(trace: &Trace, position: usize) -> Row {
             );
         }
         Event::Proceed { thread, .. } => {
-            row.deeds.push((
+            row.actions.push((
                 trace.client_of(*thread),
                 proceeding(trace, position, *thread),
-                Look::Plain,
+                TextStyle::Plain,
             ));
             let service = step.seen.iter().find_map(|seen| match seen {
                 Observation::Called { service, .. } => Some(*service),
@@ -596,25 +607,29 @@ pub(super) fn happening(trace: &Trace, position: usize) -> Row {
             }
         }
         Event::Deliver { .. } => {
-            if let Some(arrival) = arrival(trace, position) {
-                let look = if is_fault { Look::Refused } else { Look::Plain };
-                row.services[place(arrival.service)] = Cell::new(arrival.text(program), look);
+            if let Some(delivery) = delivery(trace, position) {
+                let style = if is_fault {
+                    TextStyle::Refused
+                } else {
+                    TextStyle::Plain
+                };
+                row.services[place(delivery.service)] = Cell::new(delivery.text(program), style);
                 let wrote = |seen: &Observation| matches!(seen, Observation::Wrote { .. });
                 row.is_write = step.seen.iter().any(wrote);
-                row.arrival = Some(arrival);
+                row.delivery = Some(delivery);
             }
         }
         Event::Handle { client, .. } | Event::Arrive { client, .. } => {
-            let words = happening_in_words(trace, position);
+            let words = describe_other(trace, position);
             let name = phrase::name(program, *client);
             let words = words.trim_start_matches(&format!("{name} ")).to_string();
-            row.deeds.push((*client, words, Look::Plain));
+            row.actions.push((*client, words, TextStyle::Plain));
         }
         Event::Part { .. } | Event::Heal => partition::add_to(&mut row, program, &step.seen),
         Event::Begin { .. } => row = initial_state::row(trace, position),
         Event::Jump { .. } => {
             row = clocks::row(program, step);
-            add_passings(&mut row, program, &step.seen);
+            add_time_effects(&mut row, program, &step.seen);
         }
         Event::Pause(_)
         | Event::Resume(_)
@@ -679,21 +694,25 @@ fn proceeding(trace: &Trace, position: usize, thread: ThreadId) -> String {
     }
 }
 
-/// The arrival in the step at this position. That an answer arrives is not told: what follows shows it.
-fn arrival(trace: &Trace, position: usize) -> Option<Arrival> {
+/// The delivery in this step. Delivered replies are omitted, since the caller's next step shows
+/// them.
+fn delivery(trace: &Trace, position: usize) -> Option<Delivery> {
     let program = trace.program();
     let step = &trace.steps[position];
-    let Event::Deliver { letter, .. } = step.event else {
+    let Event::Deliver {
+        letter: message_id, ..
+    } = step.event
+    else {
         return None;
     };
-    let link = program.network.links[program.network.link_of(letter)?];
-    let number = usize::from(letter - link.first);
+    let link = program.network.links[program.network.link_of(message_id)?];
+    let number = usize::from(message_id - link.first);
     let before = &trace.before(position).node.state;
-    let letter = &before.letters[program.network.link_of(letter)?][number];
+    let message_id = &before.letters[program.network.link_of(message_id)?][number];
     let name = phrase::name(program, program.client_of(link.from.thread));
-    let operation = phrase::operation(program, link.service, letter.operation);
+    let operation = phrase::operation(program, link.service, message_id.operation);
     let doubled = |seen: &Observation| matches!(seen, Observation::Doubled { .. });
-    let which = match letter.is_copy {
+    let which = match message_id.is_copy {
         true => "the second copy of ",
         false if step.seen.iter().any(doubled) => "the first copy of ",
         false => "",
@@ -706,16 +725,16 @@ fn arrival(trace: &Trace, position: usize) -> Option<Arrival> {
         Observation::Lost { answer, .. } => Some(*answer),
         _ => None,
     });
-    // What arrives at a server that is cut off does not.
+    // A request across a partition counts as lost.
     let (from, to) = (
         program.origin(link.from),
         Machine::Server(link.service, link.server),
     );
-    // Nobody waits for the answer to what a server sends.
+    // So does a message to a crashed server, when another server sent it: nothing awaits a reply.
     let is_down = link.from.server.is_some() && !before.is_up(to);
-    let is_in_vain = is_down || !before.reaches(program, from, to);
-    let asks = matches!(letter.way, DeliveryStage::Asks { .. });
-    let lost = lost.or((asks && is_in_vain).then_some(false));
+    let is_undeliverable = is_down || !before.reaches(program, from, to);
+    let asks = matches!(message_id.way, DeliveryStage::Asks { .. });
+    let lost = lost.or((asks && is_undeliverable).then_some(false));
     let (what, outcome) = match lost {
         Some(true) => (
             format!("the answer to {name}'s {operation}"),
@@ -724,35 +743,37 @@ fn arrival(trace: &Trace, position: usize) -> Option<Arrival> {
         Some(false) => (request, "lost".to_string()),
         None => {
             let called = |seen: &Observation| matches!(seen, Observation::Called { .. });
-            if !step.seen.iter().any(called) && !matches!(letter.way, DeliveryStage::Asks { .. }) {
+            if !step.seen.iter().any(called)
+                && !matches!(message_id.way, DeliveryStage::Asks { .. })
+            {
                 return None;
             }
             let outcome = arrived(trace, position, link.service);
             (request, outcome)
         }
     };
-    Some(Arrival {
+    Some(Delivery {
         from: link.from.server,
         service: link.service,
         what,
         servers: vec![link.server],
         outcome,
         is_fault: lost.is_some(),
-        is_answer: lost == Some(true),
+        is_reply: lost == Some(true),
     })
 }
 
-/// What an operation did when its message arrived.
+/// The effects of a delivered request.
 fn arrived(trace: &Trace, position: usize, service: ServiceId) -> String {
     let program = trace.program();
     let step = &trace.steps[position];
-    let mut told = Vec::new();
+    let mut parts = Vec::new();
     for seen in &step.seen {
         match seen {
             Observation::Granted { client, lease, .. } => {
                 let end = lease.map(|lease| step.tick + u64::from(lease));
                 let name = phrase::name(program, *client);
-                told.push(format!("{name} {}", phrase::interval(step.tick, end)));
+                parts.push(format!("{name} {}", phrase::interval(step.tick, end)));
             }
             Observation::Joined {
                 lock,
@@ -764,54 +785,64 @@ fn arrived(trace: &Trace, position: usize, service: ServiceId) -> String {
                 let replaced = before.filter(|before| before != client);
                 let replaced =
                     replaced.map(|other| format!(" for {}'s", phrase::name(program, other)));
-                told.push(format!(
+                parts.push(format!(
                     "{}'s lease{}",
                     phrase::name(program, *client),
                     replaced.unwrap_or_default()
                 ));
             }
             Observation::Cleared { client, .. } => {
-                told.push(format!("{}'s lease ends", phrase::name(program, *client)));
+                parts.push(format!("{}'s lease ends", phrase::name(program, *client)));
             }
             Observation::Read(_, data) | Observation::Wrote { data, .. } => {
-                told.push(trace.show(&step.after.values[usize::from(*data)]));
+                parts.push(trace.show(&step.after.values[usize::from(*data)]));
             }
             Observation::WriteRefused(..) | Observation::ReadRefused(..) => {
-                told.push("refused".to_string());
+                parts.push("refused".to_string());
             }
             Observation::Called {
                 answer: Response::Silence,
                 ..
-            } => told.push("no answer".to_string()),
+            } => parts.push("no answer".to_string()),
             _ => {}
         }
     }
-    if told.is_empty() {
+    if parts.is_empty() {
         return consequences(trace, position, service)
             .trim_start_matches(": ")
             .to_string();
     }
-    told.dedup();
+    parts.dedup();
     let joined = |seen: &Observation| matches!(seen, Observation::Joined { .. });
     if step.seen.iter().any(joined) {
         let before = trace.before(position);
-        told.extend(variables::changed(program, before, &step.after, service));
+        parts.extend(variables::changed(program, before, &step.after, service));
     }
-    told.extend(server_messages::sent(program, &step.seen, service));
-    told.join(", ")
+    parts.extend(server_messages::sent(program, &step.seen, service));
+    parts.join(", ")
 }
 
-fn told(name: String, is_fault: bool, trace: &Trace, position: usize, service: ServiceId) -> Cell {
-    let look = if is_fault { Look::Refused } else { Look::Plain };
-    let mut cell = Cell::new(name, look);
+fn effects_cell(
+    name: String,
+    is_fault: bool,
+    trace: &Trace,
+    position: usize,
+    service: ServiceId,
+) -> Cell {
+    let style = if is_fault {
+        TextStyle::Refused
+    } else {
+        TextStyle::Plain
+    };
+    let mut cell = Cell::new(name, style);
     for consequence in consequence_list(trace, position, service) {
-        cell.push(consequence, Look::Plain);
+        cell.push(consequence, TextStyle::Plain);
     }
     cell
 }
 
-/// A moment as a small table: the services with their variables, the clients, the protected values,
-/// and what the last event violated. Servers that are alike share a line.
+/// A state as a text table of services, clients and the last event's violations. Identical servers
+/// share a line.
 #[must_use]
 pub fn describe_node(trace: &Trace, now: &Frame) -> String {
     let program = trace.program();
@@ -823,15 +854,21 @@ pub fn describe_node(trace: &Trace, now: &Frame) -> String {
     }
     lines.push("clients".to_string());
     lines.extend(table(client_rows(trace, now)));
-    lines.extend(judged(now, "the last event violates", |property| {
-        !property.is_note()
-    }));
-    lines.extend(judged(now, "a note on the last event:", Property::is_note));
+    lines.extend(violations_line(
+        now,
+        "the last event violates",
+        |property| !property.is_note(),
+    ));
+    lines.extend(violations_line(
+        now,
+        "a note on the last event:",
+        Property::is_note,
+    ));
     lines.join("\n") + "\n"
 }
 
-/// The properties of one kind that the last event violated, after these words.
-fn judged(now: &Frame, words: &str, kind: impl Fn(Property) -> bool) -> Option<String> {
+/// The violated properties that match `kind`, prefixed by `words`.
+fn violations_line(now: &Frame, words: &str, kind: impl Fn(Property) -> bool) -> Option<String> {
     let names: Vec<_> = now
         .node
         .violated
@@ -849,7 +886,7 @@ fn client_rows(trace: &Trace, now: &Frame) -> Vec<Vec<String>> {
         for thread in client.threads.clone() {
             let mut row = vec![
                 phrase::thread(program, thread),
-                standing(trace, now, thread),
+                thread_status(trace, now, thread),
             ];
             row.extend(variables::of_thread(trace, now, thread));
             rows.push(row);
@@ -864,9 +901,8 @@ fn client_rows(trace: &Trace, now: &Frame) -> Vec<Vec<String>> {
     rows
 }
 
-/// Where a thread stands, and whether it is paused.
-pub(super) fn standing(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
-    let mut text = variables::standing(trace.program(), now, thread);
+pub(super) fn thread_status(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
+    let mut text = variables::thread_status(trace.program(), now, thread);
     match variables::pause_left(trace.program(), now, thread) {
         Some(Some(ticks)) => {
             text += &format!("; paused for {} more", counted(ticks, "tick"));
@@ -878,7 +914,7 @@ pub(super) fn standing(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
     text
 }
 
-/// Rows with their columns aligned, indented.
+/// Aligns and indents rows.
 fn table(rows: Vec<Vec<String>>) -> Vec<String> {
     let width = |column: usize| {
         let cells = rows.iter().filter(|row| column + 1 < row.len());

@@ -1,18 +1,16 @@
-//! Text that somebody else wrote, made harmless for the place where it is shown.
+//! Output escaping for terminals, XML, HTML and embedded JSON.
 //!
-//! Names and summaries come from model files. Whatever they contain, they must neither move the cursor
-//! of a terminal nor become markup.
+//! Text from model files is untrusted. It must never control a terminal or become markup.
 
 use fencepost_language::document::text::is_harmful;
 
-/// The text for a terminal or any other plain text: what would move the cursor, or turn the direction
-/// in which the line is read, is replaced.
+/// Replaces control and bidirectional-override characters, for plain-text output.
 pub fn printable(text: &str) -> String {
     let replaced = |c: char| if is_harmful(c) { '\u{fffd}' } else { c };
     text.chars().map(replaced).collect()
 }
 
-/// The text for XML and HTML, in an element or in an attribute with quotes.
+/// Escapes text for an XML or HTML element or quoted attribute.
 pub fn markup(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for c in text.chars() {
@@ -31,8 +29,7 @@ pub fn markup(text: &str) -> String {
     escaped
 }
 
-/// JSON that can stand in a `<script>`: `<` and its like are written as escapes, so that no text in it
-/// can end the element.
+/// Escapes JSON so that it cannot close an enclosing `<script>`.
 pub fn json_in_html(json: &str) -> String {
     json.replace('<', "\\u003c")
         .replace('>', "\\u003e")
@@ -44,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_moves_the_cursor_or_turns_the_line() {
+    fn control_and_bidi_characters_are_replaced() {
         assert_eq!(
             printable("a\u{1b}[2J\r\nb\u{202e}c"),
             "a\u{fffd}[2J\u{fffd}\u{fffd}b\u{fffd}c"

@@ -1,4 +1,4 @@
-//! What the adversary spent on a trace.
+//! Counts the faults of a trace by kind and formats them as a phrase.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
@@ -17,13 +17,13 @@ pub struct Faults {
     pub pauses: u64,
     /// Calls that reached only some of their servers.
     pub partial_attempts: u64,
-    /// Calls of which a request or an answer was lost, and that reached nobody else.
+    /// Other calls that lost a request or reply.
     pub lost_messages: u64,
-    /// Requests that arrive twice.
+    /// Duplicated requests.
     pub doubled_requests: u64,
     /// Crashes.
     pub crashes: u64,
-    /// Restarts at once.
+    /// Immediate restarts.
     pub restarts: u64,
     /// Partitions of the network.
     pub partitions: u64,
@@ -39,12 +39,12 @@ impl Trace {
     pub fn faults(&self) -> Faults {
         let mut faults = Faults::default();
         for step in self.steps.iter().filter(|step| step.faults > 0) {
-            self.note_fault(step, &mut faults);
+            self.count_fault(step, &mut faults);
         }
         faults
     }
 
-    fn note_fault(&self, step: &Step, faults: &mut Faults) {
+    fn count_fault(&self, step: &Step, faults: &mut Faults) {
         match &step.event {
             Event::Pause(_) => faults.pauses += 1,
             Event::Crash(_) => faults.crashes += 1,
@@ -56,26 +56,25 @@ impl Trace {
                 let name = service.faults[usize::from(*fault)].name.clone();
                 *faults.declared.entry(name).or_default() += 1;
             }
-            _ if step.seen.iter().any(is_doubled) => faults.doubled_requests += 1,
+            _ if step.seen.iter().any(is_duplicated) => faults.doubled_requests += 1,
             _ if is_partial(step) => faults.partial_attempts += 1,
             _ => faults.lost_messages += 1,
         }
     }
 }
 
-/// Whether requests reached some servers, and others not.
 fn is_partial(step: &Step) -> bool {
     let is_lost = |seen: &Observation| matches!(seen, Observation::Lost { answer: false, .. });
     let arrived = |seen: &Observation| matches!(seen, Observation::Called { .. });
     step.seen.iter().any(is_lost) && step.seen.iter().any(arrived)
 }
 
-fn is_doubled(seen: &Observation) -> bool {
+fn is_duplicated(seen: &Observation) -> bool {
     matches!(seen, Observation::Doubled { .. })
 }
 
 impl Faults {
-    /// How many there are in all.
+    /// The total number of faults.
     #[must_use]
     pub fn total(&self) -> u64 {
         self.pauses

@@ -1,32 +1,31 @@
-//! How things are between two events, as far as a person wants to know.
+//! A replayed state, extended with what the search omits: data values, concrete tokens and clock
+//! readings.
 
 use fencepost_language::program::{ClientId, PauseTarget, Program};
 use fencepost_semantics::interpreter::ProductState;
 
-/// How things are between two events.
+/// The state between two steps of a trace.
 #[derive(Clone, Debug)]
 pub struct Frame {
-    /// The state, with its real tokens, and what the monitors remember.
+    /// The model and monitor state, with unnormalised tokens.
     pub node: ProductState,
     /// Every protected value.
     pub values: Vec<DataValue>,
-    /// What each thread has in memory of each protected value: what it read last, or what it wrote
-    /// after that. `None` if it can use nothing of the kind any more.
+    /// Per thread and protected value, what it last read or wrote, if that is still usable.
     pub memory: Vec<Vec<Option<DataValue>>>,
-    /// For each lock, who stands in the field of each of its servers.
+    /// Per lock and server, the recorded holder.
     pub holders: Vec<Vec<Option<ClientId>>>,
-    /// For each client and lock, the token that it will show, if it acts as holder and said which.
+    /// Per client and lock, the token given to `hold`.
     pub tokens: Vec<Vec<Option<u16>>>,
     /// For each client and lock, whether it acts as holder.
     pub believes: Vec<Vec<bool>>,
-    /// What is paused.
+    /// Paused nodes and threads.
     pub paused: Vec<PauseTarget>,
-    /// What each clock shows that can differ from true time: absolute ticks, as in [`super::Step::tick`].
+    /// The reading of each modelled clock, in absolute ticks.
     pub clocks: Vec<i64>,
 }
 
 impl Frame {
-    /// Before anything has happened.
     pub(super) fn first(program: &Program, node: ProductState) -> Frame {
         let servers = |lock: &fencepost_language::program::Lock| {
             let all = program.services[usize::from(lock.service)].servers;
@@ -61,6 +60,6 @@ impl Frame {
     }
 }
 
-/// A protected value: the clients whose writes it is made of, the oldest first. A client appends
-/// itself to what it read.
+/// A protected value, as the list of its writers, oldest first. A write appends the client to what
+/// it read.
 pub type DataValue = Vec<ClientId>;

@@ -1,8 +1,8 @@
-//! A trace in the Informal Trace Format of Apalache and Quint (Apalache's ADR-015).
+//! Export to the Informal Trace Format of Apalache and Quint (Apalache's ADR-015).
 //!
-//! The variables are `tick`, `event` (what led into the state, in words), `servers`, `clients`,
-//! `resource`, `variables` (all of them, by name, in words) and `violated`. What may be missing is a
-//! variant, `Some` or `None`, as in Quint.
+//! The variables are `tick`, `event` (the incoming step), `servers`, `clients`, `resource`,
+//! `variables` (all of them, as text) and `violated`. Optional values are `Some` or `None`
+//! variants, as in Quint.
 
 use serde_json::{Value, json};
 
@@ -10,39 +10,39 @@ use super::snapshot::{ClientState, ResourceState, ServerState};
 use super::view::{self, StepView};
 use super::{Metadata, Snapshot, Trace};
 
-/// What stands in `event` of the first state.
+/// The `event` of the first state.
 const BEGINNING: &str = "the beginning";
 
-/// The trace, with a line break at its end.
+/// The trace as ITF, with a trailing newline.
 #[must_use]
-pub fn draw(trace: &Trace, about: &Metadata) -> String {
+pub fn draw(trace: &Trace, metadata: &Metadata) -> String {
     let mut document = json!({
-        "#meta": meta(about),
+        "#meta": meta(metadata),
         "vars": ["tick", "event", "servers", "clients", "resource", "variables", "violated"],
         "states": states(trace),
     });
     if let Some(from) = trace.loop_from {
-        // The state before the first step of the loop is also the one after the last. The loop of
-        // states begins behind it, so that every state in it has the event that led there.
+        // The cycle's entry state recurs at its end. Start one later, so that each repeated state
+        // has the right incoming event.
         document["loop"] = json!(from + 1);
     }
     format!("{document:#}\n")
 }
 
-/// Some readers take nothing but text here.
-fn meta(about: &Metadata) -> Value {
+/// Some ITF readers accept only strings here.
+fn meta(metadata: &Metadata) -> Value {
     json!({
         "format": "ITF",
         "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-        "source": about.model,
-        "description": about.explanation,
+        "source": metadata.model,
+        "description": metadata.explanation,
         "fencepost": env!("CARGO_PKG_VERSION"),
-        "variant": about.variant.as_deref().unwrap_or_default(),
-        "set": about.set.join(" "),
-        "world": about.world,
-        "property": about.property,
-        "status": about.verdict,
-        "command": about.command,
+        "variant": metadata.variant.as_deref().unwrap_or_default(),
+        "set": metadata.set.join(" "),
+        "world": metadata.world,
+        "property": metadata.property,
+        "status": metadata.verdict,
+        "command": metadata.command,
     })
 }
 
@@ -98,7 +98,7 @@ fn resource(resource: &ResourceState) -> Value {
     })
 }
 
-/// Integers of the specification languages have no bounds, and the format writes them so.
+/// ITF integers are arbitrary-precision.
 fn int(number: impl Into<u64>) -> Value {
     json!({ "#bigint": number.into().to_string() })
 }

@@ -1,25 +1,25 @@
-//! A trace as JSON: every step with what was seen of it and the whole state after it. The shape is
-//! described in `docs/json.md` and by `docs/trace.schema.json`.
+//! JSON export: every step with its observations and the state after it. `docs/json.md` and
+//! `docs/trace.schema.json` define the format.
 
 use serde::Serialize;
 
 use super::view::{self, LeaseView, ObservationView, StepView};
 use super::{Metadata, Snapshot, Trace};
 
-/// The version of the shape. It grows when a field changes its meaning or disappears; new fields do
-/// not change it.
+/// The format version. Removing or redefining a field increments it; adding one does not.
 pub const FORMAT: u32 = 1;
 
-/// The trace, indented, with a line break at its end.
+/// The trace as indented JSON, with a trailing newline.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
-pub fn draw(trace: &Trace, about: &Metadata) -> serde_json::Result<String> {
+///
+/// If serialisation fails, which these types should never cause.
+pub fn draw(trace: &Trace, metadata: &Metadata) -> serde_json::Result<String> {
     let mut snapshots = trace.snapshots();
     let document = Document {
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),
-        about,
+        metadata,
         loop_from: trace.loop_from,
         initial: snapshots.next(),
         steps: steps(trace, snapshots),
@@ -33,7 +33,7 @@ struct Document<'a> {
     format: u32,
     fencepost: &'static str,
     #[serde(flatten)]
-    about: &'a Metadata,
+    metadata: &'a Metadata,
     loop_from: Option<usize>,
     initial: Option<Snapshot>,
     steps: Vec<FullStep<'a>>,
@@ -59,6 +59,6 @@ fn steps(trace: &Trace, after: impl Iterator<Item = Snapshot>) -> Vec<FullStep<'
             state,
         }
     };
-    let told = view::steps(trace).into_iter().zip(&trace.steps);
-    told.zip(after).map(full).collect()
+    let entries = view::steps(trace).into_iter().zip(&trace.steps);
+    entries.zip(after).map(full).collect()
 }

@@ -1,57 +1,57 @@
-//! The leases of a trace as intervals of absolute time.
+//! Reconstructs leases from observations, as half-open intervals of absolute time.
+//!
+//! An interval is what was promised, which can outlast the server's own record. The `grant-overlap`
+//! monitor decides which releases end a promise, so traces agree with verdicts.
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, ObservedValue, Response};
 use fencepost_semantics::property::{Monitors, Property};
 
-/// One lease that one server granted: a promise of the lock to a client.
+/// One server's promise of a lock to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeaseInterval {
-    /// The lock that is promised.
+    /// The lock.
     pub lock: LockId,
     /// The server that granted it, from 0.
     pub server: ServerId,
     /// The client it was granted to.
     pub client: ClientId,
-    /// The token that the server answered with, if it did.
+    /// The token in the server's reply, if any.
     pub token: Option<u16>,
     /// The tick of the grant.
     pub start: u64,
-    /// The tick at which the promise is over: the lease is the half-open interval `[start, end)`.
-    /// `None` if it has no end. Its own client's release or the contract of the service truncates it,
-    /// and nothing else does.
+    /// The exclusive end; `None` if the lease never expires. Only its own client's release or a
+    /// revocation shortens it.
     pub end: Option<u64>,
     /// The `end` that was promised when it was granted.
     pub at_first: Option<u64>,
     /// The `end` that was promised when it was granted, or last renewed.
     pub promised: Option<u64>,
-    /// What the server did to end it, if it did so within the trace.
+    /// How the server ended it, if it did within the trace.
     pub ended: Option<LeaseEnd>,
-    /// Whether it is a copy: the server joined a promise that ran already, and made none of its own.
+    /// Whether the server replicated an existing promise instead of making one.
     pub is_copy: bool,
 }
 
 /// How a server ended a lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LeaseEnd {
-    /// Its time was up.
+    /// It expired.
     Expired,
-    /// Its time was up by the server's clock, at this tick, and not in truth. The promise still counts.
+    /// The server's clock expired it early, at this tick. The promise remains in force.
     TooEarly(u64),
-    /// Its own client gave it back.
+    /// Its client released it.
     Released,
-    /// The service ended it, as its contract says (a session has expired).
+    /// The service revoked it within its contract, as on session expiry.
     Revoked,
-    /// The server freed it because another client asked for it, at this tick. The promise still
-    /// counts.
+    /// Another client released it at this tick. The promise remains in force.
     FreedFor(ClientId, u64),
-    /// The server freed it, at this tick, because of a call that its client had sent before it asked for
-    /// this lease. The promise still counts.
+    /// A release sent before this lease was requested arrived at this tick. The promise remains in
+    /// force.
     FreedLate(u64),
-    /// The server granted the lock anew, at this tick, although the lease was out. The promise still
-    /// counts.
+    /// The server granted the lock again at this tick. The promise remains in force.
     GrantedOver(ClientId, u64),
-    /// The server forgot it at this tick. The promise still counts.
+    /// The server lost it at this tick. The promise remains in force.
     Forgotten(u64),
 }
 
@@ -62,8 +62,7 @@ impl LeaseInterval {
         self.start <= tick && self.end.is_none_or(|end| tick < end)
     }
 
-    /// Whether two leases are of one server and overlap, by the comparison of the study guide (5.5): each
-    /// starts before the other ends.
+    /// Whether both are for the same lock and server, and each starts before the other ends.
     #[must_use]
     pub fn overlaps(&self, other: &LeaseInterval) -> bool {
         let ends_after = |end: Option<u64>, start| end.is_none_or(|end| start < end);
@@ -73,24 +72,22 @@ impl LeaseInterval {
     }
 }
 
-/// The leases that were granted so far.
 #[derive(Debug)]
-pub(super) struct Registry {
-    /// For each thread, and each message, its client.
+pub(super) struct LeaseTracker {
+    /// The client of each thread and message id.
     clients: Vec<ClientId>,
-    /// For each lock the number of the service that promises it.
+    /// The service of each lock.
     services: Vec<u8>,
-    /// Who knows which calls end a promise, and what is remembered for that.
+    /// Decides which calls end a promise; `memory` is its state.
     ledger: Monitors,
     memory: Vec<u16>,
     pub(super) intervals: Vec<LeaseInterval>,
 }
 
-impl Registry {
-    /// Before anything was granted.
-    pub(super) fn of(program: &Program) -> Registry {
+impl LeaseTracker {
+    pub(super) fn of(program: &Program) -> LeaseTracker {
         let ledger = Monitors::new(program, [Property::GrantOverlap].into_iter().collect());
-        Registry {
+        LeaseTracker {
             memory: ledger.initial(),
             ledger,
             clients: (0..)
@@ -102,16 +99,15 @@ impl Registry {
         }
     }
 
-    /// Writes down what was observed in one event, of which the last observation was made at this
-    /// tick.
-    pub(super) fn note_all(&mut self, tick: u64, seen: &[Observation]) {
+    /// Records the observations of one event.
+    pub(super) fn record_all(&mut self, tick: u64, seen: &[Observation]) {
         let first = self.intervals.len();
         for observation in seen {
-            self.note(tick, first, observation);
+            self.record(tick, first, observation);
         }
     }
 
-    fn note(&mut self, tick: u64, first: usize, observation: &Observation) {
+    fn record(&mut self, tick: u64, first: usize, observation: &Observation) {
         self.ledger.observe(&mut self.memory, observation);
         match observation {
             Observation::Granted {
@@ -152,8 +148,8 @@ impl Registry {
                 }
             }
             Observation::Expired { lock, server, .. } => {
-                if let Some(out) = self.out(*lock, *server) {
-                    out.ended = Some(match out.covers(tick) {
+                if let Some(outstanding) = self.outstanding(*lock, *server) {
+                    outstanding.ended = Some(match outstanding.covers(tick) {
                         true => LeaseEnd::TooEarly(tick),
                         false => LeaseEnd::Expired,
                     });
@@ -191,8 +187,8 @@ impl Registry {
         if self.renewed(tick, lock, server, client, end) {
             return;
         }
-        if let Some(out) = self.out(lock, server) {
-            out.ended = Some(LeaseEnd::GrantedOver(client, tick));
+        if let Some(outstanding) = self.outstanding(lock, server) {
+            outstanding.ended = Some(LeaseEnd::GrantedOver(client, tick));
         }
         self.intervals.push(LeaseInterval {
             lock,
@@ -208,7 +204,7 @@ impl Registry {
         });
     }
 
-    /// Prolongs the lease that the server has promised to this client, if there is one.
+    /// Extends the client's live lease at this server. Returns whether it had one.
     fn renewed(
         &mut self,
         tick: u64,
@@ -231,7 +227,7 @@ impl Registry {
         true
     }
 
-    /// A server joins the promise of others that ends last, if there is one. Whom it had there before it forgets.
+    /// Replicates the client's longest live lease to a server, replacing that server's current one.
     fn joined(&mut self, tick: u64, lock: LockId, server: ServerId, client: ClientId) {
         let last = self.live(lock, client, tick);
         let last = last.max_by_key(|lease| (lease.end.is_none(), lease.end));
@@ -241,8 +237,8 @@ impl Registry {
         if self.renewed(tick, lock, server, client, last.end) {
             return;
         }
-        if let Some(out) = self.out(lock, server) {
-            out.ended = Some(LeaseEnd::Forgotten(tick));
+        if let Some(outstanding) = self.outstanding(lock, server) {
+            outstanding.ended = Some(LeaseEnd::Forgotten(tick));
         }
         self.intervals.push(LeaseInterval {
             server,
@@ -255,7 +251,6 @@ impl Registry {
         });
     }
 
-    /// The leases of this lock that the client has at this tick, one for each server.
     pub(super) fn live(
         &self,
         lock: LockId,
@@ -267,8 +262,8 @@ impl Registry {
             .filter(move |lease| (lease.lock, lease.client) == (lock, client) && lease.covers(tick))
     }
 
-    /// The lease that this server has out.
-    fn out(&mut self, lock: LockId, server: ServerId) -> Option<&mut LeaseInterval> {
+    /// The server's outstanding lease.
+    fn outstanding(&mut self, lock: LockId, server: ServerId) -> Option<&mut LeaseInterval> {
         self.intervals
             .iter_mut()
             .rev()
@@ -285,8 +280,8 @@ impl Registry {
         by: ClearedBy,
     ) {
         let runs_on = self.is_promised(lock, server, client);
-        if let Some(out) = self.out(lock, server) {
-            out.ended = Some(match by {
+        if let Some(outstanding) = self.outstanding(lock, server) {
+            outstanding.ended = Some(match by {
                 ClearedBy::Client(own) if own == client && runs_on => LeaseEnd::FreedLate(tick),
                 ClearedBy::Client(own) if own == client => LeaseEnd::Released,
                 ClearedBy::Client(other) => LeaseEnd::FreedFor(other, tick),
@@ -297,13 +292,12 @@ impl Registry {
         self.truncate(tick, lock, server, client);
     }
 
-    /// Whether the promise runs, as far as an onlooker is concerned.
     fn is_promised(&self, lock: LockId, server: ServerId, client: ClientId) -> bool {
         let place = self.ledger.promise(lock, server, client);
         place.is_some_and(|(runs, _)| self.memory[usize::from(runs)] == 1)
     }
 
-    /// A lease is over if its promise does not run any more.
+    /// Ends the lease at `tick` if the monitor considers its promise over.
     fn truncate(&mut self, tick: u64, lock: LockId, server: ServerId, client: ClientId) {
         if self.is_promised(lock, server, client) {
             return;

@@ -1,13 +1,13 @@
-//! A path replayed for a person: absolute times, real tokens, the protected values, and drawings of it.
+//! Counterexample replay and rendering.
 //!
-//! A search keeps neither times nor values, only what a verdict needs. [`Trace::replay`] takes the
-//! events it found, walks the world once more and writes down what a person wants to see. Everything
-//! that draws or tells takes its facts from the [`Trace`] and from nowhere else, and the trace takes
-//! them from labels and observations: it works for every model.
+//! A search keeps neither absolute times nor data values. [`Trace::replay`] recovers them by
+//! running a path through the interpreter. Renderers read only the resulting [`Trace`], so they
+//! work for any model.
 //!
-//! Reading order: `replay` and `leases` (how a trace is made), `deed` (what a step did), `facts` (what
-//! can be asked of a trace), then the drawings: [`timeline`], [`explanation`], [`svg`], [`mermaid`], and what
-//! programs read: `snapshot` and [`view`], which [`json`] and [`itf`] are made of.
+//! - Construction: `replay`, `leases`.
+//! - Analysis: `step_summary`, `queries`.
+//! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
+//! - Machine-readable formats: [`json`] and [`itf`], built from `snapshot` and [`view`].
 
 mod clocks;
 mod crash;
@@ -59,56 +59,55 @@ use fencepost_language::program::{ClientId, CodeId, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::PropertySet;
 
-/// A path from the initial state, with everything a person wants to know about it.
+/// A replayed execution, with absolute times, data values and leases.
 #[derive(Clone, Debug)]
 pub struct Trace {
-    /// The world it happens in, and the properties that watch it.
+    /// The model and its monitors.
     pub model: Product,
-    /// How things are before anything has happened.
+    /// The initial state.
     pub initial: Frame,
-    /// What happens, in order.
+    /// The steps, in order.
     pub steps: Vec<Step>,
-    /// For an infinite execution: the steps from this position on are repeated for ever.
+    /// For a lasso, the position where the cycle starts.
     pub loop_from: Option<usize>,
     /// Every lease that a server granted, in the order of the grants.
     pub leases: Vec<LeaseInterval>,
 }
 
-/// One event of a trace, and what it led to.
+/// One event and its effects.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// The absolute tick in which the event happens, from 0. An [`Event::Tick`] ends this tick, and what
-    /// it brings about happens in the next one.
+    /// The absolute tick, from 0. The effects of an [`Event::Tick`] belong to the next one.
     pub tick: u64,
     /// The event.
     pub event: Event,
-    /// How many faults it costs.
+    /// The event's cost in faults.
     pub faults: u32,
-    /// What an onlooker saw of it, in order.
+    /// The observations it emitted, in order.
     pub seen: Vec<Observation>,
-    /// How things are after the event.
+    /// The state after the event.
     pub after: Frame,
-    /// The properties that the event violates, of those that were asked.
+    /// The checked properties that it violates.
     pub violated: PropertySet,
-    /// The grants that began with it.
+    /// The grants that it started.
     pub began: Vec<Grant>,
-    /// The lines that were executed, in order.
+    /// The instructions executed, in order.
     pub lines: Vec<(CodeId, Pc)>,
 }
 
-/// A grant of a lock to a client: enough of the servers have promised it.
+/// A quorum of leases that gives a client the lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grant {
     /// The lock.
     pub lock: LockId,
     /// The client.
     pub client: ClientId,
-    /// The token that the client works under, or the highest that the servers answered with.
+    /// The token that the client uses, or else the highest in the replies.
     pub token: Option<u16>,
-    /// The servers whose promises make it up, and the token of each.
+    /// The granting servers and their tokens.
     pub servers: Vec<(ServerId, Option<u16>)>,
-    /// The position of the step by which it began.
+    /// The position of the step that completed the quorum.
     pub step: usize,
-    /// When it began.
+    /// The tick of that step.
     pub tick: u64,
 }

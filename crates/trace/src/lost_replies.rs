@@ -1,4 +1,5 @@
-//! Answers that are lost on the instant network. Where messages travel, each has an event of its own.
+//! Describes replies lost on the instant network, where a loss is part of the caller's step rather
+//! than a separate event.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +8,13 @@ use fencepost_semantics::interpreter::Observation;
 
 use super::phrase;
 
-/// "the answer is lost", for each service of which a step has not heard all answers.
+/// One phrase per service with a lost reply.
 pub(super) fn answers(program: &Program, seen: &[Observation]) -> Vec<(ServiceId, String)> {
     let mut asked: BTreeMap<ServerId, ServiceId> = BTreeMap::new();
     let mut lost: BTreeMap<ServiceId, Vec<ServerId>> = BTreeMap::new();
     for observation in seen {
         match observation {
-            // The answers of a call are lost before the next call is made.
+            // A loss is observed before the next call, so it belongs to the latest one.
             Observation::Called {
                 service, server, ..
             } => {
@@ -31,12 +32,13 @@ pub(super) fn answers(program: &Program, seen: &[Observation]) -> Vec<(ServiceId
             _ => {}
         }
     }
-    let told = lost.into_iter();
-    told.map(|(service, servers)| (service, in_words(program, service, &servers)))
+    let entries = lost.into_iter();
+    entries
+        .map(|(service, servers)| (service, describe(program, service, &servers)))
         .collect()
 }
 
-fn in_words(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
+fn describe(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
     let all = program.services[usize::from(service)].servers;
     let numbers = phrase::numbers(servers);
     match servers.len() {

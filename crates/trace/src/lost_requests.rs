@@ -1,11 +1,12 @@
-//! Requests that reach nobody on the instant network. Where messages travel, each has an event of its own.
+//! Finds and describes requests lost on the instant network, where a loss is part of the caller's
+//! step rather than a separate event.
 
 use fencepost_language::program::{Instruction, LossKind, Program, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 
 use super::{Step, phrase};
 
-/// The calls of a thread's step of which every request was lost: the service, and the operation.
+/// The `(service, operation)` of each call in the step that reached no server.
 pub(super) fn calls(program: &Program, step: &Step, thread: ThreadId) -> Vec<(ServiceId, u8)> {
     let is_lost = |seen: &Observation| matches!(seen, Observation::Lost { answer: false, .. });
     let Some(own) = program.threads.get(usize::from(thread)) else {
@@ -48,8 +49,8 @@ fn arrived(seen: &[Observation], call: (ServiceId, u8)) -> bool {
     })
 }
 
-/// "A's release: lost", for each of these calls, beside its service.
-pub(super) fn in_words(
+/// "A's release: lost", for each of [`calls`].
+pub(super) fn describe(
     program: &Program,
     step: &Step,
     thread: ThreadId,

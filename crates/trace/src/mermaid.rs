@@ -1,6 +1,4 @@
-//! A trace as a sequence diagram of Mermaid: who asks whom for what, in the order of time.
-//!
-//! Ticks in which nothing happens are folded, as in the timeline, and every message says its tick.
+//! Renders the timeline's rows as a Mermaid sequence diagram. All model text is escaped.
 
 use std::fmt::Write;
 
@@ -9,20 +7,20 @@ use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 
-use super::delivery::Arrival;
-use super::step_summary::Deed;
-use super::timeline::cell::{Cell, Look, TIE};
+use super::delivery::Delivery;
+use super::step_summary::StepSummary;
+use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
 use super::timeline::rows::{Line, rows, unmarked};
 use super::{Trace, clocks, phrase, server_messages};
 
-/// The diagram, with a mark where the trace violates the property.
+/// The diagram, with the violation of `property` highlighted.
 #[must_use]
 pub fn draw(trace: &Trace, property: Property) -> String {
     let mut diagram = Diagram {
         trace,
         text: "sequenceDiagram\n".to_string(),
-        inside: 1,
+        depth: 1,
     };
     diagram.title(property);
     diagram.participants();
@@ -43,8 +41,8 @@ pub fn draw(trace: &Trace, property: Property) -> String {
 struct Diagram<'a> {
     trace: &'a Trace,
     text: String,
-    /// How many blocks are open around the next line.
-    inside: usize,
+    /// Block nesting depth.
+    depth: usize,
 }
 
 impl Diagram<'_> {
@@ -87,20 +85,20 @@ impl Diagram<'_> {
             Some(ticks) if ticks > 1 => format!("t={} to {}:", row.tick, row.tick + ticks - 1),
             _ => format!("t={}{}:", row.tick, self.clocks(row)),
         };
-        match (self.addressee(row), &row.arrival) {
+        match (self.addressee(row), &row.delivery) {
             (Some((client, whom)), _) => self.exchange(row, client, whom, &tick),
-            (None, Some(arrival)) => self.arrival(row, arrival, &tick),
-            (None, None) => self.happening(row, &tick),
+            (None, Some(delivery)) => self.delivery(row, delivery, &tick),
+            (None, None) => self.notes(row, &tick),
         }
         if is_marked {
             self.end();
         }
     }
 
-    /// A client's message, and the answer to it.
+    /// A request and its reply.
     fn exchange(&mut self, row: &Row, client: ClientId, whom: ServiceId, tick: &str) {
         let (client, role_of) = (id(client), role(self.trace, whom));
-        // What travels has an open arrow: it arrives later.
+        // Delayed messages get an open arrow.
         let step = &self.trace.steps[row.position];
         let travels = |seen: &Observation| server_messages::is_own(self.trace.program(), seen);
         let arrow = if step.seen.iter().any(travels) {
@@ -108,16 +106,16 @@ impl Diagram<'_> {
         } else {
             "->>"
         };
-        for (_, does, _) in &row.deeds {
+        for (_, does, _) in &row.actions {
             self.put(&format!("{client}{arrow}{role_of}: {tick} {}", text(does)));
         }
-        let said = words(&row.services[usize::from(whom)], |look| !is_mark(look));
+        let said = words(&row.services[usize::from(whom)], |style| !is_mark(style));
         if !said.is_empty() {
             let arrow = if refuses(row) { "--x" } else { "-->>" };
             self.put(&format!("{role_of}{arrow}{client}: {}", text(&said)));
         }
         for (other, cell) in (0..).zip(&row.services) {
-            let meanwhile = words(cell, |look| !is_mark(look));
+            let meanwhile = words(cell, |style| !is_mark(style));
             if other != whom && !meanwhile.is_empty() {
                 self.note(&role(self.trace, other), &meanwhile);
             }
@@ -125,44 +123,43 @@ impl Diagram<'_> {
         self.marks(row);
     }
 
-    /// What the clocks show that differ from true time: " (B's clock 14)".
+    /// Readings of the skewed clocks: " (B's clock 14)".
     fn clocks(&self, row: &Row) -> String {
         let now = &self.trace.steps[row.position].after;
         let shown = clocks::shown(self.trace.program(), now);
-        let differing = clocks::that_differ(self.trace).into_iter();
-        let told: Vec<_> = differing
+        let differing = clocks::skewed(self.trace).into_iter();
+        let readings: Vec<_> = differing
             .map(|clock| format!("{} {}", shown[clock].0, shown[clock].1))
             .collect();
-        match told.is_empty() {
+        match readings.is_empty() {
             true => String::new(),
-            false => format!(" ({})", text(&told.join(", "))),
+            false => format!(" ({})", text(&readings.join(", "))),
         }
     }
 
-    /// A message that was sent before arrives, or its answer is lost.
-    fn arrival(&mut self, row: &Row, arrival: &Arrival, tick: &str) {
+    fn delivery(&mut self, row: &Row, delivery: &Delivery, tick: &str) {
         let program = self.trace.program();
         let client = self.trace.steps[row.position].client(program);
-        let sender = match arrival.from {
+        let sender = match delivery.from {
             Some((service, _)) => Some(role(self.trace, service)),
             None => client.map(id),
         };
-        let whom = role(self.trace, arrival.service);
-        let sentence = text(&arrival.sentence(program));
+        let whom = role(self.trace, delivery.service);
+        let sentence = text(&delivery.sentence(program));
         match sender {
-            Some(client) if arrival.is_answer => {
+            Some(client) if delivery.is_reply => {
                 self.put(&format!("{whom}--x{client}: {tick} {sentence}"));
             }
             Some(client) => {
-                let arrow = if arrival.is_fault { "-x" } else { "->>" };
+                let arrow = if delivery.is_fault { "-x" } else { "->>" };
                 self.put(&format!("{client}{arrow}{whom}: {tick} {sentence}"));
             }
-            None => self.note_at(&whom, tick, &arrival.sentence(program)),
+            None => self.note_at(&whom, tick, &delivery.sentence(program)),
         }
         for (service, cell) in (0..).zip(&row.services) {
-            let is_there = usize::from(service == arrival.service);
+            let is_there = usize::from(service == delivery.service);
             let rest = Cell(cell.0.iter().skip(is_there).cloned().collect());
-            let what = words(&rest, |look| !is_mark(look));
+            let what = words(&rest, |style| !is_mark(style));
             if !what.is_empty() {
                 self.note(&role(self.trace, service), &what);
             }
@@ -170,15 +167,15 @@ impl Diagram<'_> {
         self.marks(row);
     }
 
-    /// What happens without a message: notes beside those that it happens to.
-    fn happening(&mut self, row: &Row, tick: &str) {
-        for (client, does, _) in &row.deeds {
+    /// Events without a message become notes.
+    fn notes(&mut self, row: &Row, tick: &str) {
+        for (client, does, _) in &row.actions {
             self.note_at(&id(*client), tick, does);
         }
         let last = self.trace.program().services.len().saturating_sub(1);
         let last = ServiceId::try_from(last).unwrap_or(ServiceId::MAX);
         for (service, cell) in (0..).zip(&row.services) {
-            let what = words(cell, |look| !is_mark(look));
+            let what = words(cell, |style| !is_mark(style));
             if what.is_empty() {
                 continue;
             }
@@ -193,13 +190,13 @@ impl Diagram<'_> {
 
     fn marks(&mut self, row: &Row) {
         for (service, cell) in (0..).zip(&row.services) {
-            for (mark, _) in cell.0.iter().filter(|(_, look)| is_mark(*look)) {
+            for (mark, _) in cell.0.iter().filter(|(_, style)| is_mark(*style)) {
                 self.note(&role(self.trace, service), &unmarked(mark).to_uppercase());
             }
         }
     }
 
-    /// Whom the client of the row speaks to; `None` if it speaks to nobody.
+    /// The caller and the service called, if the row has a call.
     fn addressee(&self, row: &Row) -> Option<(ClientId, ServiceId)> {
         let program = self.trace.program();
         let step = &self.trace.steps[row.position];
@@ -211,25 +208,25 @@ impl Diagram<'_> {
         }
         let of_lock = |lock: u8| program.locks[usize::from(lock)].service;
         let of_data = |data: u8| program.data[usize::from(data)].service;
-        let whom = match Deed::of(self.trace, row.position, thread) {
-            Deed::Acquired { lock, .. }
-            | Deed::Denied { lock, .. }
-            | Deed::Unanswered(lock)
-            | Deed::Promised { lock, .. }
-            | Deed::Waits { lock }
-            | Deed::Renewed { lock }
-            | Deed::Released { lock, .. } => of_lock(lock),
-            Deed::Read { data, .. } | Deed::Write { data, .. } => of_data(data),
-            Deed::Checked { service, .. }
-            | Deed::Called { service, .. }
-            | Deed::Sent { service, .. } => service,
-            Deed::LookedAtTimer { .. }
-            | Deed::Effect { .. }
-            | Deed::Served { .. }
-            | Deed::Held(_)
-            | Deed::Dropped(_)
-            | Deed::Wants(_)
-            | Deed::WentOn => return None,
+        let whom = match StepSummary::of(self.trace, row.position, thread) {
+            StepSummary::Acquired { lock, .. }
+            | StepSummary::Denied { lock, .. }
+            | StepSummary::Unanswered(lock)
+            | StepSummary::Promised { lock, .. }
+            | StepSummary::Waits { lock }
+            | StepSummary::Renewed { lock }
+            | StepSummary::Released { lock, .. } => of_lock(lock),
+            StepSummary::Read { data, .. } | StepSummary::Write { data, .. } => of_data(data),
+            StepSummary::Checked { service, .. }
+            | StepSummary::Called { service, .. }
+            | StepSummary::Sent { service, .. } => service,
+            StepSummary::LookedAtTimer { .. }
+            | StepSummary::Effect { .. }
+            | StepSummary::Served { .. }
+            | StepSummary::Held(_)
+            | StepSummary::Dropped(_)
+            | StepSummary::Wants(_)
+            | StepSummary::Continued => return None,
         };
         Some((self.trace.client_of(thread), whom))
     }
@@ -244,16 +241,16 @@ impl Diagram<'_> {
 
     fn begin(&mut self, what: &str) {
         self.put(what);
-        self.inside += 1;
+        self.depth += 1;
     }
 
     fn end(&mut self) {
-        self.inside -= 1;
+        self.depth -= 1;
         self.put("end");
     }
 
     fn put(&mut self, line: &str) {
-        let written = writeln!(self.text, "{:1$}{line}", "", 2 * self.inside);
+        let written = writeln!(self.text, "{:1$}{line}", "", 2 * self.depth);
         debug_assert!(written.is_ok(), "a String takes whatever is written to it");
     }
 }
@@ -262,7 +259,7 @@ fn id(client: ClientId) -> String {
     format!("client{client}")
 }
 
-/// What the diagram calls a service: the library's two by their roles.
+/// A service's participant id.
 fn role(trace: &Trace, service: ServiceId) -> String {
     match phrase::service(trace.program(), service).as_str() {
         "lock service" => "lock".to_string(),
@@ -271,30 +268,32 @@ fn role(trace: &Trace, service: ServiceId) -> String {
     }
 }
 
-fn is_mark(look: Look) -> bool {
-    matches!(look, Look::Violation | Look::Note)
+fn is_mark(style: TextStyle) -> bool {
+    matches!(style, TextStyle::Violation | TextStyle::Note)
 }
 
 fn is_violation(cell: &Cell) -> bool {
-    cell.0.iter().any(|(_, look)| *look == Look::Violation)
+    cell.0
+        .iter()
+        .any(|(_, style)| *style == TextStyle::Violation)
 }
 
 fn refuses(row: &Row) -> bool {
-    row.deeds.iter().any(|(_, _, look)| *look == Look::Refused)
+    row.actions
+        .iter()
+        .any(|(_, _, style)| *style == TextStyle::Refused)
 }
 
-fn words(cell: &Cell, wanted: impl Fn(Look) -> bool) -> String {
-    let wanted = cell.0.iter().filter(|(_, look)| wanted(*look));
-    let texts: Vec<_> = wanted.map(|(text, _)| text.replace(TIE, " ")).collect();
+fn words(cell: &Cell, wanted: impl Fn(TextStyle) -> bool) -> String {
+    let wanted = cell.0.iter().filter(|(_, style)| wanted(*style));
+    let texts: Vec<_> = wanted.map(|(text, _)| text.replace(NBSP, " ")).collect();
     texts.join(", ")
 }
 
-/// The text with everything as a numbered entity that Mermaid could take for its own: it ends
-/// statements at `;`, reads directives between `%%`, markup between `<` and `>`, and formulas between
-/// `$$`.
+/// Escapes anything that Mermaid could parse, such as `;`, `%%`, `<` and `$$`, as a numeric entity.
 fn text(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
-    for c in text.replace(TIE, " ").chars() {
+    for c in text.replace(NBSP, " ").chars() {
         if c.is_alphanumeric() || " ,.()[]'+-=/⋮…×".contains(c) {
             escaped.push(c);
         } else {

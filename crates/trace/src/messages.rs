@@ -1,4 +1,5 @@
-//! The messages of a trace: who has sent each, and where it arrived.
+//! Pairs each message's send with its delivery or loss, following its id through renumbering and
+//! duplication.
 
 use std::collections::BTreeMap;
 
@@ -7,66 +8,69 @@ use fencepost_semantics::interpreter::{DeliveryStage, Event, Observation, Respon
 
 use super::Trace;
 
-/// A request, or an answer.
+/// A request or reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Message {
-    /// The client that asks, or is answered, or on whose behalf a server sends it.
+    /// The client whose call caused it.
     pub client: ClientId,
-    /// The server that sends it, with its service, if one does.
+    /// The sender, if it is a server.
     pub from: Option<(ServiceId, ServerId)>,
     pub service: ServiceId,
     pub server: ServerId,
-    pub is_answer: bool,
-    /// The position of the step in which it was sent.
+    pub is_reply: bool,
+    /// Position of the sending step.
     pub sent: usize,
-    /// The position of the step in which it arrived, or was lost.
+    /// Position of the delivery or loss.
     pub ended: usize,
     pub is_lost: bool,
-    /// Whether the server said no.
     pub is_refused: bool,
 }
 
-/// The messages that have come to their end, in the order in which they did. Answers for which nobody waits
-/// any more are none.
+/// Messages in order of delivery or loss. Replies that are no longer awaited are omitted.
 pub(super) fn of(trace: &Trace) -> Vec<Message> {
     let program = trace.program();
-    let mut under_way: BTreeMap<ThreadId, Message> = BTreeMap::new();
+    let mut in_flight: BTreeMap<ThreadId, Message> = BTreeMap::new();
     let mut messages = Vec::new();
     for (position, step) in trace.steps.iter().enumerate() {
         let mut arrived = None;
-        if let Event::Deliver { letter, .. } = step.event {
-            arrived = under_way.get(&letter).cloned();
+        if let Event::Deliver {
+            letter: message_id, ..
+        } = step.event
+        {
+            arrived = in_flight.get(&message_id).cloned();
             let lost = |seen: &Observation| matches!(seen, Observation::Lost { .. });
             let refused = |seen: &Observation| {
                 let no = Response::No;
                 matches!(seen, Observation::Called { thread, answer, .. }
-                    if (*thread, answer) == (letter, &no))
+                    if (*thread, answer) == (message_id, &no))
             };
-            let ended = under_way.remove(&letter).map(|message| Message {
+            let ended = in_flight.remove(&message_id).map(|message| Message {
                 ended: position,
                 is_lost: step.seen.iter().any(lost),
                 is_refused: step.seen.iter().any(refused),
                 ..message
             });
             messages.extend(ended);
-            if is_answered(program, &step.after.node.state, letter) {
-                under_way.extend(message(program, letter, true, position));
+            if has_reply_in_flight(program, &step.after.node.state, message_id) {
+                in_flight.extend(message(program, message_id, true, position));
             }
         }
         for seen in &step.seen {
             match *seen {
-                Observation::Sent { letter, .. } => {
-                    under_way.extend(message(program, letter, false, position));
+                Observation::Sent {
+                    letter: message_id, ..
+                } => {
+                    in_flight.extend(message(program, message_id, false, position));
                 }
                 Observation::Doubled { copy, .. } => {
-                    under_way.extend(arrived.take().map(|message| (copy, message)));
+                    in_flight.extend(arrived.take().map(|message| (copy, message)));
                 }
-                Observation::Gone(letter) => {
-                    under_way.remove(&letter);
+                Observation::Gone(message_id) => {
+                    in_flight.remove(&message_id);
                 }
                 Observation::Renumbered { from, to } => {
-                    let moved = under_way.remove(&from);
-                    under_way.extend(moved.map(|message| (to, message)));
+                    let moved = in_flight.remove(&from);
+                    in_flight.extend(moved.map(|message| (to, message)));
                 }
                 _ => {}
             }
@@ -75,33 +79,32 @@ pub(super) fn of(trace: &Trace) -> Vec<Message> {
     messages
 }
 
-/// Whether the answer to a letter is under way.
-fn is_answered(program: &Program, state: &State, letter: ThreadId) -> bool {
-    let place = program.network.link_of(letter).and_then(|at| {
-        let number = usize::from(letter - program.network.links[at].first);
+/// Whether the reply to this message is in flight.
+fn has_reply_in_flight(program: &Program, state: &State, message_id: ThreadId) -> bool {
+    let place = program.network.link_of(message_id).and_then(|at| {
+        let number = usize::from(message_id - program.network.links[at].first);
         state.letters[at].get(number)
     });
-    place.is_some_and(|letter| matches!(letter.way, DeliveryStage::Answers { .. }))
+    place.is_some_and(|message_id| matches!(message_id.way, DeliveryStage::Answers { .. }))
 }
 
-/// A message that is sent in the step at this position, by the number of its letter.
 fn message(
     program: &Program,
-    letter: ThreadId,
-    is_answer: bool,
+    message_id: ThreadId,
+    is_reply: bool,
     position: usize,
 ) -> Option<(ThreadId, Message)> {
-    let link = program.network.links[program.network.link_of(letter)?];
+    let link = program.network.links[program.network.link_of(message_id)?];
     let message = Message {
         client: program.client_of(link.from.thread),
         from: link.from.server,
         service: link.service,
         server: link.server,
-        is_answer,
+        is_reply,
         sent: position,
         ended: position,
         is_lost: false,
         is_refused: false,
     };
-    Some((letter, message))
+    Some((message_id, message))
 }

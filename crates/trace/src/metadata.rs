@@ -1,26 +1,26 @@
-//! Where a trace comes from, for forms of it that travel without the report.
+//! Provenance that is embedded in exported traces.
 
 use serde::Serialize;
 
-/// Which world a trace was found in, what it shows, and how to find it again.
+/// A trace's model and verdict, and how to reproduce it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Metadata {
     /// The name of the model.
     pub model: String,
     /// The variant, if one was chosen.
     pub variant: Option<String>,
-    /// What the command line set, each as `key=value`.
+    /// Command-line overrides, as `key=value`.
     pub set: Vec<String>,
-    /// The world in one line.
+    /// A one-line summary of the model.
     pub world: String,
-    /// The property that the trace is about.
+    /// The name of the property.
     pub property: &'static str,
-    /// What is known of the property.
+    /// The verdict on it.
     pub verdict: &'static str,
-    /// What goes wrong, in words.
+    /// The explanation of the violation.
     pub explanation: String,
-    /// The faults that it takes, in words.
+    /// The faults used, as a phrase.
     pub faults: String,
-    /// The command that shows it again.
+    /// The command that reproduces the trace.
     pub command: String,
 }

@@ -1,15 +1,14 @@
-//! Partitions in words.
+//! Text and timeline rows for network partitions and their healing.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ServiceId};
 use fencepost_semantics::interpreter::Observation;
 
 use super::crash::clients_of;
 use super::phrase::{self, capital, listed};
-use super::timeline::cell::Look;
+use super::timeline::cell::TextStyle;
 use super::timeline::row::Row;
 use super::{Step, Trace};
 
-/// Who is cut off in an event.
 fn cut_off(seen: &[Observation]) -> Vec<Machine> {
     let machine = |seen: &Observation| match seen {
         Observation::CutOff(machine) => Some(*machine),
@@ -18,7 +17,6 @@ fn cut_off(seen: &[Observation]) -> Vec<Machine> {
     seen.iter().filter_map(machine).collect()
 }
 
-/// Who reaches the others again in an event.
 fn rejoined(seen: &[Observation]) -> Vec<Machine> {
     let machine = |seen: &Observation| match seen {
         Observation::Rejoined(machine) => Some(*machine),
@@ -27,7 +25,7 @@ fn rejoined(seen: &[Observation]) -> Vec<Machine> {
     seen.iter().filter_map(machine).collect()
 }
 
-/// Whether a server of this service is cut off in a step, or reaches the others again.
+/// Whether the step cuts off or reconnects a server of this service.
 pub(super) fn is_at(step: &Step, service: ServiceId) -> bool {
     let mut machines = cut_off(&step.seen).into_iter().chain(rejoined(&step.seen));
     machines.any(|machine| matches!(machine, Machine::Server(at, _) if at == service))
@@ -44,7 +42,6 @@ fn named(program: &Program, machines: &[Machine]) -> String {
     listed(&clients.chain(servers).collect::<Vec<_>>())
 }
 
-/// The servers of a service among these.
 fn some_of(program: &Program, service: ServiceId, machines: &[Machine]) -> Option<String> {
     let server = |machine: &Machine| match machine {
         Machine::Server(of, server) if *of == service => Some(*server),
@@ -65,7 +62,8 @@ fn is_server(machine: &Machine) -> bool {
     matches!(machine, Machine::Server(..))
 }
 
-/// Those on the other side. To clients alone only servers matter, as clients do not talk to one another.
+/// The other side. A side of only clients is cut off only from servers, since clients never talk to
+/// each other.
 fn others(program: &Program, side: &[Machine]) -> Vec<Machine> {
     let matters = |machine: &&Machine| side.iter().any(is_server) || is_server(machine);
     let members = program.adversary.partitions().into_iter();
@@ -75,7 +73,7 @@ fn others(program: &Program, side: &[Machine]) -> Vec<Machine> {
 }
 
 /// "A is cut off from lock", "A reaches lock again".
-pub(super) fn in_words(program: &Program, seen: &[Observation]) -> Option<String> {
+pub(super) fn describe(program: &Program, seen: &[Observation]) -> Option<String> {
     let (gone, back) = (cut_off(seen), rejoined(seen));
     let (side, [is, are], again) = match (&gone[..], &back[..]) {
         ([], []) => return None,
@@ -87,16 +85,15 @@ pub(super) fn in_words(program: &Program, seen: &[Observation]) -> Option<String
     Some(format!("{side} {verb} {}{again}", named(program, &others)))
 }
 
-/// Whether this names one thing.
+/// Whether a list of names is singular.
 fn is_one(names: &str) -> bool {
     !names.contains(" and ") && !names.contains(", ")
 }
 
-/// Adds to a row who is cut off, and who reaches the others again.
 pub(super) fn add_to(row: &mut Row, program: &Program, seen: &[Observation]) {
-    for (side, does, again, look) in [
-        (cut_off(seen), "is cut off from", "", Look::Refused),
-        (rejoined(seen), "reaches", " again", Look::Plain),
+    for (side, does, again, style) in [
+        (cut_off(seen), "is cut off from", "", TextStyle::Refused),
+        (rejoined(seen), "reaches", " again", TextStyle::Plain),
     ] {
         let others = others(program, &side);
         for machine in side {
@@ -106,12 +103,12 @@ pub(super) fn add_to(row: &mut Row, program: &Program, seen: &[Observation]) {
             match machine {
                 Machine::Node(_) => {
                     let clients = clients_of(program, machine).into_iter();
-                    row.deeds
-                        .extend(clients.map(|client| (client, text.clone(), look)));
+                    row.actions
+                        .extend(clients.map(|client| (client, text.clone(), style)));
                 }
                 Machine::Server(service, server) => {
                     let who = phrase::which(program, service, server);
-                    row.services[usize::from(service)].push(format!("{who}{text}"), look);
+                    row.services[usize::from(service)].push(format!("{who}{text}"), style);
                 }
             }
         }
@@ -136,7 +133,7 @@ pub(super) fn part(program: &Program, step: &Step, client: ClientId) -> Option<S
 /// "Lock was cut off from A and B at tick 3.", for each partition with a server on the smaller side.
 pub(super) fn of_servers(trace: &Trace) -> Vec<String> {
     let program = trace.program();
-    let tell = |step: &Step| {
+    let sentence = |step: &Step| {
         let side = cut_off(&step.seen);
         let has_server = side.iter().any(is_server);
         let (who, others) = (named(program, &side), others(program, &side));
@@ -146,5 +143,5 @@ pub(super) fn of_servers(trace: &Trace) -> Vec<String> {
             format!("{who} {was} cut off from {others} at tick {}.", step.tick)
         })
     };
-    trace.steps.iter().filter_map(tell).collect()
+    trace.steps.iter().filter_map(sentence).collect()
 }

@@ -1,4 +1,5 @@
-//! Small pieces of English that every drawing uses.
+//! English phrase helpers shared by all renderers: names, lists, verbs and intervals. Names from
+//! the model are escaped for terminals.
 
 use fencepost_language::program::{
     ClientId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
@@ -15,17 +16,14 @@ pub(super) fn listed(items: &[String]) -> String {
     }
 }
 
-/// What people call the client. Characters that would move the cursor are replaced.
 pub(super) fn name(program: &Program, client: ClientId) -> String {
     printable(&program.clients[usize::from(client)].name)
 }
 
-/// A name of the model, made harmless.
 pub(super) fn plain(name: &str) -> String {
     printable(name)
 }
 
-/// The names of these clients as a list.
 pub(super) fn names(program: &Program, clients: &[ClientId]) -> String {
     let names: Vec<_> = clients
         .iter()
@@ -34,7 +32,7 @@ pub(super) fn names(program: &Program, clients: &[ClientId]) -> String {
     listed(&names)
 }
 
-/// What people call the thread: its client, and which of its threads if it has several.
+/// "A", or "A's heart" if the client has several threads.
 pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
     let it = &program.threads[usize::from(thread)];
     let client = name(program, it.client);
@@ -44,7 +42,7 @@ pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
     }
 }
 
-/// The thread that is paused alone, where its client has several.
+/// The paused thread's name, if its client has several.
 pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
     let PauseTarget::Thread(thread) = of else {
         return None;
@@ -54,8 +52,7 @@ pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
     (threads > 1).then(|| printable(&it.name))
 }
 
-/// What people call a service: `lock` and the `store` beside it are the library's, and have a role. Any other
-/// is called what its page calls it.
+/// A service's display name. The library's `lock` and `store` are named by role.
 pub(super) fn service(program: &Program, service: ServiceId) -> String {
     let mut services = program.services.iter();
     match program.services[usize::from(service)].name.as_str() {
@@ -76,7 +73,7 @@ pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) ->
     }
 }
 
-/// "server 2 ", before what it does in the column of its service; nothing if it is the only one.
+/// The prefix "server 2 ", or nothing for a single server.
 pub(super) fn which(program: &Program, service: ServiceId, server: ServerId) -> String {
     match program.services[usize::from(service)].servers {
         1 => String::new(),
@@ -103,7 +100,7 @@ pub(super) fn of_lock(program: &Program, lock: LockId) -> String {
     }
 }
 
-/// How many servers can promise a lock.
+/// The number of servers that can grant a lock.
 pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
     let it = &program.locks[usize::from(lock)];
     match it.shared {
@@ -120,7 +117,7 @@ pub(super) fn to_some(program: &Program, service: ServiceId, servers: &[ServerId
     }
 }
 
-/// The word as something that somebody does: "reads", "catches", "tries", "gives-back".
+/// "reads", "catches", "tries", "gives back".
 pub(super) fn third_person(verb: &str) -> String {
     let (first, rest) = verb
         .split_once('-')
@@ -144,7 +141,7 @@ pub(super) fn third_person(verb: &str) -> String {
     }
 }
 
-/// Names of operations that are verbs. Of any other it is said that it is called.
+/// Operation names that are conjugated. Others become "calls NAME".
 const VERBS: [&str; 62] = [
     "acquire", "add", "append", "ask", "begin", "check", "claim", "clear", "close", "commit",
     "connect", "copy", "create", "delete", "drop", "enter", "extend", "fence", "fetch", "find",
@@ -155,7 +152,7 @@ const VERBS: [&str; 62] = [
     "write",
 ];
 
-/// What somebody does who calls an operation of this name: "reads", "gives back", "calls next".
+/// "reads", "gives back", "calls next".
 pub(super) fn calls(operation: &str) -> String {
     let first = operation.split('-').next().unwrap_or(operation);
     if VERBS.contains(&first) {
@@ -165,7 +162,7 @@ pub(super) fn calls(operation: &str) -> String {
     }
 }
 
-/// Servers as people count them, from 1, runs of them with a dash: "1-3, 5". They are sorted.
+/// Sorted server ids as 1-based ranges: "1-3, 5".
 pub(super) fn numbers(servers: &[ServerId]) -> String {
     let mut runs: Vec<(u16, u16)> = Vec::new();
     for server in servers.iter().map(|server| u16::from(*server) + 1) {
@@ -223,12 +220,10 @@ pub fn capital(text: &str) -> String {
         .unwrap_or_default()
 }
 
-/// Sentences as a paragraph.
 pub(super) fn paragraph(sentences: impl IntoIterator<Item = String>) -> String {
     sentences.into_iter().collect::<Vec<_>>().join(" ")
 }
 
-/// What people call an operation.
 pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> String {
     let service = &program.services[usize::from(service)];
     plain(&service.operations[usize::from(operation)].name).replace('-', " ")

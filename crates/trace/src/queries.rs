@@ -1,4 +1,5 @@
-//! What can be asked of a trace.
+//! Read-only queries on a trace: actors, holders, grants, leases and writes. A `position` is an
+//! index into [`Trace::steps`].
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
@@ -25,13 +26,13 @@ pub(super) struct LeaseGroup {
 }
 
 impl Step {
-    /// The tick in which what was seen of this step happens: for the end of a tick the next one.
+    /// The tick of the step's observations: the next one for an [`Event::Tick`].
     #[must_use]
     pub fn seen_at(&self) -> u64 {
         self.tick + u64::from(self.event == Event::Tick)
     }
 
-    /// The thread that takes a step of its own.
+    /// The thread that takes this step, if any.
     #[must_use]
     pub fn thread(&self) -> Option<ThreadId> {
         match self.event {
@@ -40,13 +41,15 @@ impl Step {
         }
     }
 
-    /// Who acts, pauses or resumes.
+    /// The client that the event concerns; for a node, its first.
     #[must_use]
     pub fn client(&self, program: &Program) -> Option<ClientId> {
         let of_thread = |thread: ThreadId| program.client_of(thread);
         match self.event {
             Event::Act { thread, .. } | Event::Proceed { thread, .. } => Some(of_thread(thread)),
-            Event::Deliver { letter, .. } => Some(of_thread(letter)),
+            Event::Deliver {
+                letter: message_id, ..
+            } => Some(of_thread(message_id)),
             Event::Pause(PauseTarget::Thread(thread))
             | Event::Resume(PauseTarget::Thread(thread)) => Some(of_thread(thread)),
             Event::Pause(PauseTarget::Node(node)) | Event::Resume(PauseTarget::Node(node)) => (0..)
@@ -74,7 +77,7 @@ impl Step {
         }
     }
 
-    /// Whether a client takes a step in it.
+    /// Whether one of the client's threads or handlers takes this step.
     #[must_use]
     pub fn is_step_of(&self, program: &Program, client: ClientId) -> bool {
         matches!(self.event, Event::Act { .. } | Event::Handle { .. })
@@ -83,18 +86,17 @@ impl Step {
 }
 
 impl Trace {
-    /// The program whose execution it is.
+    /// The program executed.
     #[must_use]
     pub fn program(&self) -> &Program {
         &self.model.world.program
     }
 
-    /// All clients, by number.
     pub(super) fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
         (0..).take(self.program().clients.len())
     }
 
-    /// How things are when the step at this position happens.
+    /// The state before a step.
     #[must_use]
     pub fn before(&self, position: usize) -> &Frame {
         match position.checked_sub(1) {
@@ -109,7 +111,7 @@ impl Trace {
         &self.before(position).values[usize::from(data)]
     }
 
-    /// What the thread has in memory before the step at this position.
+    /// The thread's copy of the value before a step.
     #[must_use]
     pub fn memory_before(
         &self,
@@ -120,7 +122,7 @@ impl Trace {
         self.before(position).memory[usize::from(thread)][usize::from(data)].as_ref()
     }
 
-    /// What the thread writes, or would have written, if it writes in the step at this position.
+    /// The value that the thread writes, or would write, in a step.
     #[must_use]
     pub fn written(&self, position: usize, thread: ThreadId, data: DataId) -> DataValue {
         let client = self.program().client_of(thread);
@@ -135,7 +137,7 @@ impl Trace {
             .position(|step| step.violated.contains(property))
     }
 
-    /// The clients that do something, or all if none does.
+    /// The clients that appear in a step, or all if none does.
     pub(super) fn active_clients(&self) -> Vec<ClientId> {
         let acts = |client: &ClientId| {
             let mut steps = self.steps.iter();
@@ -149,14 +151,14 @@ impl Trace {
         }
     }
 
-    /// The tick in which the trace stops.
+    /// The tick at which the trace ends.
     #[must_use]
     pub fn last_tick(&self) -> u64 {
         self.steps.last().map_or(0, Step::seen_at)
     }
 
-    /// The clients that hold the lock at this tick, by what the servers say once everybody has acted.
-    /// In an honest world there is one at most.
+    /// The lock's holders at the end of a tick, according to the servers. A correct service has at
+    /// most one.
     #[must_use]
     pub fn holders_at(&self, lock: LockId, tick: u64) -> Vec<ClientId> {
         let seen = self.steps.iter().rposition(|step| step.seen_at() <= tick);
@@ -170,7 +172,8 @@ impl Trace {
         self.overlapping_leases().is_none()
     }
 
-    /// Two leases of one server that overlap, the earlier grant first. A copy is no grant.
+    /// The first two overlapping leases of one server, in grant order. The later one is never a
+    /// copy.
     #[must_use]
     pub fn overlapping_leases(&self) -> Option<(&LeaseInterval, &LeaseInterval)> {
         let with_later = self
@@ -183,7 +186,6 @@ impl Trace {
             .find(|(lease, other)| !other.is_copy && lease.overlaps(other))
     }
 
-    /// The leases, those that differ only in their server put together, in the order of the grants.
     pub(super) fn lease_groups(&self) -> Vec<LeaseGroup> {
         let mut groups: Vec<LeaseGroup> = Vec::new();
         for lease in &self.leases {
@@ -217,8 +219,7 @@ impl Trace {
         self.steps.iter().flat_map(|step| &step.began)
     }
 
-    /// The grant under which the client acts in the step at this position: its latest of any lock,
-    /// unless it has given that up.
+    /// The client's latest grant of any lock at this step, unless it was dropped.
     pub(super) fn grant_of(&self, client: ClientId, position: usize) -> Option<&Grant> {
         let grant = self
             .grants()
@@ -232,13 +233,12 @@ impl Trace {
         (!over).then_some(grant)
     }
 
-    /// Where a thread did what has its effect in the step at this position: there, or, if it is a message,
-    /// where that was sent.
+    /// If `thread` is a message id, the step in which a client sent it; otherwise `position`.
     pub(super) fn sent_at(&self, position: usize, thread: ThreadId) -> usize {
         if usize::from(thread) < self.program().threads.len() {
             return position;
         }
-        let mut letter = thread;
+        let mut message_id = thread;
         for (at, step) in self.steps[..position].iter().enumerate().rev() {
             for seen in step.seen.iter().rev() {
                 match seen {
@@ -246,17 +246,17 @@ impl Trace {
                         letter: sent,
                         thread: by,
                         ..
-                    } if *sent == letter => {
+                    } if *sent == message_id => {
                         if usize::from(*by) < self.program().threads.len() {
                             return at;
                         }
-                        letter = *by; // A server has handed it on.
+                        message_id = *by; // Forwarded by a server.
                     }
                     Observation::Renumbered { from, to }
                     | Observation::Doubled {
                         letter: from,
                         copy: to,
-                    } if *to == letter => letter = *from,
+                    } if *to == message_id => message_id = *from,
                     _ => {}
                 }
             }
@@ -264,23 +264,24 @@ impl Trace {
         position
     }
 
-    /// Whether the message that arrives in the step at this position has done so before.
-    pub(super) fn comes_again(&self, position: usize, letter: ThreadId) -> bool {
+    /// Whether the message delivered in this step is a duplicate.
+    pub(super) fn is_duplicate(&self, position: usize, message_id: ThreadId) -> bool {
         let network = &self.program().network;
-        let Some(link) = network.link_of(letter) else {
+        let Some(link) = network.link_of(message_id) else {
             return false;
         };
-        let number = usize::from(letter - network.links[link].first);
-        let letters = &self.before(position).node.state.letters[link];
-        letters.get(number).is_some_and(|letter| letter.is_copy)
+        let number = usize::from(message_id - network.links[link].first);
+        let messages = &self.before(position).node.state.letters[link];
+        messages
+            .get(number)
+            .is_some_and(|message_id| message_id.is_copy)
     }
 
-    /// The grant under which a thread acts, or under which a message was sent, in the step at this position.
+    /// The grant under which a thread acts or a message was sent.
     pub(super) fn grant_behind(&self, thread: ThreadId, position: usize) -> Option<&Grant> {
         self.grant_of(self.client_of(thread), self.sent_at(position, thread))
     }
 
-    /// The leases that make up a grant.
     pub(super) fn leases_of(&self, grant: &Grant) -> Vec<&LeaseInterval> {
         let makes_it_up = |lease: &&LeaseInterval| {
             (lease.lock, lease.client) == (grant.lock, grant.client)
@@ -316,7 +317,6 @@ impl Trace {
         })
     }
 
-    /// The accepted writes, in order: where, by which thread, and of what.
     pub(super) fn accepted_writes(&self) -> impl Iterator<Item = (usize, ThreadId, DataId)> {
         self.steps.iter().enumerate().flat_map(|(position, step)| {
             step.seen.iter().filter_map(move |seen| match seen {
@@ -326,14 +326,12 @@ impl Trace {
         })
     }
 
-    /// Whose thread it is.
     pub(super) fn client_of(&self, thread: ThreadId) -> ClientId {
         self.program().client_of(thread)
     }
 }
 
-/// The clients that hold the lock by what the servers say now: enough of them, or more than one
-/// client if the service is defective.
+/// The clients that a quorum of servers records as holder.
 pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<ClientId> {
     let quorum = usize::from(program.locks[usize::from(lock)].quorum);
     let named = |client: ClientId| {
@@ -346,7 +344,6 @@ pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<Clien
         .collect()
 }
 
-/// The locks that a service promises.
 pub(super) fn locks_of(program: &Program, service: ServiceId) -> impl Iterator<Item = LockId> {
     (0..)
         .zip(&program.locks)

@@ -1,4 +1,7 @@
-//! Why an operation said no: the condition that it refused under, with the values that it had.
+//! Explains why an operation refused or accepted a call.
+//!
+//! Finds the deciding branch among the executed instructions and partially re-evaluates its
+//! condition on the state before the step. It gives no reason where it cannot determine one.
 
 use fencepost_language::program::{
     Base, CodeId, DataId, Expr, Instruction, Literal, Pc, Place, Program, ServerId, ServiceId, Type,
@@ -8,8 +11,7 @@ use fencepost_semantics::interpreter::{Observation, ObservedValue, Response};
 use super::phrase::plain;
 use super::{Frame, Trace, variables};
 
-/// Why the operation was refused in the step at this position: "token 1 < bar 2". Empty if there is
-/// nothing to say.
+/// The reason for a refusal, such as "token 1 < bar 2"; empty if unknown.
 pub(super) fn of(trace: &Trace, position: usize, service: ServiceId, operation: u8) -> String {
     let program = trace.program();
     let called = trace.steps[position]
@@ -33,7 +35,7 @@ pub(super) fn of(trace: &Trace, position: usize, service: ServiceId, operation: 
     let Some((guard, said)) = guard(trace, position, code) else {
         return String::new();
     };
-    let words = Words {
+    let context = GuardContext {
         trace,
         position,
         now: trace.before(position),
@@ -42,10 +44,10 @@ pub(super) fn of(trace: &Trace, position: usize, service: ServiceId, operation: 
         args: &args,
         code,
     };
-    words.of(guard, said)
+    context.of(guard, said)
 }
 
-/// The same for the operation that should have read or written this value.
+/// The reason for a refused read or write of `data`.
 pub(super) fn of_data(trace: &Trace, position: usize, data: DataId) -> String {
     let service = trace.program().data[usize::from(data)].service;
     let refused = trace.steps[position]
@@ -65,7 +67,7 @@ pub(super) fn of_data(trace: &Trace, position: usize, data: DataId) -> String {
     })
 }
 
-/// The last condition before the refusal, and which way it went.
+/// The last branch condition before the refusal, and its value.
 fn guard(trace: &Trace, position: usize, code: CodeId) -> Option<(&Expr, bool)> {
     let lines = &trace.program().codes[usize::from(code)].lines;
     let executed: Vec<Pc> = trace.steps[position]
@@ -89,8 +91,7 @@ fn guard(trace: &Trace, position: usize, code: CodeId) -> Option<(&Expr, bool)> 
     }
 }
 
-/// What is needed to put a condition into words.
-struct Words<'a> {
+struct GuardContext<'a> {
     trace: &'a Trace,
     position: usize,
     now: &'a Frame,
@@ -100,13 +101,13 @@ struct Words<'a> {
     code: CodeId,
 }
 
-impl Words<'_> {
-    /// What was so, given that the condition turned out like that.
+impl GuardContext<'_> {
+    /// Describes why `condition` had the value `was`.
     fn of(&self, condition: &Expr, was: bool) -> String {
         match condition {
             Expr::Not(inner) => self.of(inner, !was),
             Expr::And(one, other) if was => {
-                // All of it is so; the comparison says most.
+                // Both hold; prefer the second, usually the comparison.
                 let (one, other) = (self.of(one, true), self.of(other, true));
                 if other.is_empty() { one } else { other }
             }
@@ -121,27 +122,27 @@ impl Words<'_> {
         }
     }
 
-    /// What was so of two conditions of which one alone decided: that one, if it can be told which.
+    /// Describes the operand that decided an `and` or `or`, if that is known.
     fn decisive(&self, one: &Expr, other: &Expr, was: bool) -> String {
-        match (self.is_so(one), self.is_so(other)) {
-            (Some(is_so), _) if is_so == was => self.of(one, was),
+        match (self.truth(one), self.truth(other)) {
+            (Some(truth), _) if truth == was => self.of(one, was),
             (Some(_), _) => self.of(other, was),
-            (None, Some(is_so)) if is_so == was => self.of(other, was),
+            (None, Some(truth)) if truth == was => self.of(other, was),
             (None, Some(_)) => self.of(one, was),
             (None, None) => String::new(),
         }
     }
 
-    /// Whether a condition was so, as far as that can be told from what was there before.
-    fn is_so(&self, condition: &Expr) -> Option<bool> {
+    /// Three-valued evaluation on the state before the step.
+    fn truth(&self, condition: &Expr) -> Option<bool> {
         match condition {
-            Expr::Not(inner) => self.is_so(inner).map(|is_so| !is_so),
-            Expr::And(one, other) => match (self.is_so(one), self.is_so(other)) {
+            Expr::Not(inner) => self.truth(inner).map(|truth| !truth),
+            Expr::And(one, other) => match (self.truth(one), self.truth(other)) {
                 (Some(false), _) | (_, Some(false)) => Some(false),
                 (Some(true), Some(true)) => Some(true),
                 _ => None,
             },
-            Expr::Or(one, other) => match (self.is_so(one), self.is_so(other)) {
+            Expr::Or(one, other) => match (self.truth(one), self.truth(other)) {
                 (Some(true), _) | (_, Some(true)) => Some(true),
                 (Some(false), Some(false)) => Some(false),
                 _ => None,
@@ -161,9 +162,9 @@ impl Words<'_> {
         let (Some(left), Some(right)) = (self.value(one), self.value(other)) else {
             return String::new();
         };
-        // What was carried stands first.
-        let carried_first = self.is_argument(one) || !self.is_argument(other);
-        let (one, left, other, right) = if carried_first {
+        // Put the call's argument first.
+        let argument_first = self.is_argument(one) || !self.is_argument(other);
+        let (one, left, other, right) = if argument_first {
             (one, left, other, right)
         } else {
             (other, right, one, left)
@@ -185,8 +186,8 @@ impl Words<'_> {
         let program = self.program();
         let is_version = |expr: &Expr| matches!(expr, Expr::VersionOf(_) | Expr::SnapshotOf(_));
         if is_version(one) || is_version(other) {
-            let carried = if is_version(one) { other } else { one };
-            return match self.value(carried) {
+            let argument = if is_version(one) { other } else { one };
+            return match self.value(argument) {
                 Some(ObservedValue::None) => "it has not read the value".to_string(),
                 _ => "the value has changed since it was read".to_string(),
             };
@@ -305,31 +306,25 @@ fn named(name: Option<&str>, value: &str) -> String {
     }
 }
 
-/// A condition that a call was held against, and passed.
+/// The guard that an accepted call passed.
 pub(super) enum Passed {
-    /// Something that it carried was not below something that the server has.
+    /// The argument `name` was at least the server's variable `bar`.
     Order {
-        /// What it carried.
         name: String,
-        /// The number that had.
         value: i64,
-        /// What the server has.
         bar: String,
-        /// The number that has.
         bar_value: i64,
-        /// Whether it had to be above.
+        /// Whether it had to be greater.
         strictly: bool,
     },
-    /// The value was still the one that had been read.
+    /// The value was unchanged since it was read.
     SameVersion,
-    /// The caller stood in the field of a lock.
+    /// The caller was the recorded holder.
     Holder,
-    /// Something else.
     Other,
 }
 
-/// What the call at this service was held against and passed in the step at this position; `None` if it
-/// was held against nothing.
+/// `None` if the call met no guard.
 pub(super) fn passed(trace: &Trace, position: usize, service: ServiceId) -> Option<Passed> {
     let program = trace.program();
     let called = trace.steps[position]
@@ -348,7 +343,7 @@ pub(super) fn passed(trace: &Trace, position: usize, service: ServiceId) -> Opti
         });
     let (operation, server, args) = called?;
     let code = program.services[usize::from(service)].operations[usize::from(operation)].code;
-    let words = Words {
+    let context = GuardContext {
         trace,
         position,
         now: trace.before(position),
@@ -369,7 +364,7 @@ pub(super) fn passed(trace: &Trace, position: usize, service: ServiceId) -> Opti
         };
         let next = usize::from(*pc) + 1;
         let refuses = |at: usize| lines.get(at) == Some(&Instruction::Refuse);
-        // Going on would have refused, or going elsewhere.
+        // A branch is a guard if either side refuses.
         let was = if refuses(next) {
             false
         } else if refuses(usize::from(*other)) {
@@ -377,7 +372,7 @@ pub(super) fn passed(trace: &Trace, position: usize, service: ServiceId) -> Opti
         } else {
             continue;
         };
-        found = words
+        found = context
             .passed(condition, was)
             .or(found)
             .or(Some(Passed::Other));
@@ -385,7 +380,7 @@ pub(super) fn passed(trace: &Trace, position: usize, service: ServiceId) -> Opti
     found
 }
 
-impl Words<'_> {
+impl GuardContext<'_> {
     fn passed(&self, condition: &Expr, was: bool) -> Option<Passed> {
         match condition {
             Expr::Not(inner) => self.passed(inner, !was),
@@ -394,14 +389,14 @@ impl Words<'_> {
             }
             Expr::Less(one, other) => {
                 let argument_first = self.is_argument(one);
-                let (carried, bar) = if argument_first {
+                let (argument, bar) = if argument_first {
                     (one, other)
                 } else {
                     (other, one)
                 };
                 Some(Passed::Order {
-                    name: plain(self.name(carried)?),
-                    value: number(self.value(carried)?),
+                    name: plain(self.name(argument)?),
+                    value: number(self.value(argument)?),
                     bar: plain(self.name(bar)?),
                     bar_value: number(self.value(bar)?),
                     strictly: !argument_first && was,

@@ -1,19 +1,20 @@
-//! Walks a path once more, with absolute times and values.
+//! Builds a [`Trace`] by running events through the interpreter without rank normalisation,
+//! tracking absolute time, data values and grants.
 
 use fencepost_language::program::{ClientId, LockId, Machine, Program};
 use fencepost_semantics::interpreter::{
     Event, ModelError, Observation, Product, ProductState, Provenance,
 };
 
-use super::leases::Registry;
+use super::leases::LeaseTracker;
 use super::{DataValue, Frame, Grant, LeaseInterval, Step, Trace};
 
 impl Trace {
-    /// Replays a path from the initial state. `loop_from` is the position of the first event of the
-    /// part that repeats for ever, if there is one.
+    /// Replays a path from the initial state. For a lasso, `loop_from` is where the cycle starts.
     ///
     /// # Errors
-    /// If an event is an error of the model.
+    ///
+    /// If an event raises a model error.
     pub fn replay(
         model: &Product,
         events: &[Event],
@@ -22,7 +23,7 @@ impl Trace {
         Trace::replay_from(model, model.initial(), events, loop_from)
     }
 
-    /// Likewise, from any state: what has happened before is not known.
+    /// Replays from any state, with an empty history.
     pub(super) fn replay_from(
         model: &Product,
         node: ProductState,
@@ -36,7 +37,7 @@ impl Trace {
             program,
             now: initial.clone(),
             tick: 0,
-            leases: Registry::of(program),
+            leases: LeaseTracker::of(program),
         };
         let steps = events
             .iter()
@@ -47,14 +48,13 @@ impl Trace {
             model: model.clone(),
             initial,
             steps,
-            // A loop of no events is none.
+            // An empty cycle is not a lasso.
             loop_from: loop_from.filter(|from| *from < events.len()),
             leases: replay.leases.intervals,
         })
     }
 
-    /// Replays a path that a search found: for each event its place among those that are possible. A path
-    /// that leads to a mistake of the model ends before it.
+    /// Replays a path of transition indices, stopping before a model error.
     #[must_use]
     pub fn of_choices(model: &Product, choices: &[usize], loop_from: Option<usize>) -> Trace {
         let mut events = Vec::with_capacity(choices.len());
@@ -72,7 +72,7 @@ impl Trace {
         Trace::replay(model, &events, loop_from).unwrap_or_else(|_| Trace::beginning(model))
     }
 
-    /// The trace in which nothing has happened.
+    /// The empty trace.
     #[must_use]
     pub fn beginning(model: &Product) -> Trace {
         Trace {
@@ -84,13 +84,13 @@ impl Trace {
         }
     }
 
-    /// The part of the trace that ends with the step at this position.
+    /// The prefix that ends with the step at `position`.
     #[must_use]
     pub fn until(&self, position: usize) -> Trace {
         let steps = self.steps[..=position].to_vec();
-        let mut leases = Registry::of(self.program());
+        let mut leases = LeaseTracker::of(self.program());
         for step in &steps {
-            leases.note_all(step.seen_at(), &step.seen);
+            leases.record_all(step.seen_at(), &step.seen);
         }
         Trace {
             model: self.model.clone(),
@@ -110,7 +110,7 @@ struct Replay<'a> {
     program: &'a Program,
     now: Frame,
     tick: u64,
-    leases: Registry,
+    leases: LeaseTracker,
 }
 
 impl Replay<'_> {
@@ -125,13 +125,17 @@ impl Replay<'_> {
         self.now.node = stepped.node;
         let known = self.now.memory.clone();
         for observation in &seen {
-            self.note(observation);
-            if let Observation::Doubled { letter, copy } = *observation {
+            self.record(observation);
+            if let Observation::Doubled {
+                letter: message_id,
+                copy,
+            } = *observation
+            {
                 // The copy writes the same value as the first.
-                self.now.memory[usize::from(copy)] = known[usize::from(letter)].clone();
+                self.now.memory[usize::from(copy)] = known[usize::from(message_id)].clone();
             }
         }
-        self.leases.note_all(self.tick, &seen);
+        self.leases.record_all(self.tick, &seen);
         Ok(Step {
             tick,
             event: event.clone(),
@@ -144,7 +148,6 @@ impl Replay<'_> {
         })
     }
 
-    /// A tick of true time passes on every clock.
     fn move_clocks(&mut self, event: &Event) {
         if *event != Event::Tick {
             return;
@@ -156,7 +159,7 @@ impl Replay<'_> {
         }
     }
 
-    /// For each lock the clients that hold it: a quorum of their running leases `counts`.
+    /// Per lock, the clients with a quorum of live leases that satisfy `counts`.
     fn holding(&self, counts: fn(&LeaseInterval) -> bool) -> Vec<Vec<ClientId>> {
         let locks = (0..).zip(&self.program.locks);
         let holds = |lock: LockId, quorum: u8, client: ClientId| {
@@ -204,7 +207,7 @@ impl Replay<'_> {
         began
     }
 
-    fn note(&mut self, observation: &Observation) {
+    fn record(&mut self, observation: &Observation) {
         let now = &mut self.now;
         match *observation {
             Observation::Read(thread, data) => {
@@ -225,18 +228,22 @@ impl Replay<'_> {
                 now.values[usize::from(data)] = value.clone();
                 now.memory[usize::from(thread)][usize::from(data)] = Some(value);
             }
-            Observation::Sent { letter, thread, .. }
+            Observation::Sent {
+                letter: message_id,
+                thread,
+                ..
+            }
             | Observation::Heard {
                 letter: thread,
-                thread: letter,
+                thread: message_id,
             }
             | Observation::Renumbered {
                 from: thread,
-                to: letter,
+                to: message_id,
             } => {
-                now.memory[usize::from(letter)] = now.memory[usize::from(thread)].clone();
+                now.memory[usize::from(message_id)] = now.memory[usize::from(thread)].clone();
             }
-            Observation::Gone(letter) => now.memory[usize::from(letter)].fill(None),
+            Observation::Gone(message_id) => now.memory[usize::from(message_id)].fill(None),
             Observation::Crashed(Machine::Node(node)) => {
                 let clients = self.program.clients.iter();
                 for client in clients.filter(|client| client.node == node) {
@@ -294,8 +301,7 @@ impl Replay<'_> {
     }
 }
 
-/// What a client writes: what it has in memory, and itself. One that has not read anything writes only
-/// itself.
+/// The value that a client writes: its copy, if any, with itself appended.
 pub(super) fn appended(memory: Option<&DataValue>, client: ClientId) -> DataValue {
     let mut value = memory.cloned().unwrap_or_default();
     value.push(client);

@@ -1,12 +1,12 @@
-//! What a thread has heard that goes on after a call whose answers travel, if that was not what it wanted.
+//! Classifies a failed call on a delayed network by the replies that its thread has received.
 
 use fencepost_language::program::{Instruction, ThreadId};
 use fencepost_semantics::interpreter::{DeliveryStage, Message};
 
 use super::{Trace, phrase, variables};
 
-/// The operation, and "refused", "no answer" or "too few"; nothing if the thread has waited for none, or has heard
-/// enough.
+/// The operation and "refused", "no answer" or "too few". `None` if no reply is awaited or a quorum
+/// agreed.
 pub(super) fn refusal(
     trace: &Trace,
     position: usize,
@@ -18,12 +18,12 @@ pub(super) fn refusal(
     };
     let links = program.network.links.iter().zip(&before.node.state.letters);
     let own = links.filter(|(link, _)| (link.from.thread, link.service) == (thread, call.service));
-    let letters = own.flat_map(|(_, letters)| letters);
-    let awaited: Vec<&Message> = letters.filter(|letter| letter.is_awaited).collect();
+    let messages = own.flat_map(|(_, messages)| messages);
+    let awaited: Vec<&Message> = messages.filter(|message| message.is_awaited).collect();
     let count =
-        |is_so: fn(&DeliveryStage) -> bool| awaited.iter().filter(|it| is_so(&it.way)).count();
-    let yes = count(|way| matches!(way, DeliveryStage::Answered(Some(_))));
-    let no = count(|way| matches!(way, DeliveryStage::Answered(None)));
+        |test: fn(&DeliveryStage) -> bool| awaited.iter().filter(|it| test(&it.way)).count();
+    let yes = count(|stage| matches!(stage, DeliveryStage::Answered(Some(_))));
+    let no = count(|stage| matches!(stage, DeliveryStage::Answered(None)));
     let how = match (yes, no) {
         _ if awaited.is_empty() || yes >= usize::from(call.enough) => return None,
         (0, 0) => "no answer",

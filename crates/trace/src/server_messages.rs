@@ -1,22 +1,21 @@
-//! What servers send to one another, in words.
+//! Describes server-to-server messages.
 
 use fencepost_language::program::{Program, ServerId, ServiceId};
 use fencepost_semantics::interpreter::Observation;
 
 use super::phrase;
 
-/// Whether a thread sends a message itself, and no server does on its behalf.
+/// Whether this is a send by a client thread rather than a server.
 pub(super) fn is_own(program: &Program, seen: &Observation) -> bool {
-    matches!(seen, Observation::Sent { letter, .. } if program.sent_by(*letter).server.is_none())
+    matches!(seen, Observation::Sent { letter: message_id, .. } if program.sent_by(*message_id).server.is_none())
 }
 
-/// What the servers of a service have sent in a step: "sends copy to 2-3". Which of them did is said if there are
-/// several.
+/// A service's sends in one step: "sends copy to 2-3". Senders are named if there are several.
 pub(super) fn sent(program: &Program, seen: &[Observation], service: ServiceId) -> Vec<String> {
     let mut all: Vec<(ServerId, ServiceId, u8, Vec<ServerId>)> = Vec::new();
     for seen in seen {
         let Observation::Sent {
-            letter,
+            letter: message_id,
             service: to,
             operation,
             server,
@@ -25,7 +24,7 @@ pub(super) fn sent(program: &Program, seen: &[Observation], service: ServiceId) 
         else {
             continue;
         };
-        let Some((by, from)) = program.sent_by(letter).server else {
+        let Some((by, from)) = program.sent_by(message_id).server else {
             continue;
         };
         if by != service {
@@ -40,7 +39,7 @@ pub(super) fn sent(program: &Program, seen: &[Observation], service: ServiceId) 
         }
     }
     let is_one = all.iter().all(|it| it.0 == all[0].0);
-    let told = all.iter().map(|(from, to, operation, servers)| {
+    let parts = all.iter().map(|(from, to, operation, servers)| {
         let who = match is_one {
             true => String::new(),
             false => phrase::which(program, service, *from),
@@ -55,5 +54,5 @@ pub(super) fn sent(program: &Program, seen: &[Observation], service: ServiceId) 
         };
         format!("{who}sends {what} to {whom}")
     });
-    told.collect()
+    parts.collect()
 }

@@ -1,8 +1,7 @@
-//! The whole state after a step as named fields, for forms that programs read.
+//! Serialisable states for the JSON and ITF exports.
 //!
-//! Everything is by its real number: servers from 1, tokens as they were granted, values as the list of
-//! the clients that appended to them. What every lock has in common has fields of its own; everything
-//! else stands under the names that the author of the model gave.
+//! Servers are numbered from 1 and tokens are concrete. Concepts common to all locks have their own
+//! fields; other variables appear under their model names.
 
 use std::collections::BTreeMap;
 
@@ -11,60 +10,60 @@ use serde::Serialize;
 
 use super::{Frame, Trace, clocks, variables};
 
-/// The state of everything.
+/// One state of a trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Snapshot {
-    /// The tick in which it is.
+    /// The absolute tick.
     pub tick: u64,
-    /// The servers of the first lock, the first one first.
+    /// The servers of the first lock, in order.
     pub servers: Vec<ServerState>,
     /// The clients, in the order of the model.
     pub clients: Vec<ClientState>,
     /// The first protected value.
     pub resource: ResourceState,
-    /// Every variable by its full name, such as `lock[2].owner` or `A.token`, in words.
+    /// Variables as text, by full name such as `lock[2].owner` or `A.token`.
     pub variables: BTreeMap<String, String>,
 }
 
-/// What one lock server knows.
+/// The state of a lock server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ServerState {
     /// Its number, from 1.
     pub server: u16,
-    /// Whom it has a lease out to.
+    /// The holder of its lease.
     pub holder: Option<String>,
-    /// The ticks until that lease is over; `None` if there is none, or if it has no end.
+    /// Ticks until expiry; `None` if there is no lease or it never expires.
     pub remaining: Option<Ticks>,
-    /// The token of its latest grant; 0 before the first, and where there are none.
+    /// The token of its latest grant, or 0.
     pub token: u16,
 }
 
-/// What one client does and knows.
+/// The state of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClientState {
     /// Its name.
     pub client: String,
-    /// `away` before it asks, `running`, `paused`, or `done`.
+    /// `away` (idle), `running`, `paused`, `down` or `done`.
     pub status: &'static str,
-    /// The label of its next step, if it is in the middle of its work.
+    /// The label of its next step, unless it is idle or done.
     pub next: Option<String>,
-    /// The token that it works under.
+    /// Its current token.
     pub token: Option<u16>,
-    /// The value in its memory: what it read, or what it wrote after that.
+    /// The value it last read or wrote.
     pub memory: Option<Vec<String>>,
 }
 
-/// What the resource holds.
+/// The state of the protected resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ResourceState {
-    /// The clients that appended to the value, the oldest first.
+    /// The value's writers, oldest first.
     pub value: Vec<String>,
-    /// The highest token that it has taken note of; `None` if it compares no tokens.
+    /// The highest token seen; `None` if tokens are not checked.
     pub bar: Option<u16>,
 }
 
 impl Trace {
-    /// The states of the trace: the one before anything has happened, and that after each step.
+    /// The initial state and the state after each step.
     pub fn snapshots(&self) -> impl Iterator<Item = Snapshot> {
         let first = self.snapshot(0, &self.initial);
         let after = self
@@ -113,12 +112,12 @@ impl Trace {
             "down"
         } else if variables::is_stopped(now, thread) {
             "done"
-        } else if variables::is_at_rest(self.program(), now, thread) {
+        } else if variables::is_idle(self.program(), now, thread) {
             "away"
         } else {
             "running"
         };
-        let is_away = variables::is_at_rest(self.program(), now, thread);
+        let is_away = variables::is_idle(self.program(), now, thread);
         let next = variables::label(self.program(), now, thread);
         ClientState {
             client: it.name.clone(),

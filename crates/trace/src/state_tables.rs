@@ -1,4 +1,4 @@
-//! The state after each step as tables for a person, with absolute times and with what has changed.
+//! Each state of a trace as display tables, with absolute times and changed cells marked.
 
 use fencepost_language::program::{ClientId, Machine, ServiceId};
 use serde::Serialize;
@@ -6,54 +6,53 @@ use serde::Serialize;
 use super::phrase::{self, capital};
 use super::{Frame, Trace, variables};
 
-/// One moment: the state of everything.
+/// The tables of one state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct StateTables {
-    /// The tick in which it is.
+    /// The absolute tick.
     pub tick: u64,
-    /// The services, in the order of the model, with the rows of their servers: those that are alike in
-    /// one.
+    /// One table per service. Identical servers share a row.
     pub services: Vec<Table>,
-    /// The clients: what each does, its token, its memory, and what else it knows.
+    /// One row per client: status, token, memory and other variables.
     pub clients: Vec<Row>,
 }
 
-/// The rows of one service, and what stands in its columns.
+/// The table of one service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Table {
-    /// The service.
+    /// The service's display name.
     pub name: String,
-    /// The titles of the columns behind the first.
+    /// Column titles, excluding the row names.
     pub titles: Vec<String>,
     /// The rows.
     pub rows: Vec<Row>,
 }
 
-/// A row of a table.
+/// A table row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Row {
-    /// Whose row it is.
+    /// The client or servers shown.
     pub name: String,
-    /// What stands in its cells.
+    /// The cell texts.
     pub cells: Vec<String>,
-    /// Which of them were different before the step, by position.
+    /// Indices of the cells that the step changed.
     pub changed: Vec<usize>,
 }
 
 impl Trace {
-    /// The situations of the trace: the one before anything has happened, and that after each step.
+    /// The tables of the initial state and of the state after each step.
     pub fn situations(&self) -> Vec<StateTables> {
         let mut before = (0, &self.initial);
-        let mut situations = vec![self.situation(before, before)];
+        let mut situations = vec![self.tables_at(before, before)];
         for step in &self.steps {
             let now = (step.seen_at(), &step.after);
-            situations.push(self.situation(before, now));
+            situations.push(self.tables_at(before, now));
             before = now;
         }
         situations
     }
 
-    fn situation(&self, before: (u64, &Frame), now: (u64, &Frame)) -> StateTables {
+    fn tables_at(&self, before: (u64, &Frame), now: (u64, &Frame)) -> StateTables {
         let services = (0..).take(self.program().services.len());
         StateTables {
             tick: now.0,
@@ -69,8 +68,8 @@ impl Trace {
 
     fn table(&self, service: ServiceId, before: (u64, &Frame), now: (u64, &Frame)) -> Table {
         let columns = variables::columns(self, service);
-        let cells = |moment: (u64, &Frame), server: u8| -> Vec<String> {
-            variables::cells(self, moment.1, service, server, moment.0)
+        let cells = |frame: (u64, &Frame), server: u8| -> Vec<String> {
+            variables::cells(self, frame.1, service, server, frame.0)
         };
         let servers = self.program().services[usize::from(service)].servers;
         let is_up = |server: u8| now.1.node.state.is_up(Machine::Server(service, server));
@@ -86,7 +85,7 @@ impl Trace {
             }
         }
         let row = |(own, alike): (Vec<String>, Vec<u8>)| {
-            // Servers that are alike now need not have been so: one that was different is enough.
+            // Merged servers may have differed before; compare with one that changed.
             let were = alike.iter().map(|server| cells(before, *server));
             let were = were.into_iter().find(|were| *were != own);
             let mut name = capital(&variables::servers(self.program(), service, &alike));
@@ -118,11 +117,11 @@ impl Trace {
         let mut memory = Vec::new();
         let mut more = Vec::new();
         for thread in threads.clone() {
-            let standing = self.does(tick, now, thread);
+            let thread_status = self.does(tick, now, thread);
             does.push(match threads.len() {
-                1 => standing,
+                1 => thread_status,
                 _ => format!(
-                    "{}: {standing}",
+                    "{}: {thread_status}",
                     phrase::plain(&program.threads[usize::from(thread)].name)
                 ),
             });
@@ -145,11 +144,13 @@ impl Trace {
     }
 
     fn does(&self, tick: u64, now: &Frame, thread: u8) -> String {
-        let standing = variables::standing(self.program(), now, thread);
+        let thread_status = variables::thread_status(self.program(), now, thread);
         match variables::pause_left(self.program(), now, thread) {
-            Some(Some(ticks)) => format!("PAUSED until {}; {standing}", tick + u64::from(ticks)),
-            Some(None) => format!("PAUSED; {standing}"),
-            None => standing,
+            Some(Some(ticks)) => {
+                format!("PAUSED until {}; {thread_status}", tick + u64::from(ticks))
+            }
+            Some(None) => format!("PAUSED; {thread_status}"),
+            None => thread_status,
         }
     }
 }

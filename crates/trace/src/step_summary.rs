@@ -1,4 +1,5 @@
-//! What a thread did in one step, put together from what was seen.
+//! Classifies a thread's step by its most significant observation, so that all renderers describe
+//! it consistently.
 
 use fencepost_language::program::{
     ClientId, DataId, Instruction, LockId, Program, ServerId, ServiceId, ThreadId,
@@ -7,122 +8,89 @@ use fencepost_semantics::interpreter::{Observation, Response, Values};
 
 use super::{Step, Trace, lost_requests, server_messages};
 
-/// What a thread did in one step: the weightiest of the things that it did.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Deed {
-    /// It asked, and holds the lock now.
+pub(super) enum StepSummary {
     Acquired {
-        /// The lock.
         lock: LockId,
-        /// The token it works under, if there is one.
         token: Option<u16>,
-        /// The servers that granted, and the token of each.
+        /// The granting servers and their tokens.
         granted: Vec<(ServerId, Option<u16>)>,
     },
-    /// It wants a lock, and did nothing else yet.
+    /// Executed `want` and nothing else.
     Wants(LockId),
-    /// It asked, and too few servers granted.
+    /// Requested the lock and missed the quorum.
     Denied {
-        /// The lock.
         lock: LockId,
-        /// The servers that granted all the same; they may have been given their leases back.
+        /// Servers that did grant; their leases may already be released.
         granted: Vec<ServerId>,
     },
-    /// It asked, and nobody answered.
     Unanswered(LockId),
-    /// It was promised the lock by some servers, which does not make it a holder yet.
+    /// Got leases from some servers, but no quorum yet.
     Promised {
-        /// The lock.
         lock: LockId,
-        /// The servers.
         servers: Vec<ServerId>,
     },
-    /// It asked, and waits for the answer.
+    /// Requested the lock and is blocked in the call.
     Waits {
-        /// The lock.
         lock: LockId,
     },
-    /// It prolonged its own lease.
     Renewed {
-        /// The lock.
         lock: LockId,
     },
-    /// It read.
     Read {
-        /// What.
         data: DataId,
-        /// Whether it was answered.
         accepted: bool,
     },
-    /// It wrote.
     Write {
-        /// What.
         data: DataId,
-        /// Whether that was applied.
         accepted: bool,
     },
-    /// It gave its leases back; these servers had one to free.
+    /// `servers` are those that had a lease to release.
     Released {
-        /// The lock.
         lock: LockId,
-        /// The servers.
         servers: Vec<ServerId>,
     },
-    /// It asked for something that changes nothing: whether it still holds the lock.
+    /// Called a read-only operation that returns no value.
     Checked {
-        /// The service.
         service: ServiceId,
-        /// The operation.
         operation: u8,
-        /// Whether the answer was positive.
         yes: bool,
     },
-    /// It called another operation.
+    /// Called any other operation.
     Called {
-        /// The service.
         service: ServiceId,
-        /// The operation.
         operation: u8,
-        /// How the servers answered: the best of the answers.
+        /// `Yes` if any server accepted, else the first response.
         answer: Response,
-        /// What the answer brought.
         values: Values,
     },
-    /// It sent a message, which will arrive later.
+    /// Sent a message for later delivery.
     Sent {
-        /// The service.
         service: ServiceId,
-        /// The operation that it asks for.
         operation: u8,
-        /// The servers.
         servers: Vec<ServerId>,
     },
-    /// It looked at a timer: whether that still runs.
     LookedAtTimer {
-        /// Whether it does.
         runs: bool,
     },
-    /// It did something outside.
+    /// Performed an external effect.
     Effect {
-        /// What.
         effect: u8,
     },
-    /// It showed what it had read.
+    /// Served a value it had read.
     Served {
-        /// What.
         data: DataId,
     },
-    /// It began to act as holder.
+    /// Started acting as holder.
     Held(LockId),
-    /// It stopped acting as holder.
+    /// Stopped acting as holder.
     Dropped(LockId),
-    /// It only went on.
-    WentOn,
+    /// Nothing observable.
+    Continued,
 }
 
-impl Deed {
-    /// What the observations of one step of a thread amount to.
-    pub(super) fn of(trace: &Trace, position: usize, thread: ThreadId) -> Deed {
+impl StepSummary {
+    pub(super) fn of(trace: &Trace, position: usize, thread: ThreadId) -> StepSummary {
         let (program, step) = (trace.program(), &trace.steps[position]);
         at_data(&step.seen)
             .or_else(|| sent(program, &step.seen))
@@ -132,26 +100,25 @@ impl Deed {
             .or_else(|| called(program, &step.seen))
             .or_else(|| lost(program, step, thread))
             .or_else(|| belief(&step.seen))
-            .unwrap_or(Deed::WentOn)
+            .unwrap_or(StepSummary::Continued)
     }
 
-    /// Whether somebody said no.
     pub(super) fn is_refusal(&self) -> bool {
         matches!(
             self,
-            Deed::Denied { .. }
-                | Deed::Unanswered(_)
-                | Deed::Read {
+            StepSummary::Denied { .. }
+                | StepSummary::Unanswered(_)
+                | StepSummary::Read {
                     accepted: false,
                     ..
                 }
-                | Deed::Write {
+                | StepSummary::Write {
                     accepted: false,
                     ..
                 }
-                | Deed::Checked { yes: false, .. }
-                | Deed::LookedAtTimer { runs: false }
-                | Deed::Called {
+                | StepSummary::Checked { yes: false, .. }
+                | StepSummary::LookedAtTimer { runs: false }
+                | StepSummary::Called {
                     answer: Response::No | Response::Silence,
                     ..
                 }
@@ -159,13 +126,13 @@ impl Deed {
     }
 }
 
-fn at_data(seen: &[Observation]) -> Option<Deed> {
+fn at_data(seen: &[Observation]) -> Option<StepSummary> {
     let write = seen.iter().find_map(|observation| match observation {
-        Observation::Wrote { data, .. } => Some(Deed::Write {
+        Observation::Wrote { data, .. } => Some(StepSummary::Write {
             data: *data,
             accepted: true,
         }),
-        Observation::WriteRefused(_, data) => Some(Deed::Write {
+        Observation::WriteRefused(_, data) => Some(StepSummary::Write {
             data: *data,
             accepted: false,
         }),
@@ -173,11 +140,11 @@ fn at_data(seen: &[Observation]) -> Option<Deed> {
     });
     let read = || {
         seen.iter().find_map(|observation| match observation {
-            Observation::Read(_, data) => Some(Deed::Read {
+            Observation::Read(_, data) => Some(StepSummary::Read {
                 data: *data,
                 accepted: true,
             }),
-            Observation::ReadRefused(_, data) => Some(Deed::Read {
+            Observation::ReadRefused(_, data) => Some(StepSummary::Read {
                 data: *data,
                 accepted: false,
             }),
@@ -187,23 +154,21 @@ fn at_data(seen: &[Observation]) -> Option<Deed> {
     write.or_else(read)
 }
 
-/// What somebody hears who asks for a lock in vain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Heard {
-    /// No, or too few times yes.
+pub(super) enum AcquireFailure {
+    /// Refused, or granted by too few servers.
     Refusal,
-    /// Nothing: its request was lost, or nobody answers.
+    /// No reply arrived.
     Nothing,
 }
 
-/// What the service of the lock said to a thread that asked in this step and was not granted it; `None` if it was
-/// not asked. Who only looks whether the lock is free has not been denied it.
-pub(super) fn heard(
+/// Why an acquire failed in this step. `None` if there was none: querying the lock is not a denial.
+pub(super) fn acquire_failure(
     program: &Program,
     step: &Step,
     thread: ThreadId,
     lock: LockId,
-) -> Option<Heard> {
+) -> Option<AcquireFailure> {
     let of = program.locks[usize::from(lock)].service;
     let said = |wanted: Response| {
         step.seen.iter().any(|seen| match seen {
@@ -217,22 +182,22 @@ pub(super) fn heard(
     let lost = lost_requests::calls(program, step, thread);
     let too_few = !granted(step, program.client_of(thread), lock).is_empty();
     if said(Response::No) || too_few {
-        Some(Heard::Refusal)
+        Some(AcquireFailure::Refusal)
     } else if said(Response::Silence)
         || step.seen.iter().any(is_unheard)
         || lost.iter().any(|(service, _)| *service == of)
     {
-        Some(Heard::Nothing)
+        Some(AcquireFailure::Nothing)
     } else {
         None
     }
 }
 
-fn asked(trace: &Trace, position: usize, thread: ThreadId) -> Option<Deed> {
+fn asked(trace: &Trace, position: usize, thread: ThreadId) -> Option<StepSummary> {
     let (program, step) = (trace.program(), &trace.steps[position]);
     let client = program.client_of(thread);
     if let Some(grant) = step.began.iter().find(|grant| grant.client == client) {
-        return Some(Deed::Acquired {
+        return Some(StepSummary::Acquired {
             lock: grant.lock,
             token: grant.token,
             granted: grant.servers.clone(),
@@ -247,13 +212,13 @@ fn asked(trace: &Trace, position: usize, thread: ThreadId) -> Option<Deed> {
     };
     let caller = &step.after.node.state.threads[usize::from(thread)];
     if caller.call.is_some() {
-        return Some(Deed::Waits { lock });
+        return Some(StepSummary::Waits { lock });
     }
     let granted = granted(step, client, lock);
-    match heard(program, step, thread, lock) {
+    match acquire_failure(program, step, thread, lock) {
         None if granted.is_empty() => None,
-        Some(Heard::Nothing) if granted.is_empty() => Some(Deed::Unanswered(lock)),
-        _ => Some(Deed::Denied { lock, granted }),
+        Some(AcquireFailure::Nothing) if granted.is_empty() => Some(StepSummary::Unanswered(lock)),
+        _ => Some(StepSummary::Denied { lock, granted }),
     }
 }
 
@@ -271,8 +236,8 @@ fn granted(step: &Step, client: ClientId, lock: LockId) -> Vec<ServerId> {
     servers.collect()
 }
 
-/// Servers promised the lock to the client: anew, or for longer.
-fn promised(trace: &Trace, position: usize, client: ClientId) -> Option<Deed> {
+/// Classifies new or extended leases that start no grant.
+fn promised(trace: &Trace, position: usize, client: ClientId) -> Option<StepSummary> {
     let step = &trace.steps[position];
     let lock = step.seen.iter().find_map(|seen| match seen {
         Observation::Granted {
@@ -287,16 +252,16 @@ fn promised(trace: &Trace, position: usize, client: ClientId) -> Option<Deed> {
     };
     let had_it = |server: &ServerId| has_lease(trace, position, client, lock, *server);
     Some(if servers.iter().any(had_it) {
-        Deed::Renewed { lock }
+        StepSummary::Renewed { lock }
     } else if step.seen.iter().any(is_back) {
         let granted = servers;
-        Deed::Denied { lock, granted }
+        StepSummary::Denied { lock, granted }
     } else {
-        Deed::Promised { lock, servers }
+        StepSummary::Promised { lock, servers }
     })
 }
 
-/// Whether the server had promised the lock to the client before the step at this position, and that still counts.
+/// Whether the client had a lease at this server before the step.
 fn has_lease(
     trace: &Trace,
     position: usize,
@@ -315,8 +280,7 @@ fn has_lease(
         })
 }
 
-/// It called an operation that gives the lock back.
-fn released(program: &Program, seen: &[Observation], thread: ThreadId) -> Option<Deed> {
+fn released(program: &Program, seen: &[Observation], thread: ThreadId) -> Option<StepSummary> {
     let clears = seen.iter().find_map(|observation| match observation {
         Observation::Called {
             thread: by,
@@ -337,14 +301,14 @@ fn released(program: &Program, seen: &[Observation], thread: ThreadId) -> Option
         Observation::Cleared { lock, server, .. } if *lock == clears => Some(*server),
         _ => None,
     });
-    Some(Deed::Released {
+    Some(StepSummary::Released {
         lock: clears,
         servers: freed.collect(),
     })
 }
 
-/// It sent a message: the last, if it sent several. What servers send because of it is not its deed.
-fn sent(program: &Program, seen: &[Observation]) -> Option<Deed> {
+/// The thread's last send, ignoring messages that servers forward.
+fn sent(program: &Program, seen: &[Observation]) -> Option<StepSummary> {
     let messages = || {
         let own = seen
             .iter()
@@ -361,22 +325,22 @@ fn sent(program: &Program, seen: &[Observation]) -> Option<Deed> {
     };
     let (service, operation, _) = messages().next_back()?;
     let same = messages().filter(|message| (message.0, message.1) == (service, operation));
-    Some(Deed::Sent {
+    Some(StepSummary::Sent {
         service,
         operation,
         servers: same.map(|(_, _, server)| server).collect(),
     })
 }
 
-fn outside(seen: &[Observation]) -> Option<Deed> {
+fn outside(seen: &[Observation]) -> Option<StepSummary> {
     seen.iter().find_map(|observation| match observation {
-        Observation::Effect { effect, .. } => Some(Deed::Effect { effect: *effect }),
-        Observation::Served(_, data, _) => Some(Deed::Served { data: *data }),
+        Observation::Effect { effect, .. } => Some(StepSummary::Effect { effect: *effect }),
+        Observation::Served(_, data, _) => Some(StepSummary::Served { data: *data }),
         _ => None,
     })
 }
 
-fn called(program: &Program, seen: &[Observation]) -> Option<Deed> {
+fn called(program: &Program, seen: &[Observation]) -> Option<StepSummary> {
     let calls = || {
         seen.iter().filter_map(|observation| match observation {
             Observation::Called {
@@ -392,16 +356,16 @@ fn called(program: &Program, seen: &[Observation]) -> Option<Deed> {
     let (service, operation, ..) = calls().next()?;
     let same = || calls().filter(move |call| (call.0, call.1) == (service, operation));
     let yes = same().find(|call| call.2 == Response::Yes);
-    if changes_nothing(program, service, operation) && yes.is_none_or(|call| call.3.is_empty()) {
+    if is_read_only(program, service, operation) && yes.is_none_or(|call| call.3.is_empty()) {
         let yes = yes.is_some();
-        return Some(Deed::Checked {
+        return Some(StepSummary::Checked {
             service,
             operation,
             yes,
         });
     }
     let (.., answer, values) = yes.or_else(|| same().next())?;
-    Some(Deed::Called {
+    Some(StepSummary::Called {
         service,
         operation,
         answer,
@@ -409,10 +373,10 @@ fn called(program: &Program, seen: &[Observation]) -> Option<Deed> {
     })
 }
 
-/// It called an operation, and nobody was reached.
-fn lost(program: &Program, step: &Step, thread: ThreadId) -> Option<Deed> {
+/// A call that reached no server.
+fn lost(program: &Program, step: &Step, thread: ThreadId) -> Option<StepSummary> {
     let (service, operation) = *lost_requests::calls(program, step, thread).first()?;
-    Some(Deed::Called {
+    Some(StepSummary::Called {
         service,
         operation,
         answer: Response::Silence,
@@ -420,18 +384,17 @@ fn lost(program: &Program, step: &Step, thread: ThreadId) -> Option<Deed> {
     })
 }
 
-fn belief(seen: &[Observation]) -> Option<Deed> {
+fn belief(seen: &[Observation]) -> Option<StepSummary> {
     seen.iter().find_map(|observation| match observation {
-        Observation::LookedAtTimer(_, runs) => Some(Deed::LookedAtTimer { runs: *runs }),
-        Observation::Held { lock, .. } => Some(Deed::Held(*lock)),
-        Observation::Dropped(_, lock) => Some(Deed::Dropped(*lock)),
-        Observation::Wanted(_, lock) => Some(Deed::Wants(*lock)),
+        Observation::LookedAtTimer(_, runs) => Some(StepSummary::LookedAtTimer { runs: *runs }),
+        Observation::Held { lock, .. } => Some(StepSummary::Held(*lock)),
+        Observation::Dropped(_, lock) => Some(StepSummary::Dropped(*lock)),
+        Observation::Wanted(_, lock) => Some(StepSummary::Wants(*lock)),
         _ => None,
     })
 }
 
-/// Whether an operation only looks.
-fn changes_nothing(program: &Program, service: ServiceId, operation: u8) -> bool {
+fn is_read_only(program: &Program, service: ServiceId, operation: u8) -> bool {
     let operation = &program.services[usize::from(service)].operations[usize::from(operation)];
     let looks = |line: &Instruction| {
         matches!(

@@ -1,18 +1,17 @@
-//! Protected values in print.
+//! Formats protected values as the list of their writers, abridging long ones.
 
 use fencepost_language::program::{ClientId, Program};
 
 use super::Trace;
 
-/// A longer value is shown with its middle left out, and says how long it is.
+/// Longer values are abridged.
 const SHOWN_WHOLE: usize = 12;
-/// How much of a longer value is shown at either end.
+/// Writers kept at each end of an abridged value.
 const SHOWN_AT_AN_END: usize = 4;
 
 impl Trace {
-    /// A value in quotes: the names of the clients that appended to it, `'AB'`, or `'w1+w2'` if some
-    /// name is longer than one character. Of a long value the middle is left out, and the length is
-    /// given.
+    /// Formats a value as `'AB'`, or `'w1+w2'` if client names are longer. Long values lose their
+    /// middle and gain their length.
     #[must_use]
     pub fn show(&self, value: &[ClientId]) -> String {
         show(self.program(), value)
@@ -28,7 +27,6 @@ pub(super) fn show(program: &Program, value: &[ClientId]) -> String {
     format!("'{begin}…{end}' ({} appended)", value.len())
 }
 
-/// Whether a value is too long to be shown whole.
 pub(super) fn is_abridged(value: &[ClientId]) -> bool {
     value.len() > SHOWN_WHOLE
 }

@@ -1,19 +1,18 @@
-//! The variables of a moment, by the names that the author of the model gave them.
+//! Reads and formats the variables and thread status of a [`Frame`], using the model's names.
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{
     Base, ClientId, DataId, Domain, Expr, Instruction, Literal, LockId, Machine, Pc, Place,
     Program, ServerId, ServiceId, ThreadId, Ticks, Type, Variable, YieldPoint,
 };
-use fencepost_semantics::interpreter::{ObservedValue, State, Value};
+use fencepost_semantics::interpreter::{ObservedValue, Value};
 
 use super::phrase::{self, capital, plain};
 use super::{Frame, Trace};
 
-/// Nobody and nothing.
 const NONE: &str = "none";
 
-/// The label of the step that is next for a thread.
+/// The label of a thread's next step.
 pub(super) fn label(program: &Program, now: &Frame, thread: ThreadId) -> Option<String> {
     rest(program, now, thread)?.label.as_deref().map(plain)
 }
@@ -29,7 +28,7 @@ fn pc(now: &Frame, thread: ThreadId) -> Option<Pc> {
     thread.running.then_some(thread.pc)
 }
 
-/// The line at which a thread is.
+/// A thread's current instruction.
 pub(super) fn line<'a>(
     program: &'a Program,
     now: &Frame,
@@ -39,13 +38,12 @@ pub(super) fn line<'a>(
     code.lines.get(usize::from(pc(now, thread)?))
 }
 
-/// Whether the thread does not run.
 pub(super) fn is_stopped(now: &Frame, thread: ThreadId) -> bool {
     pc(now, thread).is_none()
 }
 
-/// Whether the thread wants nothing for the time being.
-pub(super) fn is_at_rest(program: &Program, now: &Frame, thread: ThreadId) -> bool {
+/// Whether the thread is in `wait any` or its initial wait.
+pub(super) fn is_idle(program: &Program, now: &Frame, thread: ThreadId) -> bool {
     let is_first = || {
         let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
         code.rests.first().map(|rest| rest.pc) == pc(now, thread)
@@ -57,13 +55,13 @@ pub(super) fn is_at_rest(program: &Program, now: &Frame, thread: ThreadId) -> bo
     }
 }
 
-/// Whether the thread has used this tick.
+/// Whether the thread has stepped in this tick.
 pub(super) fn has_acted(now: &Frame, thread: ThreadId) -> bool {
     let thread = &now.node.state.threads[usize::from(thread)];
     thread.running && thread.acted
 }
 
-/// If the thread is paused, for how many ticks more; `Some(None)` if nobody knows.
+/// The remaining ticks of a pause; `Some(None)` if it is unbounded.
 pub(super) fn pause_left(
     program: &Program,
     now: &Frame,
@@ -72,8 +70,7 @@ pub(super) fn pause_left(
     now.node.state.pause_of(program, thread)
 }
 
-/// Where in its program a thread stands.
-pub(super) fn standing(program: &Program, now: &Frame, thread: ThreadId) -> String {
+pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) -> String {
     let left = now.node.state.threads[usize::from(thread)].left;
     let next = label(program, now, thread);
     let client = program.threads[usize::from(thread)].client;
@@ -84,7 +81,7 @@ pub(super) fn standing(program: &Program, now: &Frame, thread: ThreadId) -> Stri
     match line(program, now, thread) {
         None => "is done".to_string(),
         Some(Instruction::WaitAny) => "has not asked yet".to_string(),
-        Some(Instruction::Wait { .. }) if left > 0 && is_at_rest(program, now, thread) => {
+        Some(Instruction::Wait { .. }) if left > 0 && is_idle(program, now, thread) => {
             format!("arrives in {}", counted(left, "tick"))
         }
         Some(Instruction::Wait { .. }) if left > 0 => {
@@ -108,7 +105,6 @@ pub(super) fn standing(program: &Program, now: &Frame, thread: ThreadId) -> Stri
     }
 }
 
-/// A value that was observed, in words.
 pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
     match value {
         ObservedValue::None => NONE.to_string(),
@@ -128,7 +124,6 @@ pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
     }
 }
 
-/// A constant as it would be observed.
 pub(super) fn constant(value: &Literal) -> ObservedValue {
     match value {
         Literal::None | Literal::Any => ObservedValue::None,
@@ -143,7 +138,7 @@ pub(super) fn constant(value: &Literal) -> ObservedValue {
     }
 }
 
-/// What a variable of a server holds: the part at this place, if its indices are constants.
+/// The value of a server variable; `None` for indexed places and record fields.
 pub(super) fn at(
     now: &Frame,
     service: ServiceId,
@@ -159,7 +154,7 @@ pub(super) fn at(
     place.path.is_empty().then(|| value.shown())
 }
 
-/// The variables of a server and of its whole service that say something, with their values in words.
+/// Names and formatted values of a server's own and shared variables.
 fn of_server(
     trace: &Trace,
     now: &Frame,
@@ -175,14 +170,13 @@ fn of_server(
         .map(|(variable, value)| {
             (
                 plain(&variable.name),
-                in_words(trace, now, &variable.ty, value, server),
+                describe(trace, now, &variable.ty, value, server),
             )
         })
         .collect()
 }
 
-/// Something that is held, in words.
-pub(super) fn in_words(
+pub(super) fn describe(
     trace: &Trace,
     now: &Frame,
     ty: &Type,
@@ -193,7 +187,7 @@ pub(super) fn in_words(
     let each = |ty: &Type, values: &[Value]| {
         values
             .iter()
-            .map(|value| in_words(trace, now, ty, value, server))
+            .map(|value| describe(trace, now, ty, value, server))
             .collect::<Vec<_>>()
     };
     match (ty, value) {
@@ -228,15 +222,15 @@ pub(super) fn in_words(
                 format!(
                     "{} {}",
                     plain(name),
-                    in_words(trace, now, ty, value, server)
+                    describe(trace, now, ty, value, server)
                 )
             });
             format!("({})", parts.collect::<Vec<_>>().join(", "))
         }
         (Type::Table(domain, of), Value::Table(values)) => {
             let parts = values.iter().enumerate().map(|(index, value)| {
-                let value = in_words(trace, now, of, value, server);
-                format!("{} {value}", index_in_words(program, domain, index))
+                let value = describe(trace, now, of, value, server);
+                format!("{} {value}", describe_index(program, domain, index))
             });
             parts.collect::<Vec<_>>().join(", ")
         }
@@ -245,8 +239,7 @@ pub(super) fn in_words(
     }
 }
 
-/// A member of a domain, in words.
-pub(super) fn index_in_words(program: &Program, domain: &Domain, index: usize) -> String {
+pub(super) fn describe_index(program: &Program, domain: &Domain, index: usize) -> String {
     let number = u8::try_from(index).unwrap_or(u8::MAX);
     match domain {
         Domain::Client => phrase::name(program, number),
@@ -258,7 +251,7 @@ pub(super) fn index_in_words(program: &Program, domain: &Domain, index: usize) -
     }
 }
 
-/// The protected value of this field at this server.
+/// The id of a data field at this server.
 fn of_which(program: &Program, first: DataId, server: ServerId) -> DataId {
     let of_each_server = program.data[usize::from(first)].server.is_some();
     if of_each_server {
@@ -268,7 +261,7 @@ fn of_which(program: &Program, first: DataId, server: ServerId) -> DataId {
     }
 }
 
-/// Rows of a service for a small table: the servers that are alike in one, each with its variables.
+/// One row of variables per group of identical servers.
 pub(super) fn of_service(trace: &Trace, now: &Frame, service: ServiceId) -> Vec<Vec<String>> {
     let program = trace.program();
     let mut rows: Vec<(Vec<String>, Vec<ServerId>)> = Vec::new();
@@ -294,7 +287,7 @@ pub(super) fn of_service(trace: &Trace, now: &Frame, service: ServiceId) -> Vec<
         .collect()
 }
 
-/// "the only server", "all 5 servers", "servers 1, 2 of 3" of a service.
+/// "the only server", "all 5 servers", "servers 1, 2 of 3".
 pub(super) fn servers(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
     let all = usize::from(program.services[usize::from(service)].servers);
     match servers.len() {
@@ -305,7 +298,6 @@ pub(super) fn servers(program: &Program, service: ServiceId, servers: &[ServerId
     }
 }
 
-/// The columns of a service's table: the names of its variables.
 pub(super) fn columns(trace: &Trace, service: ServiceId) -> Vec<String> {
     let it = &trace.program().services[usize::from(service)];
     it.state
@@ -315,7 +307,7 @@ pub(super) fn columns(trace: &Trace, service: ServiceId) -> Vec<String> {
         .collect()
 }
 
-/// The cells of a server in the table of its service. Leases are said with the tick at which they end.
+/// A server's table cells, with absolute lease ends.
 pub(super) fn cells(
     trace: &Trace,
     now: &Frame,
@@ -345,12 +337,12 @@ pub(super) fn cells(
                 }
             }
             (Type::Counter(_), Value::Counter(0)) => "–".to_string(),
-            (ty, value) => in_words(trace, now, ty, value, server),
+            (ty, value) => describe(trace, now, ty, value, server),
         })
         .collect()
 }
 
-/// The locals of a thread that hold something, "token 1".
+/// A thread's non-empty locals: "token 1".
 pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<String> {
     let program = trace.program();
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
@@ -358,7 +350,7 @@ pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<Str
     named(trace, now, &code.locals, locals)
 }
 
-/// The variables of a client that hold something.
+/// A client's non-empty variables.
 pub(super) fn of_client(trace: &Trace, now: &Frame, client: ClientId) -> Vec<String> {
     let program = trace.program();
     let kind = program.clients[usize::from(client)].kind;
@@ -378,13 +370,13 @@ fn named(trace: &Trace, now: &Frame, variables: &[Variable], values: &[Value]) -
         .zip(values)
         .filter(|(variable, value)| holds(value) && !variable.name.is_empty())
         .map(|(variable, value)| {
-            let value = in_words(trace, now, &variable.ty, value, 0);
+            let value = describe(trace, now, &variable.ty, value, 0);
             format!("{} {value}", plain(&variable.name))
         })
         .collect()
 }
 
-/// Every variable by its full name.
+/// All variables by full name.
 pub(super) fn all(trace: &Trace, now: &Frame) -> Vec<(String, String)> {
     let program = trace.program();
     let mut all = Vec::new();
@@ -423,7 +415,7 @@ fn split(owner: &str, text: &str) -> Option<(String, String)> {
     Some((format!("{owner}.{name}"), value.to_string()))
 }
 
-/// What an event changed in the variables of a service, protected values and grants left out: "last 2".
+/// A service's changed scalar variables: "last 2".
 pub(super) fn changed(
     program: &Program,
     before: &Frame,
@@ -436,12 +428,12 @@ pub(super) fn changed(
         &old.services[usize::from(service)],
         &new.services[usize::from(service)],
     );
-    let mut told: Vec<String> = Vec::new();
+    let mut parts: Vec<String> = Vec::new();
     let mut compare = |variables: &[Variable], old: &[Value], new: &[Value]| {
         for (variable, (old, new)) in variables.iter().zip(old.iter().zip(new)) {
             let text = format!("{} {}", plain(&variable.name), shown(program, new.shown()));
-            if old != new && is_simple(&variable.ty) && !told.contains(&text) {
-                told.push(text);
+            if old != new && is_simple(&variable.ty) && !parts.contains(&text) {
+                parts.push(text);
             }
         }
     };
@@ -449,7 +441,7 @@ pub(super) fn changed(
         compare(&it.state, old, new);
     }
     compare(&it.shared, &old.shared, &new.shared);
-    told
+    parts
 }
 
 fn is_simple(ty: &Type) -> bool {
@@ -459,7 +451,7 @@ fn is_simple(ty: &Type) -> bool {
     )
 }
 
-/// The counters that the service of a protected value compares with what calls carry: "bar 2".
+/// The counters that a service's operations test: "bar 2".
 pub(super) fn compared(
     program: &Program,
     now: &Frame,
@@ -475,7 +467,7 @@ pub(super) fn compared(
     let shared = it.shared.iter().zip(&state.shared);
     own.chain(shared)
         .filter(|(variable, _)| {
-            matches!(variable.ty, Type::Counter(_)) && is_used(program, it_of(service), variable)
+            matches!(variable.ty, Type::Counter(_)) && is_used(program, service.into(), variable)
         })
         .map(|(variable, value)| {
             format!(
@@ -487,11 +479,7 @@ pub(super) fn compared(
         .collect()
 }
 
-fn it_of(service: ServiceId) -> usize {
-    usize::from(service)
-}
-
-/// Whether some operation of the service looks at the variable.
+/// Whether some operation branches on the variable.
 fn is_used(program: &Program, service: usize, variable: &Variable) -> bool {
     let it = &program.services[service];
     let own = it
@@ -529,7 +517,7 @@ fn mentions(expr: &Expr, is_it: &impl Fn(Base) -> bool) -> bool {
     }
 }
 
-/// Whether some service keeps the highest token that it has seen, under the name of `bar`.
+/// Whether a service tests a variable named `bar`, its highest seen token.
 pub(super) fn has_bar(program: &Program) -> bool {
     let services = program.services.iter().enumerate();
     services
@@ -537,7 +525,7 @@ pub(super) fn has_bar(program: &Program) -> bool {
         .any(|(service, variable)| variable.name == "bar" && is_used(program, service, variable))
 }
 
-/// The highest token that the service of this protected value has taken note of, if it compares any.
+/// The `bar` of the service that stores `data`, if it is tested.
 pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
     let it = program.data.get(usize::from(data))?;
     let service = usize::from(it.service);
@@ -556,7 +544,7 @@ pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
     })
 }
 
-/// How many ticks the lease has left that this server has out.
+/// The remaining ticks of a server's lease.
 pub(super) fn lease_left(
     program: &Program,
     now: &Frame,
@@ -577,7 +565,7 @@ pub(super) fn lease_left(
     })
 }
 
-/// The token of the latest grant of this server: its first counter.
+/// A server's first counter, taken as its latest token.
 pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: ServerId) -> u16 {
     let service = usize::from(program.locks[usize::from(lock)].service);
     let state = &now.node.state.services[service];
@@ -594,10 +582,3 @@ pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: Server
         })
         .unwrap_or(0)
 }
-
-/// The state that is meant.
-#[allow(
-    dead_code,
-    reason = "names the type that the functions above look into"
-)]
-type Looked = State;

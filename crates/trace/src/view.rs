@@ -1,4 +1,4 @@
-//! Steps and leases as programs read them, in the JSON of a report and of a trace alike.
+//! Serialisable steps, leases and observations, shared by JSON reports and JSON traces.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
@@ -7,12 +7,12 @@ use serde::Serialize;
 
 use super::{LeaseInterval, Trace, clocks, describe_event};
 
-/// One step, told briefly.
+/// A summary of one step.
 #[derive(Clone, Debug, Serialize)]
 pub struct StepView {
     /// The absolute tick.
     pub tick: u64,
-    /// What happens, in words.
+    /// The event's description.
     pub event: String,
     /// The first protected value after it.
     pub value: String,
@@ -37,7 +37,7 @@ pub struct LeaseView {
     pub end: Option<u64>,
 }
 
-/// Something that an onlooker saw. Fields that say nothing about its kind are left out.
+/// One observation. Fields that do not apply to its kind are omitted.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ObservationView<'a> {
     kind: &'static str,
@@ -51,13 +51,13 @@ pub struct ObservationView<'a> {
     lease: Option<u16>,
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<bool>,
-    /// How far a clock is ahead of true time, or jumped.
+    /// A clock's offset or jump.
     #[serde(skip_serializing_if = "Option::is_none")]
     ticks: Option<i32>,
-    /// How fast a clock runs.
+    /// A clock's rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     rate: Option<String>,
-    /// The lock, operation, value, fault … that it is about.
+    /// The name of the lock, operation, value or fault concerned.
     #[serde(skip_serializing_if = "Option::is_none")]
     what: Option<String>,
 }
@@ -96,7 +96,7 @@ pub fn leases(trace: &Trace) -> Vec<LeaseView> {
 }
 
 impl<'a> ObservationView<'a> {
-    /// The observation with the names of this program.
+    /// Resolves an observation's ids to names.
     #[must_use]
     pub fn of(program: &'a Program, observation: &Observation) -> ObservationView<'a> {
         let of = |kind, client: ClientId| ObservationView {
@@ -243,8 +243,10 @@ impl<'a> ObservationView<'a> {
                 about(&format!("{}.{operation}", service.name), view)
             }
             Observation::Heard { thread, .. } => by("heard", *thread),
-            Observation::Doubled { letter, .. } => by("message-doubled", *letter),
-            Observation::Gone(letter) => by("message-over", *letter),
+            Observation::Doubled {
+                letter: message_id, ..
+            } => by("message-doubled", *message_id),
+            Observation::Gone(message_id) => by("message-over", *message_id),
             Observation::Renumbered { to, .. } => by("message-renumbered", *to),
             Observation::Notified(client, notice) => about(
                 &program.notices[usize::from(*notice)].name,

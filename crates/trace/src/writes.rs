@@ -1,4 +1,4 @@
-//! Every write that reached a protected value: whose it was, under which grant, and what became of it.
+//! A trace's write log: each accepted or refused write with its client, grant and values.
 
 use fencepost_language::program::{DataId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
@@ -10,28 +10,28 @@ use super::{LeaseInterval, Trace, refusal};
 /// A write that reached a protected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Write {
-    /// When it arrived.
+    /// The tick of its arrival.
     pub tick: u64,
-    /// Whose it is.
+    /// The writer.
     pub client: String,
-    /// The token of the grant that the client works under, if it works under one that has one.
+    /// The token of the writer's grant, if any.
     pub token: Option<u16>,
-    /// The lease of that grant, and whether it was over when the write arrived.
+    /// That grant's lease, and whether it had ended.
     pub lease: String,
-    /// What the client had in memory.
+    /// The value the writer had read.
     pub read: String,
-    /// What was written.
+    /// The value written.
     pub wrote: String,
-    /// What was there before.
+    /// The previous value.
     pub before: String,
-    /// Why it was refused, or `None` if it was accepted.
+    /// The reason for refusal; `None` if accepted.
     pub refused: Option<String>,
     /// The properties that it violates.
     pub violated: PropertySet,
 }
 
 impl Trace {
-    /// Every write that reached a protected value, in the order in which they did.
+    /// The writes, in order of arrival.
     pub fn writes(&self) -> Vec<Write> {
         let of_step = |position: usize| {
             let mut seen = self.steps[position].seen.iter();
@@ -50,10 +50,10 @@ impl Trace {
             ),
             _ => return None,
         };
-        Some(self.written_down(position, thread, data, refused))
+        Some(self.write_entry(position, thread, data, refused))
     }
 
-    fn written_down(
+    fn write_entry(
         &self,
         position: usize,
         thread: ThreadId,
@@ -83,7 +83,7 @@ impl Trace {
         }
     }
 
-    /// "[0, 10), over since 10": the lease that the client works under in the step at this position.
+    /// The writer's lease at this step: "[0, 10), over since 10".
     fn lease_at(&self, thread: ThreadId, position: usize) -> String {
         let Some(grant) = self.grant_behind(thread, position) else {
             return "none".to_string();

@@ -1,281 +1,264 @@
-//! A set of numbers that holds them in little more than the bits that cannot be told from where they are.
+//! Compact hash set: stores only the key bits that the bucket index does not imply (after Cleary,
+//! "Compact Hash Tables Using Bidirectional Linear Probing", 1984).
 //!
-//! A number is first mixed with others of as many bits, in a way that can be undone. Where the mixed
-//! number stands among all of them says in which bucket it is kept; what is left, and how many buckets
-//! further it stands because its own was full, is what is stored. So the numbers themselves are
-//! compared, not their hashes, and to make the table larger one reads it from the beginning to the end
-//! and writes the larger one from the beginning to the end. (Cleary 1984, with buckets as large as what
-//! the memory hands over at a time.)
+//! Keys are hashed by a bijection, so membership is exact and growing is one sequential pass. The
+//! hash selects a shard and a home bucket of one cache line. An entry holds the remainder, its
+//! distance from home, a pending flag and optionally an id (its insertion index).
 //!
 //! ```text
-//! filled (8 bits) │ tags (8 each) │ rests
+//! count (8 bits) │ tags (8 remainder bits each) │ the rest of each entry
 //! ```
-//!
-//! If it is wanted, each has a name besides: how many there were before it.
 
 use super::huge_pages::Pages;
 use crate::Limit;
 
-/// A set of numbers, some of which are put down as pending.
 #[derive(Debug)]
-pub(super) struct Roots {
+pub(super) struct CompactSet {
     mix: Mix,
-    parts: Vec<Part>,
-    is_named: bool,
+    shards: Vec<Shard>,
+    has_ids: bool,
     len: u32,
 }
 
-/// What became of a number that was put into the set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum News {
-    /// It was not there.
+pub(super) enum Insertion {
     New,
-    /// It was there, but pending, and is not any more.
+    /// It was pending and no longer is.
     Settled,
-    /// It was there, and is pending still.
+    /// It was pending and still is.
     Pending,
-    /// It was there.
     Known,
 }
 
-/// Where a number stands, as long as nothing is put into the set.
-pub(super) type Spot = u32;
+/// The position of an entry, valid until the next insertion.
+pub(super) type Position = u32;
 
-/// Where a number belongs: the part, and the number within it.
+/// A hashed key: its shard and the remaining bits.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Home {
-    part: usize,
+    shard: usize,
     sub: u64,
 }
 
-/// Mixes the numbers of so many bits.
+/// An invertible hash function on `bits`-bit keys.
 #[derive(Clone, Copy, Debug)]
 struct Mix {
     bits: u32,
 }
 
 #[derive(Debug)]
-struct Part {
+struct Shard {
     pages: Pages,
     shape: Shape,
     len: usize,
-    /// How many numbers it holds before it has to grow.
-    most: usize,
-    /// How many buckets there are in the parts before.
+    /// Capacity before it must grow.
+    max: usize,
+    /// Number of buckets in earlier shards.
     before: u32,
 }
 
-/// How many buckets there are, and what stands in one.
+/// The bucket count and entry layout of a shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Shape {
-    /// There are `eighths << log` buckets to which numbers belong.
+    /// There are `eighths << log` home buckets.
     eighths: u64,
     log: u32,
-    /// How many numbers below the part's share belong to one bucket, times `eighths`, as bits.
-    behind: u32,
-    /// For dividing by `eighths`.
+    /// The home bucket of `sub` is `sub * eighths >> shift`.
+    shift: u32,
+    /// Fixed-point reciprocal of `eighths`.
     inverse: u64,
-    /// How many places a bucket has.
+    /// Entries per bucket.
     places: usize,
-    /// How many bits the rest of a number has.
+    /// Bits per entry, excluding the tag.
     rest: u32,
-    /// How many of them are its name.
-    name: u32,
+    /// How many of those hold the id.
+    id: u32,
 }
 
-/// How many parts there are, as a power of two. They grow at different times.
-const PARTS: u32 = 4;
+/// Log2 of the shard count. Shards grow at different times.
+const SHARD_BITS: u32 = 4;
 
-/// The fewest bits that a number has.
-const LEAST_BITS: u32 = 16;
+const MIN_KEY_BITS: u32 = 16;
 
 const BUCKET: usize = 64;
 
 type Bytes = [u8; BUCKET];
 
-/// So many buckets further a number may stand.
-const AWAY_BITS: u32 = 3;
-const MOST_AWAY: usize = (1 << AWAY_BITS) - 1;
+/// Bits for an entry's distance from its home bucket.
+const DISTANCE_BITS: u32 = 3;
+const MAX_DISTANCE: usize = (1 << DISTANCE_BITS) - 1;
 
-/// How many bits of what is left of a number are its tag.
-const TAG: u32 = 8;
+const TAG_BITS: u32 = 8;
 
-/// How many bits a name has.
-pub(super) const NAME: u32 = 26;
+pub(super) const ID_BITS: u32 = 26;
 
-/// Numbers of more bits have no names: there is no room for them.
-const MOST_BITS: u32 = 46;
+/// Wider keys leave no space for ids.
+const MAX_KEY_BITS_WITH_IDS: u32 = 46;
 
-/// Besides what is left of a number: how far away it is, and whether it is pending.
-const EXTRA: u32 = AWAY_BITS + 1;
+/// Bits for the distance and the pending flag.
+const EXTRA: u32 = DISTANCE_BITS + 1;
 
 const EMPTY: &Bytes = &[0; BUCKET];
 
-/// What is looked for in a part.
 #[derive(Clone, Copy, Debug)]
-struct Wanted {
+struct Query {
     home: usize,
     tag: u8,
-    /// The bits of the number that are not in the tag.
+    /// The remainder bits outside the tag.
     high: u64,
 }
 
-enum Looked {
+enum Probe {
     At(usize, usize),
-    Room(usize, usize),
+    Vacant(usize, usize),
     Full,
 }
 
-impl Roots {
-    /// An empty set of numbers of so many bits, with names if that is possible and wanted.
-    pub(super) fn new(bits: u32, is_named: bool) -> Roots {
+impl CompactSet {
+    /// An empty set of `bits`-bit keys. Ids are stored only if they fit.
+    pub(super) fn new(bits: u32, has_ids: bool) -> CompactSet {
         let mix = Mix {
-            bits: bits.max(LEAST_BITS),
+            bits: bits.max(MIN_KEY_BITS),
         };
-        let is_named = is_named && mix.bits <= MOST_BITS;
-        let name = if is_named { NAME } else { 0 };
-        let parts = (0..1_u64 << PARTS).map(|part| {
-            let shape = Shape::least(8 + part * 8 / (1 << PARTS), mix.bits - PARTS, name);
-            Part::small(shape)
+        let has_ids = has_ids && mix.bits <= MAX_KEY_BITS_WITH_IDS;
+        let id = if has_ids { ID_BITS } else { 0 };
+        let shards = (0..1_u64 << SHARD_BITS).map(|shard| {
+            let shape =
+                Shape::smallest(8 + shard * 8 / (1 << SHARD_BITS), mix.bits - SHARD_BITS, id);
+            Shard::small(shape)
         });
-        Roots {
+        CompactSet {
             mix,
-            parts: parts.collect(),
-            is_named,
+            shards: shards.collect(),
+            has_ids,
             len: 0,
         }
     }
 
-    /// How many numbers there are.
     pub(super) fn len(&self) -> u32 {
         self.len
     }
 
-    /// Whether numbers have names.
-    pub(super) fn is_named(&self) -> bool {
-        self.is_named
+    pub(super) fn has_ids(&self) -> bool {
+        self.has_ids
     }
 
-    /// How many bytes an empty set takes.
     pub(super) fn bytes(&self) -> usize {
-        self.parts.iter().map(|part| part.shape.bytes()).sum()
+        self.shards.iter().map(|shard| shard.shape.bytes()).sum()
     }
 
-    /// Where a number belongs.
     #[inline]
-    pub(super) fn home(&self, number: u64) -> Home {
-        let (part, sub) = self.mix.split(number);
-        Home { part, sub }
+    pub(super) fn home(&self, key: u64) -> Home {
+        let (shard, sub) = self.mix.split(key);
+        Home { shard, sub }
     }
 
-    /// By how many bytes it becomes larger when there is no room for a number there. `None` if there is.
+    /// The bytes that inserting at `home` would allocate, if its shard is full.
     #[inline]
     pub(super) fn growth(&self, home: Home) -> Option<usize> {
-        let part = &self.parts[home.part];
-        (part.len >= part.most).then(|| part.shape.larger().bytes() - part.shape.bytes())
+        let shard = &self.shards[home.shard];
+        (shard.len >= shard.max).then(|| shard.shape.larger().bytes() - shard.shape.bytes())
     }
 
-    /// Looks at the bucket of a number, so that it is at hand; what it sees means nothing.
+    /// The returned value only forces the load.
     #[inline]
-    pub(super) fn touch(&self, home: Home) -> u8 {
-        let part = &self.parts[home.part];
-        part.bucket(part.shape.home(home.sub))[0]
+    pub(super) fn prefetch(&self, home: Home) -> u8 {
+        let shard = &self.shards[home.shard];
+        shard.bucket(shard.shape.home(home.sub))[0]
     }
 
-    /// Puts a number into the set, or settles it unless it is to be pending. With its name, which is 0 if it
-    /// has none.
+    /// Inserts a key, or settles it unless `is_pending`. Also returns its id, or 0 without ids.
     #[inline]
-    pub(super) fn put(&mut self, home: Home, is_pending: bool) -> Result<(News, u32), Limit> {
-        let name = if self.is_named { self.len } else { 0 };
-        let (news, name) = self.parts[home.part].put(home.sub, is_pending, name)?;
-        self.len += u32::from(news == News::New);
-        Ok((news, name))
+    pub(super) fn put(&mut self, home: Home, is_pending: bool) -> Result<(Insertion, u32), Limit> {
+        let id = if self.has_ids { self.len } else { 0 };
+        let (insertion, id) = self.shards[home.shard].put(home.sub, is_pending, id)?;
+        self.len += u32::from(insertion == Insertion::New);
+        Ok((insertion, id))
     }
 
-    /// The name of a number, if it is there.
     #[inline]
-    pub(super) fn name(&self, number: u64) -> Option<u32> {
-        let (at, sub) = self.mix.split(number);
-        let part = &self.parts[at];
-        match part.look(part.shape.wanted(sub)) {
-            Looked::At(bucket, place) => Some(part.name(part.rest(part.bucket(bucket), place))),
-            Looked::Room(..) | Looked::Full => None,
+    pub(super) fn id(&self, key: u64) -> Option<u32> {
+        let (at, sub) = self.mix.split(key);
+        let shard = &self.shards[at];
+        match shard.probe(shard.shape.query(sub)) {
+            Probe::At(bucket, place) => Some(shard.id(shard.rest(shard.bucket(bucket), place))),
+            Probe::Vacant(..) | Probe::Full => None,
         }
     }
 
-    /// Where a number stands.
     #[inline]
-    pub(super) fn find(&self, number: u64) -> Option<Spot> {
-        let (at, sub) = self.mix.split(number);
-        let part = &self.parts[at];
-        match part.look(part.shape.wanted(sub)) {
-            Looked::At(bucket, place) => {
-                let bucket = part.before + u32::try_from(bucket).ok()?;
+    pub(super) fn find(&self, key: u64) -> Option<Position> {
+        let (at, sub) = self.mix.split(key);
+        let shard = &self.shards[at];
+        match shard.probe(shard.shape.query(sub)) {
+            Probe::At(bucket, place) => {
+                let bucket = shard.before + u32::try_from(bucket).ok()?;
                 bucket
                     .checked_mul(self.places())?
                     .checked_add(u32::try_from(place).ok()?)
             }
-            Looked::Room(..) | Looked::Full => None,
+            Probe::Vacant(..) | Probe::Full => None,
         }
     }
 
-    /// Fixes where each number stands: below the number that is the answer. `None` if there are too many.
+    /// Fixes all positions and returns their exclusive upper bound; `None` on overflow.
     pub(super) fn settle(&mut self) -> Option<u32> {
         let mut before = 0_u32;
-        for part in &mut self.parts {
-            part.before = before;
-            before = before.checked_add(u32::try_from(part.shape.buckets()).ok()?)?;
+        for shard in &mut self.shards {
+            shard.before = before;
+            before = before.checked_add(u32::try_from(shard.shape.buckets()).ok()?)?;
         }
         before.checked_mul(self.places())
     }
 
-    /// As many places as any bucket has.
+    /// The largest number of entries per bucket.
     fn places(&self) -> u32 {
-        let most = self.parts.iter().map(|part| part.shape.places).max();
-        u32::try_from(most.unwrap_or(1)).unwrap_or(u32::MAX)
+        let max = self.shards.iter().map(|shard| shard.shape.places).max();
+        u32::try_from(max.unwrap_or(1)).unwrap_or(u32::MAX)
     }
 
-    /// The number that stands somewhere, and whether it is pending.
-    pub(super) fn number(&self, spot: Spot) -> Option<(u64, bool)> {
-        let (bucket, place) = (spot / self.places(), spot % self.places());
-        let at = self.parts.partition_point(|part| part.before <= bucket) - 1;
-        let part = &self.parts[at];
-        let bucket = (bucket - part.before) as usize;
-        if place as usize >= usize::from(part.bucket(bucket)[0]) {
+    /// The key at a position, and its pending flag.
+    pub(super) fn key(&self, position: Position) -> Option<(u64, bool)> {
+        let (bucket, place) = (position / self.places(), position % self.places());
+        let at = self.shards.partition_point(|shard| shard.before <= bucket) - 1;
+        let shard = &self.shards[at];
+        let bucket = (bucket - shard.before) as usize;
+        if place as usize >= usize::from(shard.bucket(bucket)[0]) {
             return None;
         }
-        let (sub, is_pending, _) = part.entry(bucket, place as usize);
+        let (sub, is_pending, _) = shard.entry(bucket, place as usize);
         Some((self.mix.join(at, sub), is_pending))
     }
 
-    /// All numbers, and whether they are pending.
-    pub(super) fn numbers(&self) -> impl Iterator<Item = (u64, bool)> + '_ {
-        self.parts.iter().enumerate().flat_map(move |(at, part)| {
-            part.entries()
+    /// All keys with their pending flags.
+    pub(super) fn keys(&self) -> impl Iterator<Item = (u64, bool)> + '_ {
+        self.shards.iter().enumerate().flat_map(move |(at, shard)| {
+            shard
+                .entries()
                 .map(move |(sub, is_pending, _)| (self.mix.join(at, sub), is_pending))
         })
     }
 
-    /// The same set, in which every number has become another one of as many bits or more, and names stay
-    /// if they are wanted and possible. The memory of what was copied is given back at once.
-    pub(super) fn changed(
+    /// Maps every key to one of `bits` bits, keeping ids if requested and possible. Frees each
+    /// shard once it is copied.
+    pub(super) fn map_keys(
         mut self,
         bits: u32,
-        is_named: bool,
+        has_ids: bool,
         change: impl Fn(u64) -> u64,
-    ) -> Result<Roots, Limit> {
-        let mut roots = Roots::new(bits, is_named && self.is_named);
-        roots.len = self.len;
-        for at in 0..self.parts.len() {
-            let shape = Shape::least(8, self.mix.bits - PARTS, 0);
-            let part = std::mem::replace(&mut self.parts[at], Part::small(shape));
-            for (sub, is_pending, name) in part.entries() {
-                let home = roots.home(change(self.mix.join(at, sub)));
-                let name = if roots.is_named { name } else { 0 };
-                roots.parts[home.part].put(home.sub, is_pending, name)?;
+    ) -> Result<CompactSet, Limit> {
+        let mut set = CompactSet::new(bits, has_ids && self.has_ids);
+        set.len = self.len;
+        for at in 0..self.shards.len() {
+            let shape = Shape::smallest(8, self.mix.bits - SHARD_BITS, 0);
+            let shard = std::mem::replace(&mut self.shards[at], Shard::small(shape));
+            for (sub, is_pending, id) in shard.entries() {
+                let home = set.home(change(self.mix.join(at, sub)));
+                let id = if set.has_ids { id } else { 0 };
+                set.shards[home.shard].put(home.sub, is_pending, id)?;
             }
         }
-        Ok(roots)
+        Ok(set)
     }
 }
 
@@ -284,23 +267,22 @@ impl Mix {
         u64::MAX >> (u64::BITS - self.bits)
     }
 
-    /// The part of a number, and the number in it.
     #[inline]
-    fn split(self, number: u64) -> (usize, u64) {
-        let mixed = self.mix(number);
-        let behind = self.bits - PARTS;
-        let part = usize::try_from(mixed >> behind).unwrap_or(0);
-        (part, mixed & ((1 << behind) - 1))
+    fn split(self, key: u64) -> (usize, u64) {
+        let mixed = self.mix(key);
+        let shift = self.bits - SHARD_BITS;
+        let shard = usize::try_from(mixed >> shift).unwrap_or(0);
+        (shard, mixed & ((1 << shift) - 1))
     }
 
-    fn join(self, part: usize, sub: u64) -> u64 {
-        self.unmix((part as u64) << (self.bits - PARTS) | sub)
+    fn join(self, shard: usize, sub: u64) -> u64 {
+        self.unmix((shard as u64) << (self.bits - SHARD_BITS) | sub)
     }
 
     #[inline]
-    fn mix(self, number: u64) -> u64 {
+    fn mix(self, key: u64) -> u64 {
         let (mask, half) = (self.mask(), self.bits.div_ceil(2));
-        let mut mixed = number ^ number >> half;
+        let mut mixed = key ^ key >> half;
         for odd in ODD {
             mixed = mixed.wrapping_mul(odd) & mask;
             mixed ^= mixed >> half;
@@ -310,18 +292,18 @@ impl Mix {
 
     fn unmix(self, mixed: u64) -> u64 {
         let (mask, half) = (self.mask(), self.bits.div_ceil(2));
-        let mut number = mixed;
+        let mut key = mixed;
         for odd in ODD.into_iter().rev() {
-            number ^= number >> half;
-            number = number.wrapping_mul(inverse(odd)) & mask;
+            key ^= key >> half;
+            key = key.wrapping_mul(inverse(odd)) & mask;
         }
-        number ^ number >> half
+        key ^ key >> half
     }
 }
 
 const ODD: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD6E8_FEB8_6659_FD93];
 
-/// What an odd number has to be multiplied with to become 1.
+/// Multiplicative inverse modulo 2^64, by Newton iteration.
 fn inverse(odd: u64) -> u64 {
     (0..6).fold(odd, |known, _| {
         known.wrapping_mul(2_u64.wrapping_sub(odd.wrapping_mul(known)))
@@ -329,56 +311,54 @@ fn inverse(odd: u64) -> u64 {
 }
 
 impl Shape {
-    /// The shape of a part that is empty, for numbers of so many bits.
-    fn least(eighths: u64, bits: u32, name: u32) -> Shape {
-        // What is left of a number has to fit into the bits of a rest.
-        let most = 54 - name.saturating_sub(TAG);
-        Shape::of(eighths, bits.saturating_sub(most).max(1), bits, name)
+    fn smallest(eighths: u64, bits: u32, id: u32) -> Shape {
+        // An entry must fit into one 64-bit read.
+        let max = 54 - id.saturating_sub(TAG_BITS);
+        Shape::of(eighths, bits.saturating_sub(max).max(1), bits, id)
     }
 
-    fn of(eighths: u64, log: u32, bits: u32, name: u32) -> Shape {
-        let behind = bits.saturating_sub(log);
-        let most = ((1_u64 << behind) - 1) / eighths;
-        let left = (u64::BITS - most.leading_zeros()).max(TAG);
-        let rest = left - TAG + EXTRA + name;
+    fn of(eighths: u64, log: u32, bits: u32, id: u32) -> Shape {
+        let shift = bits.saturating_sub(log);
+        let max = ((1_u64 << shift) - 1) / eighths;
+        let remainder = (u64::BITS - max.leading_zeros()).max(TAG_BITS);
+        let rest = remainder - TAG_BITS + EXTRA + id;
         Shape {
             eighths,
             log,
-            behind,
+            shift,
             inverse: u64::MAX / eighths + 1,
-            places: (8 * (BUCKET - 1)) / (TAG + rest) as usize,
+            places: (8 * (BUCKET - 1)) / (TAG_BITS + rest) as usize,
             rest,
-            name,
+            id,
         }
     }
 
     fn larger(self) -> Shape {
-        let bits = self.behind + self.log;
+        let bits = self.shift + self.log;
         let eighths = self.eighths + (3 * self.eighths).div_ceil(8);
         match eighths {
-            16.. => Shape::of(eighths.div_ceil(2), self.log + 1, bits, self.name),
-            _ => Shape::of(eighths, self.log, bits, self.name),
+            16.. => Shape::of(eighths.div_ceil(2), self.log + 1, bits, self.id),
+            _ => Shape::of(eighths, self.log, bits, self.id),
         }
     }
 
-    /// How many buckets there are, with those that are nobody's home.
+    /// Includes the overflow buckets at the end.
     fn buckets(self) -> usize {
-        (usize::try_from(self.eighths).unwrap_or(8) << self.log) + MOST_AWAY
+        (usize::try_from(self.eighths).unwrap_or(8) << self.log) + MAX_DISTANCE
     }
 
     fn bytes(self) -> usize {
         self.buckets() * BUCKET
     }
 
-    /// How many numbers it holds before it has to grow.
     #[inline]
-    fn most(self) -> usize {
-        (self.buckets() - MOST_AWAY) * self.places * 7 / 8
+    fn max(self) -> usize {
+        (self.buckets() - MAX_DISTANCE) * self.places * 7 / 8
     }
 
     #[inline]
     fn home(self, sub: u64) -> usize {
-        usize::try_from((sub * self.eighths) >> self.behind).unwrap_or(0)
+        usize::try_from((sub * self.eighths) >> self.shift).unwrap_or(0)
     }
 
     #[inline]
@@ -386,22 +366,23 @@ impl Shape {
         clippy::cast_possible_truncation,
         reason = "the lowest byte is what is wanted"
     )]
-    fn wanted(self, sub: u64) -> Wanted {
-        let at = (sub * self.eighths) & ((1 << self.behind) - 1);
-        let left = u64::try_from((u128::from(at) * u128::from(self.inverse)) >> 64).unwrap_or(0);
-        Wanted {
+    fn query(self, sub: u64) -> Query {
+        let at = (sub * self.eighths) & ((1 << self.shift) - 1);
+        let remainder =
+            u64::try_from((u128::from(at) * u128::from(self.inverse)) >> 64).unwrap_or(0);
+        Query {
             home: self.home(sub),
-            tag: left as u8,
-            high: left >> TAG,
+            tag: remainder as u8,
+            high: remainder >> TAG_BITS,
         }
     }
 
-    /// The number that belongs to a bucket, of which this is left.
-    fn sub(self, home: usize, left: u64) -> u64 {
-        ((home as u64) << self.behind).div_ceil(self.eighths) + left
+    /// Reconstructs a hash from its home bucket and remainder.
+    fn sub(self, home: usize, remainder: u64) -> u64 {
+        ((home as u64) << self.shift).div_ceil(self.eighths) + remainder
     }
 
-    /// At which byte the bits of the rest of a place are, and behind how many others.
+    /// Byte offset and bit shift of an entry's rest.
     #[inline]
     fn rest_at(self, place: usize) -> (usize, u32) {
         let bits = 8 * (1 + self.places) + place * self.rest as usize;
@@ -410,22 +391,22 @@ impl Shape {
     }
 }
 
-impl Part {
-    fn new(shape: Shape) -> Result<Part, Limit> {
-        Ok(Part {
+impl Shard {
+    fn new(shape: Shape) -> Result<Shard, Limit> {
+        Ok(Shard {
             pages: Pages::zeroed(shape.bytes())?,
-            most: shape.most(),
+            max: shape.max(),
             shape,
             len: 0,
             before: 0,
         })
     }
 
-    /// A part that is so small that nobody has to be asked for its memory.
-    fn small(shape: Shape) -> Part {
-        Part {
+    /// A shard small enough to allocate infallibly.
+    fn small(shape: Shape) -> Shard {
+        Shard {
             pages: Pages::Heap(vec![0; shape.bytes()].into_boxed_slice()),
-            most: shape.most(),
+            max: shape.max(),
             shape,
             len: 0,
             before: 0,
@@ -440,43 +421,41 @@ impl Part {
 
     #[inline]
     fn rest(&self, bucket: &Bytes, place: usize) -> u64 {
-        let (byte, behind) = self.shape.rest_at(place);
+        let (byte, shift) = self.shape.rest_at(place);
         let word = bucket[byte..]
             .first_chunk()
             .map_or(0, |bytes| u64::from_le_bytes(*bytes));
-        word >> behind & ((1 << self.shape.rest) - 1)
-    }
-
-    /// The name that a rest has.
-    #[inline]
-    fn name(&self, rest: u64) -> u32 {
-        u32::try_from(rest >> EXTRA & ((1 << self.shape.name) - 1)).unwrap_or(0)
-    }
-
-    /// A rest without its name.
-    #[inline]
-    fn nameless(&self, rest: u64) -> u64 {
-        rest >> self.shape.name & !((1 << EXTRA) - 1) | rest & ((1 << EXTRA) - 1)
+        word >> shift & ((1 << self.shape.rest) - 1)
     }
 
     #[inline]
-    fn look(&self, wanted: Wanted) -> Looked {
-        for away in 0..=MOST_AWAY {
-            let at = wanted.home + away;
+    fn id(&self, rest: u64) -> u32 {
+        u32::try_from(rest >> EXTRA & ((1 << self.shape.id) - 1)).unwrap_or(0)
+    }
+
+    #[inline]
+    fn without_id(&self, rest: u64) -> u64 {
+        rest >> self.shape.id & !((1 << EXTRA) - 1) | rest & ((1 << EXTRA) - 1)
+    }
+
+    #[inline]
+    fn probe(&self, query: Query) -> Probe {
+        for distance in 0..=MAX_DISTANCE {
+            let at = query.home + distance;
             let bucket = self.bucket(at);
             let filled = usize::from(bucket[0]);
-            let rest = wanted.high << EXTRA | (away as u64) << 1;
-            if let Some(place) = self.place(bucket, filled, wanted.tag, rest) {
-                return Looked::At(at, place);
+            let rest = query.high << EXTRA | (distance as u64) << 1;
+            if let Some(place) = self.place(bucket, filled, query.tag, rest) {
+                return Probe::At(at, place);
             }
             if filled < self.shape.places {
-                return Looked::Room(at, away);
+                return Probe::Vacant(at, distance);
             }
         }
-        Looked::Full
+        Probe::Full
     }
 
-    /// The place in a bucket that has this tag and this rest. Eight tags are compared at once.
+    /// Finds an entry in a bucket, comparing eight tags at a time.
     #[inline]
     fn place(&self, bucket: &Bytes, filled: usize, tag: u8, rest: u64) -> Option<usize> {
         const ONES: u64 = u64::MAX / 255;
@@ -485,14 +464,13 @@ impl Part {
             let tags = bucket[1 + first..].first_chunk();
             let tags = tags.map_or(0, |tags| u64::from_le_bytes(*tags));
             let differs = tags ^ (ONES * u64::from(tag));
-            // A byte that is equal becomes zero, and a zero borrows from its highest bit. What borrows
-            // after it may be taken for equal too.
+            // Zero-byte test. A borrow can cause false positives, so matches are rechecked.
             let mut equal = differs.wrapping_sub(ONES) & !differs & ONES << 7;
             while equal != 0 {
                 let place = first + equal.trailing_zeros() as usize / 8;
                 let is_it = place < filled
                     && bucket[1 + place] == tag
-                    && self.nameless(self.rest(bucket, place)) & !1 == rest;
+                    && self.without_id(self.rest(bucket, place)) & !1 == rest;
                 if is_it {
                     return Some(place);
                 }
@@ -504,32 +482,32 @@ impl Part {
     }
 
     #[inline]
-    fn put(&mut self, sub: u64, is_pending: bool, name: u32) -> Result<(News, u32), Limit> {
-        if self.len >= self.most {
+    fn put(&mut self, sub: u64, is_pending: bool, id: u32) -> Result<(Insertion, u32), Limit> {
+        if self.len >= self.max {
             self.grow()?;
         }
         loop {
-            let wanted = self.shape.wanted(sub);
-            match self.look(wanted) {
-                Looked::At(bucket, place) => {
+            let query = self.shape.query(sub);
+            match self.probe(query) {
+                Probe::At(bucket, place) => {
                     let rest = self.rest(self.bucket(bucket), place);
-                    let name = self.name(rest);
+                    let id = self.id(rest);
                     if rest & 1 == 0 {
-                        return Ok((News::Known, name));
+                        return Ok((Insertion::Known, id));
                     }
                     if is_pending {
-                        return Ok((News::Pending, name));
+                        return Ok((Insertion::Pending, id));
                     }
                     self.write(bucket, place, 1);
-                    return Ok((News::Settled, name));
+                    return Ok((Insertion::Settled, id));
                 }
-                Looked::Room(bucket, away) => {
-                    let named = wanted.high << self.shape.name | u64::from(name);
-                    let rest = named << EXTRA | (away as u64) << 1 | u64::from(is_pending);
-                    self.push(bucket, wanted.tag, rest);
-                    return Ok((News::New, name));
+                Probe::Vacant(bucket, distance) => {
+                    let named = query.high << self.shape.id | u64::from(id);
+                    let rest = named << EXTRA | (distance as u64) << 1 | u64::from(is_pending);
+                    self.push(bucket, query.tag, rest);
+                    return Ok((Insertion::New, id));
                 }
-                Looked::Full => self.grow()?,
+                Probe::Full => self.grow()?,
             }
         }
     }
@@ -544,34 +522,34 @@ impl Part {
         self.len += 1;
     }
 
-    /// Changes these bits of a rest.
+    /// XORs `bits` into an entry's rest.
     #[inline]
     fn write(&mut self, bucket: usize, place: usize, bits: u64) {
-        let (byte, behind) = self.shape.rest_at(place);
+        let (byte, shift) = self.shape.rest_at(place);
         let bytes = &mut self.pages[bucket * BUCKET + byte..][..8];
         if let Some(word) = bytes.first_chunk_mut::<8>() {
-            *word = (u64::from_le_bytes(*word) ^ bits << behind).to_le_bytes();
+            *word = (u64::from_le_bytes(*word) ^ bits << shift).to_le_bytes();
         }
     }
 
     #[cold]
     fn grow(&mut self) -> Result<(), Limit> {
-        let mut larger = Part::new(self.shape.larger())?;
-        for (sub, is_pending, name) in self.entries() {
-            larger.put(sub, is_pending, name)?;
+        let mut larger = Shard::new(self.shape.larger())?;
+        for (sub, is_pending, id) in self.entries() {
+            larger.put(sub, is_pending, id)?;
         }
         *self = larger;
         Ok(())
     }
 
-    /// What stands at a place: the number within the part, whether it is pending, and its name.
+    /// An entry's hash within the shard, pending flag and id.
     fn entry(&self, bucket: usize, place: usize) -> (u64, bool, u32) {
         let bytes = self.bucket(bucket);
         let rest = self.rest(bytes, place);
-        let away = usize::try_from(rest >> 1).unwrap_or(0) & MOST_AWAY;
-        let left = (rest >> EXTRA >> self.shape.name) << TAG | u64::from(bytes[1 + place]);
-        let sub = self.shape.sub(bucket - away, left);
-        (sub, rest & 1 == 1, self.name(rest))
+        let distance = usize::try_from(rest >> 1).unwrap_or(0) & MAX_DISTANCE;
+        let remainder = (rest >> EXTRA >> self.shape.id) << TAG_BITS | u64::from(bytes[1 + place]);
+        let sub = self.shape.sub(bucket - distance, remainder);
+        (sub, rest & 1 == 1, self.id(rest))
     }
 
     fn entries(&self) -> impl Iterator<Item = (u64, bool, u32)> + '_ {
@@ -588,38 +566,38 @@ mod tests {
 
     use super::*;
 
-    fn numbers(bits: u32) -> impl Iterator<Item = u64> {
+    fn keys(bits: u32) -> impl Iterator<Item = u64> {
         let mask = u64::MAX >> (u64::BITS - bits);
         (0..40_000_u64).map(move |n| (n * n).wrapping_mul(0x2545_F491_4F6C_DD1D) >> 3 & mask)
     }
 
     #[test]
-    fn a_number_is_mixed_and_found_again() {
+    fn the_hash_is_invertible() {
         for bits in [16, 17, 40, 63, 64] {
             let mix = Mix { bits };
-            for number in numbers(bits) {
-                assert_eq!(mix.unmix(mix.mix(number)), number);
+            for key in keys(bits) {
+                assert_eq!(mix.unmix(mix.mix(key)), key);
             }
         }
     }
 
-    /// All of them are there, so every tag stands beside every other.
+    /// The set is full, so all combinations of adjacent tags occur.
     #[test]
-    fn no_number_is_taken_for_another() {
-        let mut roots = Roots::new(LEAST_BITS, true);
-        for number in 0..1 << LEAST_BITS {
-            let home = roots.home(number);
-            let name = u32::try_from(number).unwrap();
-            assert_eq!(roots.put(home, false), Ok((News::New, name)));
+    fn distinct_keys_never_collide() {
+        let mut set = CompactSet::new(MIN_KEY_BITS, true);
+        for key in 0..1 << MIN_KEY_BITS {
+            let home = set.home(key);
+            let id = u32::try_from(key).unwrap();
+            assert_eq!(set.put(home, false), Ok((Insertion::New, id)));
         }
-        let mut all: Vec<_> = roots.numbers().map(|(number, _)| number).collect();
+        let mut all: Vec<_> = set.keys().map(|(key, _)| key).collect();
         all.sort_unstable();
-        assert!(all.into_iter().eq(0..1 << LEAST_BITS));
+        assert!(all.into_iter().eq(0..1 << MIN_KEY_BITS));
     }
 
     #[test]
-    fn what_is_put_in_is_there_and_nothing_else() {
-        for (bits, is_named) in [
+    fn behaves_like_a_btree_map() {
+        for (bits, has_ids) in [
             (16, true),
             (23, false),
             (40, true),
@@ -627,54 +605,48 @@ mod tests {
             (57, true),
             (64, false),
         ] {
-            let mut roots = Roots::new(bits, is_named);
-            assert_eq!(roots.is_named(), is_named && bits <= MOST_BITS);
-            let mut names = BTreeMap::new();
+            let mut set = CompactSet::new(bits, has_ids);
+            assert_eq!(set.has_ids(), has_ids && bits <= MAX_KEY_BITS_WITH_IDS);
+            let mut ids = BTreeMap::new();
             let mut all = BTreeMap::new();
-            for (at, number) in numbers(bits).enumerate() {
+            for (at, key) in keys(bits).enumerate() {
                 let is_pending = at % 3 == 0;
-                let expected = match all.get(&number) {
-                    None => News::New,
-                    Some(true) if is_pending => News::Pending,
-                    Some(true) => News::Settled,
-                    Some(_) => News::Known,
+                let expected = match all.get(&key) {
+                    None => Insertion::New,
+                    Some(true) if is_pending => Insertion::Pending,
+                    Some(true) => Insertion::Settled,
+                    Some(_) => Insertion::Known,
                 };
-                let home = roots.home(number);
-                let next = u32::try_from(names.len()).unwrap();
-                let name = *names.entry(number).or_insert(next);
-                let name = if roots.is_named() { name } else { 0 };
-                assert_eq!(roots.put(home, is_pending), Ok((expected, name)));
-                let pending = all.entry(number).or_insert(is_pending);
+                let home = set.home(key);
+                let next = u32::try_from(ids.len()).unwrap();
+                let id = *ids.entry(key).or_insert(next);
+                let id = if set.has_ids() { id } else { 0 };
+                assert_eq!(set.put(home, is_pending), Ok((expected, id)));
+                let pending = all.entry(key).or_insert(is_pending);
                 *pending &= is_pending;
             }
-            let end = roots.settle().unwrap();
-            assert_eq!(roots.numbers().collect::<BTreeMap<_, _>>(), all);
-            for (number, is_pending) in &all {
-                let spot = roots.find(*number).unwrap();
-                assert!(spot < end);
-                assert_eq!(roots.number(spot), Some((*number, *is_pending)));
+            let end = set.settle().unwrap();
+            assert_eq!(set.keys().collect::<BTreeMap<_, _>>(), all);
+            for (key, is_pending) in &all {
+                let position = set.find(*key).unwrap();
+                assert!(position < end);
+                assert_eq!(set.key(position), Some((*key, *is_pending)));
             }
-            if roots.is_named() {
-                let same = roots.changed(bits, true, |number| number).unwrap();
-                assert!(
-                    names
-                        .iter()
-                        .all(|(number, name)| same.name(*number) == Some(*name))
-                );
-                roots = same.changed(bits, false, |number| number).unwrap();
-                assert!(!roots.is_named());
+            if set.has_ids() {
+                let same = set.map_keys(bits, true, |key| key).unwrap();
+                assert!(ids.iter().all(|(key, id)| same.id(*key) == Some(*id)));
+                set = same.map_keys(bits, false, |key| key).unwrap();
+                assert!(!set.has_ids());
             }
-            for number in numbers(bits).map(|number| number ^ 1) {
-                assert_eq!(roots.find(number).is_some(), all.contains_key(&number));
+            for key in keys(bits).map(|key| key ^ 1) {
+                assert_eq!(set.find(key).is_some(), all.contains_key(&key));
             }
-            let more = roots
-                .changed(64, false, |number| number.rotate_left(7))
-                .unwrap();
+            let more = set.map_keys(64, false, |key| key.rotate_left(7)).unwrap();
             let turned: BTreeMap<_, _> = all
                 .iter()
-                .map(|(number, pending)| (number.rotate_left(7), *pending))
+                .map(|(key, pending)| (key.rotate_left(7), *pending))
                 .collect();
-            assert_eq!(more.numbers().collect::<BTreeMap<_, _>>(), turned);
+            assert_eq!(more.keys().collect::<BTreeMap<_, _>>(), turned);
         }
     }
 }

@@ -1,14 +1,14 @@
-//! From one packed state to the representatives of its successors.
+//! Successor generation followed by symmetry reduction, on packed states. Transition order is
+//! preserved.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
-use super::pack::Misfit;
+use super::pack::ExpandError;
 use super::successors::Successors;
 use super::symmetry::Symmetry;
 use super::{Job, Reductions};
 use crate::sequential::Cost;
 
-/// Works out successors.
 #[derive(Debug)]
 pub(super) struct Expander {
     successors: Successors,
@@ -16,7 +16,6 @@ pub(super) struct Expander {
 }
 
 impl Expander {
-    /// Works out successors; each is replaced by its representative.
     pub(super) fn new(job: &Job, reductions: Reductions) -> Expander {
         Expander {
             successors: Successors::new(job),
@@ -24,36 +23,33 @@ impl Expander {
         }
     }
 
-    /// Replaces a packed state by its representative.
-    pub(super) fn represent(&mut self, state: &mut [u64]) -> Result<(), Misfit> {
-        self.symmetry.represent(state)
+    /// Replaces a packed state by its symmetry representative.
+    pub(super) fn canonicalise(&mut self, state: &mut [u64]) -> Result<(), ExpandError> {
+        self.symmetry.canonicalise(state)
     }
 
-    /// Works out the transitions from a state.
+    /// Computes the successors of a state.
     #[inline]
-    pub(super) fn open(&mut self, state: &[u64]) -> Result<(), Misfit> {
+    pub(super) fn open(&mut self, state: &[u64]) -> Result<(), ExpandError> {
         self.successors.open(state)?;
         if !self.symmetry.is_trivial() {
             for next in self.successors.next().chunks_exact_mut(state.len()) {
-                self.symmetry.represent(next)?;
+                self.symmetry.canonicalise(next)?;
             }
         }
         Ok(())
     }
 
-    /// What the transitions from the opened state are, in their order.
     #[inline]
     pub(super) fn kinds(&self) -> &[TransitionLabel] {
         self.successors.kinds()
     }
 
-    /// Where one of the transitions leads.
     #[inline]
     pub(super) fn state(&self, choice: usize) -> &[u64] {
         self.successors.state(choice)
     }
 
-    /// The transitions from the opened state, and where they lead.
     #[inline]
     pub(super) fn steps(&self) -> impl Iterator<Item = (TransitionLabel, &[u64])> {
         let states = 0..self.kinds().len();
@@ -62,7 +58,6 @@ impl Expander {
     }
 }
 
-/// The cost after one more transition.
 #[inline]
 pub(super) fn after(cost: Cost, kind: TransitionLabel) -> Cost {
     Cost {

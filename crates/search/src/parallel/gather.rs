@@ -1,7 +1,7 @@
-//! What process 0 has to learn from the others when the search is over.
+//! Collects a distributed search's results on process 0.
 //!
-//! Every worker tells every other what it has found. Then each knows whether paths or loops have to be
-//! looked for, and if so the workers of the other processes send process 0 their states.
+//! Workers broadcast their summaries. If paths or cycles must be computed, remote workers then send
+//! their states to worker 0.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -16,54 +16,54 @@ use timely::dataflow::operators::generic::operator::Operator;
 use timely::worker::Worker;
 
 use super::Job;
-use super::dataflow::{Share, Summary, run};
+use super::dataflow::{Summary, WorkerResult, run};
 use super::store::{Root, Store};
 use crate::Limit;
 
-/// What worker 0 knows in the end, and each other worker of its process.
 #[derive(Debug)]
 pub(super) struct Gathered {
-    /// The worker's own states.
-    pub(super) share: Share,
-    /// What all workers have to tell.
+    pub(super) output: WorkerResult,
     pub(super) summaries: Vec<Summary>,
-    /// Worker 0: the states of workers in other processes, by worker.
+    /// On worker 0: the stores of remote workers.
     pub(super) foreign: BTreeMap<usize, Store>,
-    /// Worker 0: what kept it from taking all of them.
+    /// On worker 0: the limit reached while receiving them.
     pub(super) limit: Option<Limit>,
 }
 
-/// States that one worker keeps.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Parcel {
+struct StateBatch {
     to: u64,
     from: usize,
     states: Vec<u64>,
 }
 
-/// How many states travel in one parcel.
-const PARCEL: usize = 4096;
+/// States per message.
+const BATCH_STATES: usize = 4096;
 
-/// Tells the others, and takes what is needed. `None` if a peer was lost.
-pub(super) fn gather(worker: &mut Worker, job: &Arc<Job>, mut share: Share) -> Option<Gathered> {
-    share.summary.doubts = job.rules.doubts();
-    share.summary.executed = job.rules.executed();
-    let summaries = tell_all(worker, job, &share.summary)?;
+/// `None` if a peer was lost.
+pub(super) fn gather(
+    worker: &mut Worker,
+    job: &Arc<Job>,
+    mut output: WorkerResult,
+) -> Option<Gathered> {
+    output.summary.doubts = job.rules.doubts();
+    output.summary.executed = job.rules.executed();
+    let summaries = broadcast(worker, job, &output.summary)?;
     let is_foreign = worker.index() >= job.threads;
-    let share = Rc::new(share);
-    let sent = Rc::clone(&share);
+    let output = Rc::new(output);
+    let sent = Rc::clone(&output);
     let roots: Vec<Root> = match is_foreign && is_needed(job, &summaries) {
-        true => share.store.all().collect(),
+        true => output.store.all().collect(),
         false => Vec::new(),
     };
     let words = job.packing.words();
-    let parcels = (0..roots.len()).step_by(PARCEL).map(move |first| {
-        let roots = &roots[first..roots.len().min(first + PARCEL)];
+    let batches = (0..roots.len()).step_by(BATCH_STATES).map(move |first| {
+        let roots = &roots[first..roots.len().min(first + BATCH_STATES)];
         let mut states = vec![0; roots.len() * words];
         for (root, state) in roots.iter().zip(states.chunks_exact_mut(words)) {
             sent.store.state(*root, state);
         }
-        Parcel {
+        StateBatch {
             to: 0,
             from: sent.summary.worker,
             states,
@@ -71,50 +71,50 @@ pub(super) fn gather(worker: &mut Worker, job: &Arc<Job>, mut share: Share) -> O
     });
     let mut foreign = BTreeMap::new();
     let mut limit = None;
-    let received = exchange(worker, job, parcels, |parcel: &Parcel| parcel.to)?;
-    for parcel in received {
-        let store = foreign.entry(parcel.from).or_insert_with(|| job.store());
+    let received = exchange(worker, job, batches, |batch: &StateBatch| batch.to)?;
+    for batch in received {
+        let store = foreign.entry(batch.from).or_insert_with(|| job.store());
         if limit.is_none() {
-            limit = take(store, words, &parcel).err();
+            limit = take(store, words, &batch).err();
         }
     }
-    let share = Rc::into_inner(share)?;
+    let output = Rc::into_inner(output)?;
     Some(Gathered {
-        share,
+        output,
         summaries,
         foreign,
         limit,
     })
 }
 
-fn take(store: &mut Store, words: usize, parcel: &Parcel) -> Result<(), Limit> {
-    for state in parcel.states.chunks_exact(words) {
+fn take(store: &mut Store, words: usize, batch: &StateBatch) -> Result<(), Limit> {
+    for state in batch.states.chunks_exact(words) {
         store.add(state, false)?;
     }
     Ok(())
 }
 
-/// Whether process 0 has to know the states.
+/// Whether process 0 needs the states.
 fn is_needed(job: &Job, summaries: &[Summary]) -> bool {
     let is_cut_off = summaries.iter().any(|summary| summary.cut_off.is_some());
     let mut paths = summaries.iter();
-    let to_paths = paths
-        .any(|summary| !summary.troubles.is_empty() || summary.first.iter().any(Option::is_some));
+    let to_paths = paths.any(|summary| {
+        !summary.failed_states.is_empty() || summary.first.iter().any(Option::is_some)
+    });
     to_paths || !is_cut_off && !job.rules.loops().is_empty()
 }
 
-fn tell_all(worker: &mut Worker, job: &Arc<Job>, own: &Summary) -> Option<Vec<Summary>> {
-    let letters: Vec<_> = (0..worker.peers() as u64)
+fn broadcast(worker: &mut Worker, job: &Arc<Job>, own: &Summary) -> Option<Vec<Summary>> {
+    let messages: Vec<_> = (0..worker.peers() as u64)
         .map(|to| (to, own.clone()))
         .collect();
-    let told = exchange(worker, job, letters, |letter: &(u64, Summary)| letter.0)?;
-    let mut summaries: Vec<_> = told.into_iter().map(|(_, summary)| summary).collect();
+    let received = exchange(worker, job, messages, |message: &(u64, Summary)| message.0)?;
+    let mut summaries: Vec<_> = received.into_iter().map(|(_, summary)| summary).collect();
     summaries.sort_by_key(|summary| summary.worker);
     Some(summaries)
 }
 
-/// Sends everything to the worker that it is for. The answer is what was for this one, what came
-/// from one worker in its order. `None` if a peer was lost.
+/// All-to-all exchange that preserves each sender's order. `None` if a peer was lost.
 fn exchange<D: ExchangeData>(
     worker: &mut Worker,
     job: &Job,

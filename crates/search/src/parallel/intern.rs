@@ -1,58 +1,54 @@
-//! Words that many states have in common: each stands here once, and has a number.
+//! Interning of 64-bit words by linear probing, for tree compression. Indices are dense and stable.
 
 use super::huge_pages::Pages;
 use crate::Limit;
 
-/// A list of different words.
 #[derive(Debug, Default)]
-pub(super) struct Words {
+pub(super) struct Interner {
     words: Vec<u64>,
-    /// One more than the numbers of words, by their hash; zero where there is none.
+    /// Entries are index + 1; zero is empty.
     table: Pages,
-    /// How many places the table has: a power of two, or none.
-    places: usize,
+    /// Table size: zero or a power of two.
+    capacity: usize,
 }
 
-const LEAST: usize = 1 << 8;
+const MIN_CAPACITY: usize = 1 << 8;
 
-impl Words {
-    /// How many words there are.
+impl Interner {
     pub(super) fn len(&self) -> usize {
         self.words.len()
     }
 
-    /// A word by its number.
     #[inline]
     pub(super) fn get(&self, number: u32) -> u64 {
         self.words[number as usize]
     }
 
-    /// The number of a word.
     #[inline]
     pub(super) fn find(&self, word: u64) -> Option<u32> {
-        self.look(word).ok()
+        self.probe(word).ok()
     }
 
-    /// The number of a word, or the place where it would be found.
+    /// The word's index, or the empty position where it belongs.
     #[inline]
-    fn look(&self, word: u64) -> Result<u32, usize> {
-        if self.places == 0 {
+    fn probe(&self, word: u64) -> Result<u32, usize> {
+        if self.capacity == 0 {
             return Err(0);
         }
-        let mut at = hash(word) & (self.places - 1);
+        let mut at = hash(word) & (self.capacity - 1);
         loop {
             match self.at(at) {
                 0 => return Err(at),
                 number if self.words[number as usize - 1] == word => return Ok(number - 1),
-                _ => at = (at + 1) & (self.places - 1),
+                _ => at = (at + 1) & (self.capacity - 1),
             }
         }
     }
 
-    /// Looks where a word would be found, so that it is at hand; what it sees means nothing.
+    /// The returned value only forces the load.
     #[inline]
-    pub(super) fn touch(&self, word: u64) -> u32 {
-        self.at(hash(word) & self.places.saturating_sub(1))
+    pub(super) fn prefetch(&self, word: u64) -> u32 {
+        self.at(hash(word) & self.capacity.saturating_sub(1))
     }
 
     #[inline]
@@ -63,14 +59,14 @@ impl Words {
             .map_or(0, |bytes| u32::from_le_bytes(*bytes))
     }
 
-    /// The number of a word, which is added if it is new. `claim` asks for the memory that it takes.
+    /// Interns a word. `claim` is called before allocating.
     #[inline]
     pub(super) fn number(
         &mut self,
         word: u64,
         claim: impl FnOnce(usize) -> Result<(), Limit>,
     ) -> Result<u32, Limit> {
-        match self.look(word) {
+        match self.probe(word) {
             Ok(number) => Ok(number),
             Err(place) => self.add(word, place, claim),
         }
@@ -84,9 +80,9 @@ impl Words {
         claim: impl FnOnce(usize) -> Result<(), Limit>,
     ) -> Result<u32, Limit> {
         let mut place = place;
-        if 4 * (self.words.len() + 1) > 3 * self.places {
+        if 4 * (self.words.len() + 1) > 3 * self.capacity {
             self.grow(claim)?;
-            place = self.look(word).err().unwrap_or(place);
+            place = self.probe(word).err().unwrap_or(place);
         }
         let number = u32::try_from(self.words.len())
             .ok()
@@ -98,25 +94,25 @@ impl Words {
     }
 
     fn grow(&mut self, claim: impl FnOnce(usize) -> Result<(), Limit>) -> Result<(), Limit> {
-        let places = (2 * self.places).max(LEAST);
-        let more = places - self.places;
-        claim(4 * more + 6 * more)?; // Three quarters of the places will have a word of eight bytes.
-        self.table = Pages::zeroed(4 * places)?;
-        self.places = places;
-        let room = places * 3 / 4 - self.words.len();
-        let reserved = self.words.try_reserve_exact(room);
+        let capacity = (2 * self.capacity).max(MIN_CAPACITY);
+        let more = capacity - self.capacity;
+        claim(4 * more + 6 * more)?; // The table, plus 8-byte words at load factor 3/4.
+        self.table = Pages::zeroed(4 * capacity)?;
+        self.capacity = capacity;
+        let additional = capacity * 3 / 4 - self.words.len();
+        let reserved = self.words.try_reserve_exact(additional);
         reserved.map_err(|_| Limit::NoMemory)?;
         for (number, word) in (1..).zip(0..self.words.len()) {
-            let place = self.look_for_room(self.words[word]);
+            let place = self.find_vacant(self.words[word]);
             self.write(place, number);
         }
         Ok(())
     }
 
-    fn look_for_room(&self, word: u64) -> usize {
-        let mut at = hash(word) & (self.places - 1);
+    fn find_vacant(&self, word: u64) -> usize {
+        let mut at = hash(word) & (self.capacity - 1);
         while self.at(at) != 0 {
-            at = (at + 1) & (self.places - 1);
+            at = (at + 1) & (self.capacity - 1);
         }
         at
     }
@@ -139,7 +135,7 @@ mod tests {
 
     #[test]
     fn every_word_has_one_number() {
-        let mut words = Words::default();
+        let mut words = Interner::default();
         for turn in 0..2 {
             for word in 0..3_000_u64 {
                 let number = words.number(word << 40 | word, |_| Ok(())).unwrap();

@@ -1,88 +1,86 @@
-//! Which states are alike, and which worker keeps a state.
+//! Locality-preserving partitioning of states among workers.
 //!
-//! States are alike in which everything is the same that groups of several owners look at.
-//! From states that are alike, successors are worked out alike, and most transitions lead to a state that
-//! is like the one before. So states that are alike are expanded one after another, and kept by one
-//! worker (or a few, if otherwise the shares would be uneven): it has to learn less, and most successors
-//! need not travel.
+//! A state's locality key hashes the slots read by groups of several owners. States with equal keys
+//! share transition-cache entries, and most transitions keep the key. Expanding them together on
+//! one worker (a few, if balance requires it) saves cache misses and messages.
 
 use fencepost_semantics::next_state::{NextState, Owner};
 
 use super::pack::Packing;
 use super::store::hash;
 
-/// Tells which states are alike.
 #[derive(Clone, Debug)]
-pub(super) struct Likeness {
-    alike: Vec<u64>,
-    address: Vec<u64>,
+pub(super) struct Locality {
+    key_mask: Vec<u64>,
+    partition_mask: Vec<u64>,
     words: Vec<u64>,
 }
 
-/// From so many bits on there may be enough kinds of states to share them out evenly.
-const MANY: u32 = 16;
+/// Bits needed to spread states evenly.
+const MIN_PARTITION_BITS: u32 = 16;
 
-impl Likeness {
-    pub(super) fn new(rules: &dyn NextState, packing: &Packing) -> Likeness {
+impl Locality {
+    pub(super) fn new(rules: &dyn NextState, packing: &Packing) -> Locality {
         let slots = rules.slots();
-        // For each slot an owner whose groups look at it, and whether others do as well.
-        let mut looked_at: Vec<(Option<Owner>, bool)> = vec![(None, false); slots.len()];
+        // Per slot: one owner that reads it, and whether others do.
+        let mut readers: Vec<(Option<Owner>, bool)> = vec![(None, false); slots.len()];
         for group in rules.groups() {
             let owner = group
                 .needs
                 .first()
                 .map(|(slot, _)| slots[usize::from(*slot)].owner);
             for slot in &group.reads {
-                let (first, by_several) = &mut looked_at[usize::from(*slot)];
+                let (first, by_several) = &mut readers[usize::from(*slot)];
                 *by_several |= owner.is_none() || first.is_some_and(|first| Some(first) != owner);
                 *first = first.or(owner);
             }
         }
-        let is_shared = |slot: &u16| looked_at[usize::from(*slot)].1;
+        let is_shared = |slot: &u16| readers[usize::from(*slot)].1;
         let shared: Vec<u16> = (0..).take(slots.len()).filter(is_shared).collect();
         let needed = rules
             .groups()
             .iter()
             .filter_map(|group| group.needs.first());
         let needed: Vec<u16> = needed.map(|(slot, _)| *slot).collect();
-        let alike = packing.mask(&shared);
+        let key_mask = packing.mask(&shared);
         let count = |mask: &[u64]| mask.iter().map(|bits| bits.count_ones()).sum::<u32>();
-        let mut address = packing.mask(shared.iter().filter(|slot| is_steady(rules, **slot)));
-        if count(&address) < MANY {
-            address.clone_from(&alike);
+        let mut partition_mask =
+            packing.mask(shared.iter().filter(|slot| is_steady(rules, **slot)));
+        if count(&partition_mask) < MIN_PARTITION_BITS {
+            partition_mask.clone_from(&key_mask);
         }
-        if count(&address) < MANY {
-            address = packing.mask(shared.iter().chain(&needed));
+        if count(&partition_mask) < MIN_PARTITION_BITS {
+            partition_mask = packing.mask(shared.iter().chain(&needed));
         }
-        if count(&address) < MANY {
-            address = packing.mask(packing.fields().iter().map(|field| &field.slot));
+        if count(&partition_mask) < MIN_PARTITION_BITS {
+            partition_mask = packing.mask(packing.fields().iter().map(|field| &field.slot));
         }
-        Likeness {
-            words: alike.clone(),
-            alike,
-            address,
+        Locality {
+            words: key_mask.clone(),
+            key_mask,
+            partition_mask,
         }
     }
 
-    /// A number that is the same for states that are alike.
+    /// The locality key.
     #[inline]
     pub(super) fn of(&mut self, state: &[u64]) -> u64 {
-        masked(&mut self.words, state, &self.alike)
+        masked(&mut self.words, state, &self.key_mask)
     }
 
-    /// The worker that keeps a state. The same in every process.
+    /// Gives the same result in every process.
     #[inline]
-    pub(super) fn keeper(&mut self, state: &[u64], workers: usize) -> usize {
+    pub(super) fn owner_of(&mut self, state: &[u64], workers: usize) -> usize {
         if workers == 1 {
             return 0;
         }
-        let hash = masked(&mut self.words, state, &self.address) >> 32;
+        let hash = masked(&mut self.words, state, &self.partition_mask) >> 32;
         usize::try_from((hash * workers as u64) >> 32).unwrap_or(0)
     }
 }
 
-/// Whether at most half of the groups of its owner change a slot. What changes at every step, such as
-/// whether a client has acted in this tick, would send every state to another worker.
+/// Whether at most half of its owner's groups write a slot. Partitioning on one that changes at
+/// every step would send every successor to another worker.
 fn is_steady(rules: &dyn NextState, slot: u16) -> bool {
     let slots = rules.slots();
     let owner = slots[usize::from(slot)].owner;

@@ -1,13 +1,11 @@
-//! The fast search: packed states, many workers, one program for a thread, a machine or several.
+//! Parallel explicit-state search over the [`NextState`] interface, on threads or a cluster.
 //!
-//! It knows slots and groups, and nothing else ([`fencepost_semantics::next_state`]). `flow` is the search itself, a
-//! loop in a timely dataflow. States are packed (`pack`), travel so, and are kept in a `store`, each on
-//! one worker, which takes them in the order of their cost (`moment`, `line`). `expand` works out
-//! successors (`successors`) from what was `learned`, as `plan` says; states that are alike stay together
-//! (`likeness`). Numbers that only count by their order are renamed (`names`), and `symmetry` explores one
-//! state for all that differ only in who is who. When the space is explored, `paths` works out the
-//! cheapest counterexamples, and `loops` looks for infinite executions; both ask a `guide` where states
-//! lead, who reads it in the `graph` that was noted on the way, or works it out once more.
+//! - Exploration: `dataflow` expands states in cost order, partitioned by `locality`.
+//! - Storage: states are bit-packed (`pack`) and tree-compressed (`store`), without loss.
+//! - Successors: `plan`, `successors` and `transition_cache`, then `normalise` and `symmetry`.
+//! - Counterexamples: `paths` (safety) and `cycles` (liveness) run after exploration.
+//!
+//! The counts and counterexamples of a complete search do not depend on the number of workers.
 
 mod budget;
 pub mod cluster;
@@ -51,12 +49,12 @@ use timely::{CommunicationConfig, WorkerConfig};
 use self::budget::Budget;
 use self::cross_check::CrossCheck;
 pub use self::cross_check::cross_checked;
-use self::cycles::{Endings, Endless, Family};
-use self::dataflow::{Baton, Begin, Share, Summary};
+use self::cycles::{CycleVerdict, Family, LivenessMode};
+use self::dataflow::{Handover, Start, Summary, WorkerResult};
 use self::expand::Expander;
 use self::job::Job;
-use self::locality::Likeness;
-use self::normalise::Names;
+use self::locality::Locality;
+use self::normalise::Normaliser;
 use self::pack::Packing;
 use self::plan::Plan;
 use self::space::Space;
@@ -68,12 +66,12 @@ use fencepost_semantics::next_state::{AcceptanceCondition, NextState};
 
 use super::{Cause, Failure, Limit, Limits, threads};
 
-/// The fast search on one machine.
+/// The parallel explicit-state search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ParallelSearch {
-    /// How many threads search, at least one.
+    /// Number of worker threads, at least one.
     pub threads: usize,
-    /// Which states are explored for others.
+    /// The symmetry reductions to apply.
     pub reductions: Reductions,
 }
 
@@ -87,42 +85,44 @@ impl Default for ParallelSearch {
 }
 
 impl ParallelSearch {
-    /// Explores every state, or as many as the limits allow.
+    /// Explores every state, within the limits.
     ///
     /// # Errors
-    /// If the rules panic, contradict themselves, or do what is an error of the model; the error has the
-    /// choices that led to it.
+    ///
+    /// A model error, a panic or a breach of the [`NextState`] contract, with the path to it.
     pub fn explore(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
-        self.search(rules, limits, Endings::Settled)
+        self.search(rules, limits, LivenessMode::FindLassos)
     }
 
-    /// As [`ParallelSearch::explore`], but of infinite executions it finds out only whether there may be any.
+    /// Like [`ParallelSearch::explore`], but leaves a liveness property open instead of building
+    /// its lasso.
     ///
     /// # Errors
+    ///
     /// As [`ParallelSearch::explore`].
     pub fn rule_out(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
-        self.search(rules, limits, Endings::RuledOut)
+        self.search(rules, limits, LivenessMode::RuleOut)
     }
 
     fn search(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
-        endings: Endings,
+        mode: LivenessMode,
     ) -> Result<SearchResult, Failure> {
         let threads = self.threads.max(1);
         let job = Job::new(rules, limits, self.reductions, threads, Arc::default())?;
         threads::check(threads)?;
-        let (stores, summaries) = job.run_in_relay()?;
-        job.answer(stores, summaries, threads, endings)
+        let (stores, summaries) = job.run_with_handover()?;
+        job.build_result(stores, summaries, threads, mode)
     }
 }
 
@@ -132,9 +132,9 @@ impl Job {
         limits: &Limits,
         reductions: Reductions,
         threads: usize,
-        is_alone: Arc<AtomicBool>,
+        is_aborted: Arc<AtomicBool>,
     ) -> Result<Arc<Job>, Failure> {
-        let prepare = || Job::prepare(rules, limits, reductions, threads, is_alone);
+        let prepare = || Job::prepare(rules, limits, reductions, threads, is_aborted);
         let prepared = guarded(prepare, Vec::new);
         prepared.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
     }
@@ -144,11 +144,11 @@ impl Job {
         limits: &Limits,
         reductions: Reductions,
         threads: usize,
-        is_alone: Arc<AtomicBool>,
+        is_aborted: Arc<AtomicBool>,
     ) -> Result<Arc<Job>, Failure> {
         let packing = Packing::new(rules);
-        let names = Names::of(&**rules);
-        let wrong = |misfit: pack::Misfit| Failure::new(Cause::World, misfit.to_string());
+        let names = Normaliser::of(&**rules);
+        let wrong = |error: pack::ExpandError| Failure::new(Cause::World, error.to_string());
         let mut initial = vec![0; packing.words()];
         packing
             .pack(&rules.initial(), &mut initial)
@@ -161,7 +161,7 @@ impl Job {
         let mut job = Job {
             threads,
             plan: Arc::new(Plan::new(&**rules, &packing, &names)),
-            likeness: Likeness::new(&**rules, &packing),
+            locality: Locality::new(&**rules, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
             uses_facts,
@@ -171,13 +171,13 @@ impl Job {
             names: Arc::new(names),
             reductions,
             budget: Arc::new(Budget::new(limits)),
-            real_initial: initial.clone(),
+            concrete_initial: initial.clone(),
             initial,
-            is_alone,
+            is_aborted,
             cross_check: CrossCheck::for_this_thread(),
         };
         let mut representative = job.initial.clone();
-        let found = job.expander().represent(&mut representative);
+        let found = job.expander().canonicalise(&mut representative);
         found.map_err(wrong)?;
         job.initial = representative;
         Ok(Arc::new(job))
@@ -187,33 +187,33 @@ impl Job {
         Expander::new(self, self.reductions)
     }
 
-    /// Lets one worker begin, and all threads go on when there is enough to do for them. The answer is what
-    /// each worker keeps, and what they all have to tell.
-    fn run_in_relay(self: &Arc<Job>) -> Result<(Vec<Store>, Vec<Summary>), Failure> {
+    /// Starts with one worker and hands over to all threads at the first large level.
+    fn run_with_handover(self: &Arc<Job>) -> Result<(Vec<Store>, Vec<Summary>), Failure> {
         let first = match self.threads {
-            1 => Begin::Together,
-            _ => Begin::Alone,
+            1 => Start::Together,
+            _ => Start::Alone,
         };
-        let mut told = Vec::new();
-        let mut shares = self.run_here(vec![first])?;
-        if let Some(first) = shares.pop_if(|first| first.waiting.is_some())
+        let mut all_summaries = Vec::new();
+        let mut outputs = self.run_locally(vec![first])?;
+        if let Some(first) = outputs.pop_if(|first| first.waiting.is_some())
             && let Some(waiting) = first.waiting
         {
-            told.push(Summary {
-                states: 0, // Who goes on counts them again.
+            all_summaries.push(Summary {
+                states: 0, // The new owners count them.
                 ..first.summary
             });
-            let baton = Arc::new(Baton::new(first.store, waiting, &self.budget));
-            shares = self.run_here(vec![Begin::With(baton); self.threads])?;
+            let handover = Arc::new(Handover::new(first.store, waiting, &self.budget));
+            outputs = self.run_locally(vec![Start::With(handover); self.threads])?;
         }
-        let shares = shares.into_iter().map(|share| (share.store, share.summary));
-        let (stores, summaries): (_, Vec<_>) = shares.unzip();
-        told.extend(summaries);
-        Ok((stores, told))
+        let outputs = outputs
+            .into_iter()
+            .map(|output| (output.store, output.summary));
+        let (stores, summaries): (_, Vec<_>) = outputs.unzip();
+        all_summaries.extend(summaries);
+        Ok((stores, all_summaries))
     }
 
-    /// Lets workers search in this process, each with its beginning.
-    fn run_here(self: &Arc<Job>, begins: Vec<Begin>) -> Result<Vec<Share>, Failure> {
+    fn run_locally(self: &Arc<Job>, begins: Vec<Start>) -> Result<Vec<WorkerResult>, Failure> {
         let threads = begins.len();
         let communication = match threads {
             1 => CommunicationConfig::Thread,
@@ -222,15 +222,15 @@ impl Job {
         let (builders, _) = communication
             .try_build()
             .map_err(|_| threads::refused(threads))?;
-        self.run(builders, begins, |_, share| Some(share))
+        self.run(builders, begins, |_, output| Some(output))
     }
 
-    /// Lets workers search, and do with what each has found as they are told.
+    /// Runs the workers and applies `then` to each one's result.
     fn run<T: Send + 'static>(
         self: &Arc<Job>,
         builders: Vec<AllocatorBuilder>,
-        begins: Vec<Begin>,
-        then: impl Fn(&mut timely::worker::Worker, Share) -> Option<T> + Send + Sync + 'static,
+        begins: Vec<Start>,
+        then: impl Fn(&mut timely::worker::Worker, WorkerResult) -> Option<T> + Send + Sync + 'static,
     ) -> Result<Vec<T>, Failure> {
         let job = Arc::clone(self);
         let begins = Mutex::new(begins);
@@ -238,14 +238,14 @@ impl Job {
             let _scope = job.budget.deadline().enter();
             let begin = begins.lock().ok().and_then(|mut begins| begins.pop());
             let whole = |worker: &mut _| {
-                let share = dataflow::explore(worker, &job, begin.unwrap_or_default())?;
-                then(worker, share)
+                let output = dataflow::explore(worker, &job, begin.unwrap_or_default())?;
+                then(worker, output)
             };
             let result = guarded(|| whole(worker), Vec::new);
             if result.is_err() {
-                // The others would wait for this worker, and it for its own dataflow.
-                job.is_alone.store(true, Ordering::Relaxed);
-                dataflow::give_up(worker);
+                // Otherwise all workers would wait for this one's dataflow for ever.
+                job.is_aborted.store(true, Ordering::Relaxed);
+                dataflow::abort(worker);
             }
             result
         };
@@ -265,15 +265,15 @@ impl Job {
         results.into_iter().map(|r| r.ok_or_else(lost)).collect()
     }
 
-    /// The outcome of a search in which each worker found what its summary says.
-    fn answer(
+    /// Merges the workers' results and builds the counterexamples.
+    fn build_result(
         self: &Arc<Job>,
         stores: Vec<Store>,
         summaries: Vec<Summary>,
         threads: usize,
-        endings: Endings,
+        mode: LivenessMode,
     ) -> Result<SearchResult, Failure> {
-        let conclude = || self.conclude(stores, &summaries, threads, endings);
+        let conclude = || self.conclude(stores, &summaries, threads, mode);
         let answered = guarded(conclude, Vec::new);
         answered.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
     }
@@ -283,7 +283,7 @@ impl Job {
         stores: Vec<Store>,
         summaries: &[Summary],
         threads: usize,
-        endings: Endings,
+        mode: LivenessMode,
     ) -> Result<SearchResult, Failure> {
         let count = |of: fn(&Summary) -> u64| -> usize {
             usize::try_from(summaries.iter().map(of).sum::<u64>()).unwrap_or(usize::MAX)
@@ -310,9 +310,9 @@ impl Job {
             Some(space) => {
                 let deadline = self.budget.deadline().with_grace();
                 let rebuilt = deadline.run(|| {
-                    paths::to_trouble(&space, summaries, threads).map_or(Ok(()), Err)?;
-                    self.look_for_violations(&space, summaries, threads, &mut found)?;
-                    self.look_for_loops(&space, threads, endings, &mut found)
+                    paths::to_error(&space, summaries, threads).map_or(Ok(()), Err)?;
+                    self.find_violations(&space, summaries, threads, &mut found)?;
+                    self.find_lassos(&space, threads, mode, &mut found)
                 });
                 match rebuilt {
                     Ok(result) => result?,
@@ -326,7 +326,7 @@ impl Job {
         Ok(found)
     }
 
-    fn look_for_violations(
+    fn find_violations(
         &self,
         space: &Space,
         summaries: &[Summary],
@@ -353,11 +353,11 @@ impl Job {
     }
 
     /// Finds the best lasso of each liveness property, with one family of loops per thread.
-    fn look_for_loops(
+    fn find_lassos(
         &self,
         space: &Space,
         threads: usize,
-        endings: Endings,
+        mode: LivenessMode,
         found: &mut SearchResult,
     ) -> Result<(), Failure> {
         let threads = threads.max(1);
@@ -365,13 +365,13 @@ impl Job {
         let mut lassos = Vec::new();
         while !families.is_empty() && found.cut_off.is_none() {
             let batch: Vec<_> = families.drain(..threads.min(families.len())).collect();
-            let results = threads::each(&batch, |family| family.find(space, threads, endings));
+            let results = threads::each(&batch, |family| family.find(space, threads, mode));
             for (property, result) in batch.iter().map(Family::property).zip(results) {
                 match result {
-                    Ok(Endless::None) => {}
-                    Ok(Endless::Found(lasso)) => lassos.push((property, lasso)),
-                    Ok(Endless::Lost) if !self.merges_clients => self.lost(property)?,
-                    Ok(Endless::Open | Endless::Lost) => found.open.insert(property),
+                    Ok(CycleVerdict::None) => {}
+                    Ok(CycleVerdict::Found(lasso)) => lassos.push((property, lasso)),
+                    Ok(CycleVerdict::Lost) if !self.merges_clients => self.lost(property)?,
+                    Ok(CycleVerdict::Open | CycleVerdict::Lost) => found.open.insert(property),
                     Err(limit) => found.cut_off = Some(limit),
                 }
             }

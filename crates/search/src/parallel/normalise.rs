@@ -1,7 +1,8 @@
-//! Numbers that are renamed to their rank: counters, ids.
+//! Rank normalisation of counters and ids.
 //!
-//! What such numbers are does not matter, only which of them are equal and which is higher. So after
-//! every transition those of one class become 0, 1, 2 and so on, in their order.
+//! Only equality and order of these values matter, so after each transition the live values of a
+//! class are renumbered consecutively. A weak slot keeps no value alive, and is cleared when its
+//! value dies.
 
 use std::ops::Range;
 
@@ -9,66 +10,58 @@ use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, SlotType, Slots};
 
 use super::pack::narrow;
 
-/// A slot whose numbers are renamed.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Named {
-    /// The slot.
+pub(super) struct RankedSlot {
     pub(super) slot: u16,
-    /// What its values stand for.
     pub(super) coding: Coding,
-    /// Whether it keeps a number alive.
+    /// False for weak slots.
     pub(super) keeps: bool,
 }
 
-/// What the values of a slot stand for: a number of a class.
+/// How a slot encodes a counter or id.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Coding {
-    /// The class, or for ids the class of the first pool.
+    /// For ids, the class of the first pool.
     class: u16,
-    /// By how many the values are moved.
-    moved: u16,
-    /// Whether it is ids that stand here: then the value says of which pool they are.
+    offset: u16,
+    /// An id also encodes its pool.
     is_id: bool,
 }
 
-/// A number, and the class in which it counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Number {
     pub(super) class: u16,
     pub(super) number: u16,
 }
 
-/// All slots whose numbers are renamed.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Names {
-    pub(super) named: Vec<Named>,
-    /// How many classes there are: first those of counters, then the pools of ids.
+pub(super) struct Normaliser {
+    pub(super) named: Vec<RankedSlot>,
+    /// Number of classes: counters first, then id pools.
     pub(super) classes: usize,
-    /// How many of them are of counters.
+    /// Number of counter classes.
     pub(super) counters: usize,
-    /// Slots that are sorted lists.
+    /// Slot ranges that are kept sorted.
     pub(super) lists: Vec<Range<u16>>,
 }
 
-/// What the numbers of a class become: four bits each, and one bit for each that is still there.
+/// A renaming of one class: four bits per value, and a bit set of the live ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct NewNames {
+pub(super) struct Renaming {
     to: u64,
-    there: u16,
+    live: u16,
 }
 
-/// So many numbers of a class can be told apart in a [`NewNames`].
-pub(super) const MOST: u16 = 16;
+/// Values per class that a [`Renaming`] can hold.
+pub(super) const MAX_RANKS: u16 = 16;
 
-/// Every number keeps its name.
-const SAME: u64 = 0xFEDC_BA98_7654_3210;
+const IDENTITY: u64 = 0xFEDC_BA98_7654_3210;
 
-/// The numbers of each class that there are before a renaming, in order.
+/// The sorted live values of each class before renaming.
 pub(super) type Ranks = Vec<Vec<u16>>;
 
-impl Names {
-    /// The slots that are renamed by these rules.
-    pub(super) fn of(rules: &dyn NextState) -> Names {
+impl Normaliser {
+    pub(super) fn of(rules: &dyn NextState) -> Normaliser {
         let slots = rules.slots();
         let mut counters: Vec<u8> = Vec::new();
         let mut pools = 0;
@@ -79,8 +72,8 @@ impl Names {
                         counters.push(class);
                     }
                 }
-                SlotType::Id(moved) | SlotType::WeakId(moved) => {
-                    pools = pools.max(slot.most.saturating_sub(moved) / IDS_PER_POOL + 1);
+                SlotType::Id(offset) | SlotType::WeakId(offset) => {
+                    pools = pools.max(slot.most.saturating_sub(offset) / IDS_PER_POOL + 1);
                 }
                 SlotType::Plain
                 | SlotType::Client(_)
@@ -95,14 +88,14 @@ impl Names {
                 .unwrap_or(0)
         };
         let coding = |meaning: SlotType| match meaning {
-            SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) => Some(Coding {
+            SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => Some(Coding {
                 class: narrow(class_of(class)),
-                moved,
+                offset,
                 is_id: false,
             }),
-            SlotType::Id(moved) | SlotType::WeakId(moved) => Some(Coding {
+            SlotType::Id(offset) | SlotType::WeakId(offset) => Some(Coding {
                 class: narrow(counters.len()),
-                moved,
+                offset,
                 is_id: true,
             }),
             SlotType::Plain | SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => {
@@ -110,13 +103,13 @@ impl Names {
             }
         };
         let named = (0..).zip(slots).filter_map(|(slot, known)| {
-            Some(Named {
+            Some(RankedSlot {
                 slot,
                 coding: coding(known.meaning)?,
                 keeps: matches!(known.meaning, SlotType::Rank(..) | SlotType::Id(_)),
             })
         });
-        Names {
+        Normaliser {
             named: named.collect(),
             classes: counters.len() + usize::from(pools),
             counters: counters.len(),
@@ -124,12 +117,11 @@ impl Names {
         }
     }
 
-    /// The lowest rank of a class.
     pub(super) fn lowest(&self, class: usize) -> u16 {
         u16::from(class >= self.counters)
     }
 
-    /// Renames the numbers of a state. `ranks` are those that there were.
+    /// Normalises a state, leaving its former values in `ranks`.
     pub(super) fn rename(&self, state: &mut Slots, ranks: &mut Ranks) {
         ranks.resize(self.classes, Vec::new());
         ranks.iter_mut().for_each(Vec::clear);
@@ -155,7 +147,6 @@ impl Names {
         self.sort_lists(state);
     }
 
-    /// Sorts what is to be a sorted list.
     pub(super) fn sort_lists(&self, state: &mut Slots) {
         for list in &self.lists {
             state[usize::from(list.start)..usize::from(list.end)].sort_unstable();
@@ -164,10 +155,10 @@ impl Names {
 }
 
 impl Coding {
-    /// The number that a value of the slot stands for, if it is one that is renamed.
+    /// Decodes a slot value, if it is a counter or id.
     #[inline]
     pub(super) fn number(self, value: u16) -> Option<Number> {
-        let number = value.checked_sub(self.moved)?;
+        let number = value.checked_sub(self.offset)?;
         if !self.is_id {
             let class = self.class;
             return Some(Number { class, number });
@@ -178,35 +169,37 @@ impl Coding {
         })
     }
 
-    /// The value that stands for a number.
     #[inline]
     pub(super) fn value(self, number: Number) -> u16 {
         match self.is_id {
-            false => self.moved + number.number,
-            true => self.moved + (number.class - self.class) * IDS_PER_POOL + number.number,
+            false => self.offset + number.number,
+            true => self.offset + (number.class - self.class) * IDS_PER_POOL + number.number,
         }
     }
 }
 
-impl NewNames {
-    /// What the numbers of a class become if these are there, in order, the first the lowest.
-    pub(super) fn among(numbers: &[u16], lowest: u16) -> NewNames {
-        let mut names = NewNames { to: SAME, there: 0 };
+impl Renaming {
+    /// Maps the sorted `numbers` to consecutive ranks from `lowest`.
+    pub(super) fn among(numbers: &[u16], lowest: u16) -> Renaming {
+        let mut names = Renaming {
+            to: IDENTITY,
+            live: 0,
+        };
         for (rank, number) in (u64::from(lowest)..).zip(numbers) {
-            if *number >= MOST || rank >= MOST.into() {
-                break; // Nothing is renamed that was higher before.
+            if *number >= MAX_RANKS || rank >= MAX_RANKS.into() {
+                break; // Cached source states hold no larger value.
             }
-            let behind = 4 * u32::from(*number);
-            names.to = names.to & !(0xF << behind) | rank << behind;
-            names.there |= 1 << number;
+            let shift = 4 * u32::from(*number);
+            names.to = names.to & !(0xF << shift) | rank << shift;
+            names.live |= 1 << number;
         }
         names
     }
 
-    /// What a number becomes, if it is still there.
+    /// The new rank, or `None` if the value is dead.
     #[inline]
     pub(super) fn get(self, number: u16) -> Option<u16> {
-        let is_there = self.there >> number & 1 == 1;
-        is_there.then(|| u16::try_from(self.to >> (4 * number) & 0xF).unwrap_or(0))
+        let is_live = self.live >> number & 1 == 1;
+        is_live.then(|| u16::try_from(self.to >> (4 * number) & 0xF).unwrap_or(0))
     }
 }

@@ -1,9 +1,7 @@
-//! States in as few bits as the bounds of their slots allow.
+//! Lossless bit-packing of state vectors into 64-bit words.
 //!
-//! Every state becomes a few words, and can be restored from them: nothing is hashed away. What belongs
-//! to one owner stands together, and no slot stands in two words. That no number is larger than its
-//! bound is checked for every state that is packed, so that a wrong bound is an error and never a wrong
-//! verdict.
+//! Slots are grouped by owner and never straddle words. Packing checks every slot's bound, so a
+//! wrong bound causes an error and never a wrong verdict.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -11,78 +9,66 @@ use std::sync::Arc;
 
 use fencepost_semantics::next_state::{NextState, Owner, Slots};
 
-/// Where a slot stands in the words of a packed state.
+/// The position of a slot in a packed state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Field {
-    /// The slot.
     pub(super) slot: u16,
-    /// In which word.
     pub(super) word: u16,
-    /// Behind how many bits of it.
-    pub(super) behind: u16,
-    /// How many bits it has, at least one.
+    pub(super) shift: u16,
+    /// At least one.
     pub(super) bits: u16,
 }
 
-/// How the states of one model are packed.
 #[derive(Clone, Debug)]
 pub(super) struct Packing {
     rules: Arc<dyn NextState>,
-    /// The fields, as they stand one behind another.
     fields: Vec<Field>,
-    /// The bound of each field.
     bounds: Vec<u16>,
-    /// The slots that can only be zero.
+    /// Slots whose only value is zero.
     zeros: Vec<u16>,
-    /// For each slot its field.
     by_slot: Vec<Option<u16>>,
-    /// How many bits of each word are used.
+    /// Bits used in each word.
     used: Vec<u32>,
-    /// At which word the second half begins.
     half: usize,
 }
 
-/// A state that the model does not allow.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Misfit {
-    /// A slot has a number above its bound.
+pub(super) enum ExpandError {
+    /// A slot exceeds its bound.
     Bound(String, u16),
-    /// A group has changed a slot that it does not say it writes, or looked at one that it does not say
-    /// it reads.
+    /// A group accessed a slot outside its declared read or write set.
     Group(String),
-    /// A slot that follows from others is not what follows.
+    /// A derived slot is inconsistent.
     Derived(String),
-    /// The model has done what is an error of the model.
+    /// A run-time error of the model.
     Model(String),
 }
 
-impl fmt::Display for Misfit {
+impl fmt::Display for ExpandError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Misfit::Bound(slot, number) => write!(
+            ExpandError::Bound(slot, number) => write!(
                 f,
                 "a bound is wrong: `{slot}` is {number} in a state, and cannot be so large"
             ),
-            Misfit::Group(label) => write!(
+            ExpandError::Group(label) => write!(
                 f,
                 "`{label}` depends on, or changes, what it does not say it reads or writes"
             ),
-            Misfit::Derived(slot) => {
+            ExpandError::Derived(slot) => {
                 write!(f, "`{slot}` is not what follows from the rest of its state")
             }
-            Misfit::Model(message) => f.write_str(message),
+            ExpandError::Model(message) => f.write_str(message),
         }
     }
 }
 
-/// Up to how many bits a state is one word; longer states are shared out evenly.
 const ONE_WORD: u32 = u64::BITS;
 
-/// About how many bits of a word are used where there are several.
+/// Target bits per word in multi-word states.
 const EVENLY: u32 = 48;
 
 impl Packing {
-    /// How the states of these rules are packed.
     pub(super) fn new(rules: &Arc<dyn NextState>) -> Packing {
         let slots = rules.slots();
         let mut is_stored = vec![true; slots.len()];
@@ -118,36 +104,32 @@ impl Packing {
         }
     }
 
-    /// At which word the second half of a state begins. What time changes is one half and what it leaves
-    /// alone the other, if it takes several words to say both: so the tick, after which nothing is as it
-    /// was before, changes one half, and all else that happens hardly changes that one. There are few
-    /// halves of either kind then, and a state is two numbers of them ([`super::store`]).
+    /// The first word of the second half. Slots that the tick changes form one half and the rest
+    /// the other. Most transitions then change only one, which keeps the tables of [`super::store`]
+    /// small.
     pub(super) fn half(&self) -> usize {
         self.half
     }
 
-    /// How many words a state has.
     pub(super) fn words(&self) -> usize {
         self.used.len()
     }
 
-    /// How many bits of each word are used.
+    /// Bits used in each word.
     pub(super) fn used(&self) -> &[u32] {
         &self.used
     }
 
-    /// All slots that are stored and can be more than zero.
     pub(super) fn fields(&self) -> &[Field] {
         &self.fields
     }
 
-    /// Where a slot stands, if it is stored and can be more than zero.
+    /// `None` for derived and always-zero slots.
     pub(super) fn field(&self, slot: u16) -> Option<Field> {
         let field = self.by_slot.get(usize::from(slot)).copied().flatten();
         field.map(|field| self.fields[usize::from(field)])
     }
 
-    /// The bits of these slots.
     pub(super) fn mask<'a>(&self, slots: impl IntoIterator<Item = &'a u16>) -> Vec<u64> {
         let mut mask = vec![0; self.words()];
         for field in slots.into_iter().filter_map(|slot| self.field(*slot)) {
@@ -156,7 +138,6 @@ impl Packing {
         mask
     }
 
-    /// Restores a state.
     pub(super) fn unpack(&self, packed: &[u64], state: &mut Vec<u16>) {
         state.clear();
         state.resize(self.by_slot.len(), 0);
@@ -166,16 +147,15 @@ impl Packing {
         self.rules.derive(state);
     }
 
-    /// Packs a state.
-    pub(super) fn pack(&self, state: &Slots, packed: &mut [u64]) -> Result<(), Misfit> {
+    pub(super) fn pack(&self, state: &Slots, packed: &mut [u64]) -> Result<(), ExpandError> {
         packed.fill(0);
         let mut wrong = None;
-        for (field, most) in self.fields.iter().zip(&self.bounds) {
+        for (field, max) in self.fields.iter().zip(&self.bounds) {
             let number = state[usize::from(field.slot)];
-            if number > *most {
+            if number > *max {
                 wrong = Some(field.slot);
             }
-            packed[usize::from(field.word)] |= u64::from(number) << field.behind;
+            packed[usize::from(field.word)] |= u64::from(number) << field.shift;
         }
         let not_zero = self
             .zeros
@@ -186,20 +166,18 @@ impl Packing {
             Some(slot) => {
                 let slot = usize::from(slot);
                 let name = self.rules.slots()[slot].name.clone();
-                Err(Misfit::Bound(name, state[slot]))
+                Err(ExpandError::Bound(name, state[slot]))
             }
         }
     }
 }
 
 impl Field {
-    /// Its bits in its word.
     #[inline]
     pub(super) fn mask(self) -> u64 {
-        (u64::MAX >> (u64::BITS - u32::from(self.bits))) << self.behind
+        (u64::MAX >> (u64::BITS - u32::from(self.bits))) << self.shift
     }
 
-    /// Its number in a packed state.
     #[inline]
     #[allow(
         clippy::cast_possible_truncation,
@@ -207,24 +185,23 @@ impl Field {
     )]
     pub(super) fn of(self, packed: &[u64]) -> u16 {
         let mask = u64::MAX >> (u64::BITS - u32::from(self.bits));
-        (packed[usize::from(self.word)] >> self.behind & mask) as u16
+        (packed[usize::from(self.word)] >> self.shift & mask) as u16
     }
 
-    /// Puts a number where it stands.
     #[inline]
     pub(super) fn put(self, number: u16, packed: &mut [u64]) {
         let word = &mut packed[usize::from(self.word)];
-        *word = *word & !self.mask() | u64::from(number) << self.behind;
+        *word = *word & !self.mask() | u64::from(number) << self.shift;
     }
 }
 
-/// The fields of these slots, which have so many bits; how many bits of each word they use; and at which
-/// word the second half begins.
+/// Lays out `(slot, width)` pairs. Returns the fields, the bits used per word and the start of the
+/// second half.
 fn laid_out(rules: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>, Vec<u32>, usize) {
     let mut words = Words::default();
     if bits(numbers) <= ONE_WORD {
         words.add(numbers);
-        words.used.resize(1, 0); // There may be only one state, which has no bits.
+        words.used.resize(1, 0); // A zero-bit state still takes one word.
         return (words.fields, words.used, 1);
     }
     let in_time: BTreeSet<u16> = rules
@@ -246,7 +223,6 @@ fn laid_out(rules: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>, 
     (words.fields, words.used, half)
 }
 
-/// Words that are being filled with fields.
 #[derive(Default)]
 struct Words {
     fields: Vec<Field>,
@@ -254,7 +230,7 @@ struct Words {
 }
 
 impl Words {
-    /// Shares out these slots, which have so many bits, to words of their own.
+    /// Spreads `(slot, width)` pairs evenly over new words.
     fn add(&mut self, numbers: &[(u16, u32)]) {
         let even = match bits(numbers) {
             0..=ONE_WORD => ONE_WORD,
@@ -262,7 +238,7 @@ impl Words {
         };
         let mut used = None;
         for (slot, bits) in numbers {
-            let behind = match used {
+            let shift = match used {
                 Some(used) if used < even && used + bits <= u64::BITS => used,
                 _ => {
                     self.used.push(0);
@@ -272,23 +248,22 @@ impl Words {
             self.fields.push(Field {
                 slot: *slot,
                 word: narrow(self.used.len() - 1),
-                behind: narrow(behind as usize),
+                shift: narrow(shift as usize),
                 bits: narrow(*bits as usize),
             });
-            used = Some(behind + bits);
+            used = Some(shift + bits);
             if let Some(last) = self.used.last_mut() {
-                *last = behind + bits;
+                *last = shift + bits;
             }
         }
     }
 }
 
-/// How many bits these have together.
 fn bits(numbers: &[(u16, u32)]) -> u32 {
     numbers.iter().map(|(_, bits)| bits).sum()
 }
 
-/// In which order owners stand: what is shared first.
+/// Sort key that puts shared slots first.
 fn place(owner: Owner) -> (u8, u8, u8, u8) {
     match owner {
         Owner::World => (0, 0, 0, 0),
@@ -299,7 +274,7 @@ fn place(owner: Owner) -> (u8, u8, u8, u8) {
     }
 }
 
-/// A number of words, fields or bits; all of them are few.
+/// For counts of words, fields or bits, which are always small.
 pub(super) fn narrow(count: usize) -> u16 {
     u16::try_from(count).unwrap_or(u16::MAX)
 }

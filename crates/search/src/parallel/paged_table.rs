@@ -1,34 +1,30 @@
-//! Notes about states, by their numbers: cheap for a few states, and for all of them.
+//! A per-state array whose pages are allocated on first write, so that sparse use is cheap.
+//! Unwritten entries read as the default.
 
-/// How many states share a sheet. Their numbers follow one another, which says nothing about them.
-const SHEET: usize = 64;
+const PAGE: usize = 64;
 
-/// A note for each number, [`Default`] where none was made.
 #[derive(Debug)]
-pub(super) struct Sheets<T>(Vec<Option<Box<[T; SHEET]>>>);
+pub(super) struct PagedTable<T>(Vec<Option<Box<[T; PAGE]>>>);
 
-impl<T: Copy + Default> Sheets<T> {
-    /// No notes yet about numbers below this.
-    pub(super) fn new(end: u32) -> Sheets<T> {
-        let sheets = (end as usize).div_ceil(SHEET);
-        Sheets((0..sheets).map(|_| None).collect())
+impl<T: Copy + Default> PagedTable<T> {
+    /// A table for the indices below `end`.
+    pub(super) fn new(end: u32) -> PagedTable<T> {
+        let pages = (end as usize).div_ceil(PAGE);
+        PagedTable((0..pages).map(|_| None).collect())
     }
 
-    /// What is noted of a number.
     #[inline]
     pub(super) fn get(&self, number: u32) -> T {
-        let sheet = &self.0[number as usize / SHEET];
-        sheet
-            .as_ref()
-            .map_or_else(T::default, |sheet| sheet[number as usize % SHEET])
+        let page = &self.0[number as usize / PAGE];
+        page.as_ref()
+            .map_or_else(T::default, |page| page[number as usize % PAGE])
     }
 
-    /// The note about a number, to be changed.
     #[inline]
     pub(super) fn at(&mut self, number: u32) -> &mut T {
-        let sheet = &mut self.0[number as usize / SHEET];
-        let sheet = sheet.get_or_insert_with(|| Box::new([T::default(); SHEET]));
-        &mut sheet[number as usize % SHEET]
+        let page = &mut self.0[number as usize / PAGE];
+        let page = page.get_or_insert_with(|| Box::new([T::default(); PAGE]));
+        &mut page[number as usize % PAGE]
     }
 }
 
@@ -37,8 +33,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_note_is_about_one_number() {
-        let mut notes = Sheets::new(1000);
+    fn entries_are_independent() {
+        let mut notes = PagedTable::new(1000);
         assert_eq!(notes.get(999), 0);
         *notes.at(999) = 7;
         *notes.at(64) += 1;

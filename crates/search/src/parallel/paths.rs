@@ -1,60 +1,56 @@
-//! Cheapest paths, without a path, a predecessor or a cost in any state.
+//! Rebuilds cheapest paths without stored parent pointers or costs.
 //!
-//! The space is walked once more, in the order of cost, up to the level of the last goal, and no further
-//! than the longest path has steps; this time it is noted which states are in which level. From the goals one walks backwards through the levels: a
-//! state lies on a cheapest path if it has a transition to a marked state whose cost is exactly that of
-//! the transition more. A few bits a state say to which goals it leads. Then one walks forwards from the
-//! initial state, and takes the first choice that leads to a mark; that is the cheapest path whose
-//! choices come first. The walk is over real states, of which the marks are looked up for their
-//! representative: with or without reductions it is the same path.
+//! 1. A forward pass in cost order assigns states to levels, up to the last goal.
+//! 2. A backward pass marks the states that lie on a cheapest path to each goal.
+//! 3. From the initial state, always taking the first transition to a marked state gives the path.
+//!
+//! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
+//! symmetry reduction does not change it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 use super::Reductions;
-use super::dataflow::{Summary, Trouble};
+use super::dataflow::{FailedState, Summary};
 use super::expand::{Expander, after};
-use super::paged_table::Sheets;
+use super::paged_table::PagedTable;
 use super::space::Space;
-use super::stored_successors::Guide;
+use super::stored_successors::StoredSuccessors;
 use crate::result::{Choices, Property};
 use crate::sequential::{Cost, guarded};
 use crate::{Cause, Failure, cancel, threads};
 
-/// Which goals a state leads to, one bit each.
+/// Bit set of the goals that a state leads to.
 type Marks = u32;
 
-/// Whether the state with this number is one of those that a path shall lead to.
 pub(super) type Test<'a> = dyn Fn(u32) -> bool + Sync + 'a;
 
-/// States that a path shall lead to, all of one cost.
+/// A set of target states of equal cost.
 pub(super) struct Goal<'a> {
-    /// Their cost; if it is not known, it is that of the cheapest of them.
+    /// `None` selects the cheapest states that pass the test.
     pub(super) cost: Option<Cost>,
-    /// Which of the states of this cost they are.
     pub(super) is: Box<Test<'a>>,
 }
 
-/// A path, and the real state that it leads to.
 pub(super) struct Path {
-    /// What is chosen in each state.
     pub(super) choices: Vec<usize>,
-    /// What they cost.
     pub(super) cost: Cost,
-    /// Where it ends, packed.
+    /// The concrete final state, packed.
     pub(super) end: Vec<u64>,
 }
 
-/// The cheapest path to the first violation of each of these properties.
 pub(super) fn to_violations(
     space: &Space,
     first: &BTreeMap<usize, Cost>,
     threads: usize,
 ) -> BTreeMap<Property, Choices> {
-    let guide = Mutex::new(Guide::new(space));
+    let stored = Mutex::new(StoredSuccessors::new(space));
     let violated = |number| {
-        let traits = guide.lock().ok().and_then(|mut guide| guide.traits(number));
-        traits.unwrap_or_default().violated
+        let state_label = stored
+            .lock()
+            .ok()
+            .and_then(|mut stored| stored.state_label(number));
+        state_label.unwrap_or_default().violated
     };
     let goals: Vec<_> = first
         .iter()
@@ -74,14 +70,14 @@ pub(super) fn to_violations(
     found.collect()
 }
 
-/// The failure to which the cheapest path leads on which something is wrong, if there is one.
-pub(super) fn to_trouble(space: &Space, summaries: &[Summary], threads: usize) -> Option<Failure> {
-    let troubles = || summaries.iter().flat_map(|summary| &summary.troubles);
-    let first = troubles().min_by_key(|trouble| trouble.cost)?;
-    let mut walker = space.walker();
-    let states: BTreeSet<u32> = troubles()
-        .filter(|trouble| trouble.cost == first.cost)
-        .filter_map(|trouble| space.find(&mut walker, &trouble.state))
+/// The error with the cheapest path, if any.
+pub(super) fn to_error(space: &Space, summaries: &[Summary], threads: usize) -> Option<Failure> {
+    let failed_states = || summaries.iter().flat_map(|summary| &summary.failed_states);
+    let first = failed_states().min_by_key(|failed| failed.cost)?;
+    let mut cursor = space.cursor();
+    let states: BTreeSet<u32> = failed_states()
+        .filter(|failed| failed.cost == first.cost)
+        .filter_map(|failed| space.find(&mut cursor, &failed.state))
         .collect();
     let goal = Goal {
         cost: Some(first.cost),
@@ -91,15 +87,15 @@ pub(super) fn to_trouble(space: &Space, summaries: &[Summary], threads: usize) -
     Some(failure(space, first, path))
 }
 
-fn failure(space: &Space, trouble: &Trouble, path: Option<Path>) -> Failure {
-    let cause = if trouble.is_of_model {
+fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
+    let cause = if failed.is_model_error {
         Cause::Model
     } else {
         Cause::World
     };
     let message = match &path {
-        Some(path) => what_is_wrong(space, &path.end).unwrap_or_else(|| trouble.message.clone()),
-        None => trouble.message.clone(),
+        Some(path) => error_message(space, &path.end).unwrap_or_else(|| failed.message.clone()),
+        None => failed.message.clone(),
     };
     Failure {
         choices: path.map(|path| path.choices).unwrap_or_default(),
@@ -107,19 +103,18 @@ fn failure(space: &Space, trouble: &Trouble, path: Option<Path>) -> Failure {
     }
 }
 
-/// What is to be said of the real state that the path leads to.
-fn what_is_wrong(space: &Space, state: &[u64]) -> Option<String> {
+/// The error message of the concrete state, which may differ from its representative's.
+fn error_message(space: &Space, state: &[u64]) -> Option<String> {
     let mut steps = Expander::new(&space.job, Reductions::NONE);
     match guarded(|| steps.open(state), Vec::new) {
-        Ok(opened) => opened.err().map(|misfit| misfit.to_string()),
+        Ok(opened) => opened.err().map(|error| error.to_string()),
         Err(panicked) => Some(panicked.message),
     }
 }
 
-/// For each goal the cheapest path to it whose choices come first.
 pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec<Option<Path>> {
-    let most = Marks::BITS as usize;
-    let chunks = goals.chunks(most).flat_map(|goals| {
+    let max = Marks::BITS as usize;
+    let chunks = goals.chunks(max).flat_map(|goals| {
         let mut marked = Marked::towards(space, goals, threads);
         (0..goals.len())
             .map(|goal| marked.walk(goal))
@@ -128,32 +123,29 @@ pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec
     chunks.collect()
 }
 
-/// The levels up to the last goal, and the states that lie on cheapest paths to goals.
 struct Marked<'a> {
     space: &'a Space,
-    guides: Vec<Guide<'a>>,
-    /// The costs of which there are states, and the place of each.
+    per_thread: Vec<StoredSuccessors<'a>>,
+    /// The cost of each level; `place_of` is the inverse.
     costs: Vec<Cost>,
     place_of: BTreeMap<Cost, u32>,
-    /// What is known of the states. Few are reached if the goals are near, however large the space.
-    reached: Sheets<Reached>,
-    /// The cost of each goal that is reached.
+    /// Sparse if the goals are near, however large the space.
+    reached: PagedTable<Reached>,
+    /// The cost of each goal reached.
     goals: Vec<Option<Cost>>,
-    /// The steps of the longest path to a goal, if that is known: no state behind more is on one.
-    most_steps: u32,
+    /// Depth bound: the length of the longest goal path, if known.
+    max_steps: u32,
 }
 
-/// What is known of a state.
 #[derive(Clone, Copy, Debug, Default)]
 struct Reached {
-    /// The place of its cost, and one more; 0 if it was not reached.
+    /// Index into `costs`, plus one; 0 if unreached.
     level: u32,
-    /// Which goals it leads to.
     marks: Marks,
 }
 
-/// Levels of fewer states are left to one thread.
-const FEW: usize = 1024;
+/// Smaller levels use one thread.
+const MIN_PARALLEL: usize = 1024;
 
 impl<'a> Marked<'a> {
     fn towards(space: &'a Space, goals: &[Goal<'_>], threads: usize) -> Marked<'a> {
@@ -161,12 +153,14 @@ impl<'a> Marked<'a> {
             .iter()
             .map(|goal| goal.cost.map_or(u32::MAX, |it| it.steps));
         let mut marked = Marked {
-            most_steps: steps.max().unwrap_or(u32::MAX),
+            max_steps: steps.max().unwrap_or(u32::MAX),
             space,
-            guides: (0..threads.max(1)).map(|_| Guide::new(space)).collect(),
+            per_thread: (0..threads.max(1))
+                .map(|_| StoredSuccessors::new(space))
+                .collect(),
             costs: Vec::new(),
             place_of: BTreeMap::new(),
-            reached: Sheets::new(space.end()),
+            reached: PagedTable::new(space.end()),
             goals: vec![None; goals.len()],
         };
         let levels = marked.reach(goals);
@@ -185,12 +179,12 @@ impl<'a> Marked<'a> {
         marked
     }
 
-    /// Walks the space up to the last goal. The answer are the levels, by their cost.
+    /// The forward pass. Returns the levels by cost.
     fn reach(&mut self, goals: &[Goal<'_>]) -> BTreeMap<Cost, Vec<u32>> {
         let mut levels = BTreeMap::new();
         let mut waiting = BTreeMap::new();
         let initial = self.space.job.initial.clone();
-        let initial = self.space.find(&mut self.space.walker(), &initial);
+        let initial = self.space.find(&mut self.space.cursor(), &initial);
         let initial = initial.into_iter().collect();
         self.arrive(Cost::default(), initial, &mut waiting);
         while let Some((cost, mut level)) = waiting.pop_first() {
@@ -220,9 +214,9 @@ impl<'a> Marked<'a> {
         self.costs.get(place as usize).copied()
     }
 
-    /// Notes that some states are reached at a cost, those that are not known to be cheaper.
+    /// Queues the states for which `cost` is an improvement.
     fn arrive(&mut self, cost: Cost, found: Vec<u32>, waiting: &mut BTreeMap<Cost, Vec<u32>>) {
-        if cost.steps > self.most_steps || found.is_empty() {
+        if cost.steps > self.max_steps || found.is_empty() {
             return;
         }
         let costs = &mut self.costs;
@@ -231,22 +225,22 @@ impl<'a> Marked<'a> {
             u32::try_from(costs.len()).unwrap_or(u32::MAX)
         });
         let level = *place;
-        let line = waiting.entry(cost).or_default();
+        let queue = waiting.entry(cost).or_default();
         for number in found {
             if self.cost(number).is_none_or(|known| cost < known) {
                 self.reached.at(number).level = level;
-                line.push(number);
+                queue.push(number);
             }
         }
     }
 
-    /// Where a level leads, by the faults of the transitions, apart from what is known to be as cheap.
+    /// The successors whose cost improves, grouped by the transition's faults.
     fn successors(&mut self, cost: Cost, level: &[u32]) -> Vec<Vec<u32>> {
-        let mut guides = std::mem::take(&mut self.guides);
-        let of_part = |guide: &mut Guide<'_>, part: &[u32]| {
+        let mut per_thread = std::mem::take(&mut self.per_thread);
+        let of_part = |stored: &mut StoredSuccessors<'_>, part: &[u32]| {
             let mut found: Vec<Vec<u32>> = Vec::new();
             for number in part {
-                guide.steps(*number, |kind, to| {
+                stored.steps(*number, |kind, to| {
                     let cost = after(cost, kind);
                     if self.cost(to).is_none_or(|known| cost < known) {
                         let faults = usize::from(kind.faults);
@@ -259,8 +253,8 @@ impl<'a> Marked<'a> {
             }
             vec![found]
         };
-        let mut parts = in_parts(&mut guides, level, of_part).into_iter();
-        self.guides = guides;
+        let mut parts = in_parts(&mut per_thread, level, of_part).into_iter();
+        self.per_thread = per_thread;
         let mut all = parts.next().unwrap_or_default();
         for part in parts {
             all.resize(all.len().max(part.len()), Vec::new());
@@ -282,7 +276,6 @@ impl<'a> Marked<'a> {
         }
     }
 
-    /// Whether all goals are reached at this cost.
     fn is_last(&self, cost: Cost, goals: &[Goal<'_>]) -> bool {
         let mut all = self.goals.iter().zip(goals);
         all.all(|(found, goal)| found.is_some() || goal.cost.is_some_and(|last| last <= cost))
@@ -301,20 +294,20 @@ impl<'a> Marked<'a> {
         }
     }
 
-    /// Marks the states of a level that lead to marked states at the right cost.
+    /// One level of the backward pass. Returns whether it marked a state.
     fn mark_predecessors(&mut self, cost: Cost, level: &[u32]) -> bool {
-        let mut guides = std::mem::take(&mut self.guides);
-        let of_part = |guide: &mut Guide<'_>, part: &[u32]| {
+        let mut per_thread = std::mem::take(&mut self.per_thread);
+        let of_part = |stored: &mut StoredSuccessors<'_>, part: &[u32]| {
             let mut marks = vec![0; part.len()];
             for (number, all) in part.iter().zip(&mut marks) {
-                guide.steps(*number, |kind, number| {
+                stored.steps(*number, |kind, number| {
                     *all |= self.marks_at(number, after(cost, kind));
                 });
             }
             marks
         };
-        let marks = in_parts(&mut guides, level, of_part);
-        self.guides = guides;
+        let marks = in_parts(&mut per_thread, level, of_part);
+        self.per_thread = per_thread;
         let mut any = false;
         for (number, new) in level.iter().zip(marks) {
             self.mark(*number, new);
@@ -323,7 +316,7 @@ impl<'a> Marked<'a> {
         any
     }
 
-    /// The marks of a state if it has this cost.
+    /// The marks of a state, if it has this cost.
     #[inline]
     fn marks_at(&self, number: u32, cost: Cost) -> Marks {
         let reached = self.reached.get(number);
@@ -340,17 +333,17 @@ impl<'a> Marked<'a> {
         }
     }
 
-    /// The path from the initial state that takes the first choice that leads on to a goal.
+    /// Follows the marks from the initial state to a goal.
     fn walk(&mut self, goal: usize) -> Option<Path> {
         let to = self.goals[goal]?;
         let job = &self.space.job;
         let mut steps = Expander::new(job, Reductions::NONE);
-        let mut names = job.expander();
-        let mut walker = self.space.walker();
+        let mut reducer = job.expander();
+        let mut cursor = self.space.cursor();
         let mut path = Path {
             choices: Vec::new(),
             cost: Cost::default(),
-            end: job.real_initial.clone(),
+            end: job.concrete_initial.clone(),
         };
         while path.cost != to {
             cancel::checkpoint();
@@ -361,8 +354,8 @@ impl<'a> Marked<'a> {
                 .find_map(|(choice, (kind, next))| {
                     let after = after(path.cost, kind);
                     let mut representative = next.to_vec();
-                    names.represent(&mut representative).ok()?;
-                    let number = self.space.find(&mut walker, &representative)?;
+                    reducer.canonicalise(&mut representative).ok()?;
+                    let number = self.space.find(&mut cursor, &representative)?;
                     let leads_on = self.marks_at(number, after) >> goal & 1 == 1;
                     leads_on.then(|| (choice, after, next.to_vec()))
                 });
@@ -375,17 +368,17 @@ impl<'a> Marked<'a> {
     }
 }
 
-/// Shares a level out to all guides. The answer is what each brings, in the order of the level.
+/// Maps chunks of a level in parallel, preserving order.
 fn in_parts<'a, T: Send>(
-    guides: &mut [Guide<'a>],
+    per_thread: &mut [StoredSuccessors<'a>],
     level: &[u32],
-    of_part: impl Fn(&mut Guide<'a>, &[u32]) -> Vec<T> + Sync,
+    of_part: impl Fn(&mut StoredSuccessors<'a>, &[u32]) -> Vec<T> + Sync,
 ) -> Vec<T> {
-    if level.len() < FEW || guides.len() < 2 {
-        return of_part(&mut guides[0], level);
+    if level.len() < MIN_PARALLEL || per_thread.len() < 2 {
+        return of_part(&mut per_thread[0], level);
     }
-    let parts = level.chunks(level.len().div_ceil(guides.len()));
-    let parts = guides.iter_mut().zip(parts);
-    let found = threads::each(parts, |(guide, part)| of_part(guide, part));
+    let parts = level.chunks(level.len().div_ceil(per_thread.len()));
+    let parts = per_thread.iter_mut().zip(parts);
+    let found = threads::each(parts, |(stored, part)| of_part(stored, part));
     found.into_iter().flatten().collect()
 }

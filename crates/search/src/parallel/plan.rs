@@ -1,124 +1,114 @@
-//! Which groups have to be looked at in a state, and what of the state decides what they do.
+//! Static plan for successor generation: which transition groups to try, and their cache keys.
 //!
-//! The groups of one client are tried together where they look at nearly the same: what stands in one
-//! slot of the client (where in its program it is) says which of them are possible at all, and one look
-//! at what was learned brings the transitions of all of these.
+//! Consecutive groups of one owner form a *run*, indexed by a selector slot such as the program
+//! counter. Groups with equal guards and similar read sets form a *bundle*, served by one cache
+//! lookup. Group order is preserved, because it determines counterexamples.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use fencepost_semantics::next_state::{Group, NextState, Owner, SlotSet};
 
-use super::normalise::{Coding, Named, Names};
+use super::normalise::{Coding, Normaliser, RankedSlot};
 use super::pack::{Field, Packing, narrow};
 
-/// How the transitions of a state are looked for.
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
     pub(super) runs: Vec<Run>,
     pub(super) bundles: Vec<Bundle>,
-    /// The slots whose numbers are renamed and that keep them alive, and which others there are.
-    pub(super) keepers: Vec<NamedField>,
-    /// What can keep the tick from ending.
-    pub(super) dues: Vec<Due>,
+    /// Slots that keep counter values and ids alive.
+    pub(super) strong_fields: Vec<RankedField>,
+    /// Urgency conditions, which block the tick.
+    pub(super) dues: Vec<Urgency>,
     pub(super) ticks: Vec<Tick>,
-    /// The bits that time changes.
+    /// The bits that the tick changes.
     pub(super) timed: Vec<u64>,
-    /// Sorted lists in which a number can become nothing: they are sorted anew.
+    /// Sorted lists with weak slots, re-sorted after renaming.
     pub(super) lists: Vec<Vec<Field>>,
-    /// Sorted lists that time changes.
+    /// Sorted lists that the tick changes.
     pub(super) timed_lists: Vec<Vec<Field>>,
-    /// Whether numbers can die when time passes.
+    /// Whether counter values or ids can die in a tick.
     pub(super) tick_renames: bool,
-    /// How many words say which numbers stand outside of what a bundle looks at.
+    /// Key words for the live values outside a bundle's mask.
     pub(super) outside_words: usize,
 }
 
-/// Groups of one owner, one behind another.
 #[derive(Clone, Debug)]
 pub(super) struct Run {
-    /// What says which of them are possible.
     pub(super) selector: Option<Field>,
-    /// By the number of the selector: the bundles.
+    /// The bundles for each selector value.
     pub(super) by_number: Vec<Vec<u16>>,
 }
 
-/// Groups that are tried together.
 #[derive(Clone, Debug)]
 pub(super) struct Bundle {
     pub(super) groups: Vec<u16>,
-    /// What they look at.
+    /// The bits read.
     pub(super) mask: Vec<u64>,
-    /// Without which none of them is possible.
-    pub(super) needs: Vec<Need>,
-    /// The slots outside of the mask that keep numbers alive, by their position in [`Plan::keepers`].
+    /// Guard conjuncts common to all groups.
+    pub(super) needs: Vec<Conjunct>,
+    /// Indices into [`Plan::strong_fields`] of those outside the mask.
     pub(super) outside: Vec<u16>,
-    /// The slots outside of the mask whose numbers are renamed.
-    pub(super) renamed: Vec<NamedField>,
+    /// Normalised slots outside the mask.
+    pub(super) renamed: Vec<RankedField>,
 }
 
-/// Bits that a word has to have.
+/// The test `state[word] & mask == bits`.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Need {
+pub(super) struct Conjunct {
     pub(super) word: usize,
     pub(super) mask: u64,
     pub(super) bits: u64,
 }
 
-/// Where a slot stands whose numbers are renamed.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct NamedField {
+pub(super) struct RankedField {
     pub(super) field: Field,
     pub(super) coding: Coding,
 }
 
-/// Something that can keep the tick from ending.
 #[derive(Clone, Debug)]
-pub(super) struct Due {
-    /// What it looks at.
+pub(super) struct Urgency {
+    /// The bits read.
     pub(super) mask: Vec<u64>,
     pub(super) dense: Option<Dense>,
 }
 
-/// Bits of one word that stand so close together that there can be a table of all their numbers.
+/// A bit range of one word, narrow enough to index a lookup table.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dense {
     pub(super) word: usize,
-    /// Behind how many others.
-    pub(super) behind: u32,
-    /// How many bits from the first to the last.
+    pub(super) shift: u32,
     pub(super) span: u32,
     mask: u64,
 }
 
 impl Dense {
     fn of(mask: &[u64]) -> Option<Dense> {
-        if !is_close(mask, MOST_DENSE) {
+        if !is_close(mask, MAX_DENSE_BITS) {
             return None;
         }
         let word = mask.iter().position(|bits| *bits != 0)?;
         let bits = mask[word];
-        let behind = bits.trailing_zeros();
+        let shift = bits.trailing_zeros();
         Some(Dense {
             word,
-            behind,
-            span: u64::BITS - bits.leading_zeros() - behind,
+            shift,
+            span: u64::BITS - bits.leading_zeros() - shift,
             mask: bits,
         })
     }
 
-    /// The place of a state in the table.
     #[inline]
     pub(super) fn place(self, state: &[u64]) -> usize {
-        usize::try_from((state[self.word] & self.mask) >> self.behind).unwrap_or(0)
+        usize::try_from((state[self.word] & self.mask) >> self.shift).unwrap_or(0)
     }
 
-    /// How many places the table has.
     pub(super) fn places(self) -> usize {
         1 << self.span
     }
 }
 
-/// What time does to some parts of a state.
+/// Tick parts that are cached together.
 #[derive(Clone, Debug)]
 pub(super) struct Tick {
     pub(super) parts: SlotSet,
@@ -126,25 +116,25 @@ pub(super) struct Tick {
     pub(super) dense: Option<Dense>,
 }
 
-/// Up to how many numbers a slot can select from.
-const MOST_SELECTED: u16 = 1 << 10;
+/// Maximum range of a selector slot.
+const MAX_SELECTOR: u16 = 1 << 10;
 
-/// How many bits more than each of two groups both together may look at.
-const MORE_BITS: u32 = 6;
+/// How many bits a bundle's mask may exceed its widest group's.
+const BUNDLE_SLACK_BITS: u32 = 6;
 
-/// How many bits the parts that time changes together have at most.
-const MOST_TIMED: u32 = 14;
+/// Maximum bit span of merged tick parts.
+const MAX_TICK_BITS: u32 = 14;
 
-/// How many bits there are tables for: a lease of ten thousand ticks and its owner have sixteen.
-const MOST_DENSE: u32 = 17;
+/// Maximum index width of a lookup table. A lease of 10,000 ticks and its owner need 16 bits.
+const MAX_DENSE_BITS: u32 = 17;
 
 impl Plan {
-    pub(super) fn new(rules: &dyn NextState, packing: &Packing, names: &Names) -> Plan {
+    pub(super) fn new(rules: &dyn NextState, packing: &Packing, names: &Normaliser) -> Plan {
         let mut known = HashMap::new();
         let mut plan = Plan {
             runs: Vec::new(),
             bundles: Vec::new(),
-            keepers: named_fields(packing, names, true),
+            strong_fields: ranked_fields(packing, names, true),
             dues: dues(rules, packing),
             ticks: ticks(rules, packing),
             timed: packing.mask(rules.parts().iter().flat_map(|part| &part.slots)),
@@ -173,10 +163,10 @@ impl Plan {
     }
 }
 
-fn named_fields(packing: &Packing, names: &Names, keeps: bool) -> Vec<NamedField> {
+fn ranked_fields(packing: &Packing, names: &Normaliser, keeps: bool) -> Vec<RankedField> {
     let named = names.named.iter().filter(|named| named.keeps || !keeps);
-    let field = |named: &Named| {
-        Some(NamedField {
+    let field = |named: &RankedSlot| {
+        Some(RankedField {
             field: packing.field(named.slot)?,
             coding: named.coding,
         })
@@ -184,7 +174,7 @@ fn named_fields(packing: &Packing, names: &Names, keeps: bool) -> Vec<NamedField
     named.filter_map(field).collect()
 }
 
-fn lists(packing: &Packing, names: &Names) -> Vec<Vec<Field>> {
+fn lists(packing: &Packing, names: &Normaliser) -> Vec<Vec<Field>> {
     let is_weak = |slot: &u16| {
         let mut named = names.named.iter();
         named.any(|named| named.slot == *slot && !named.keeps)
@@ -192,8 +182,7 @@ fn lists(packing: &Packing, names: &Names) -> Vec<Vec<Field>> {
     lists_of(packing, names, |slot| is_weak(&slot))
 }
 
-/// The lists that have one of some slots.
-fn lists_of(packing: &Packing, names: &Names, has: impl Fn(u16) -> bool) -> Vec<Vec<Field>> {
+fn lists_of(packing: &Packing, names: &Normaliser, has: impl Fn(u16) -> bool) -> Vec<Vec<Field>> {
     let lists = names
         .lists
         .iter()
@@ -207,7 +196,7 @@ fn lists_of(packing: &Packing, names: &Names, has: impl Fn(u16) -> bool) -> Vec<
         .collect()
 }
 
-fn dues(rules: &dyn NextState, packing: &Packing) -> Vec<Due> {
+fn dues(rules: &dyn NextState, packing: &Packing) -> Vec<Urgency> {
     let single = std::slice::from_ref(rules.tick_reads());
     let dues = match rules.dues() {
         [] => single,
@@ -215,7 +204,7 @@ fn dues(rules: &dyn NextState, packing: &Packing) -> Vec<Due> {
     };
     let due = |reads| {
         let mask = reads_of(rules, packing, reads);
-        Due {
+        Urgency {
             dense: Dense::of(&mask),
             mask,
         }
@@ -223,7 +212,7 @@ fn dues(rules: &dyn NextState, packing: &Packing) -> Vec<Due> {
     dues.iter().map(due).collect()
 }
 
-/// The bits of what is read. What is read of a slot that is not stored can come from anywhere.
+/// The mask of a read set. A derived slot may depend on the whole state.
 fn reads_of(rules: &dyn NextState, packing: &Packing, reads: &SlotSet) -> Vec<u64> {
     if reads.iter().any(|slot| rules.derived().contains(slot)) {
         return packing.mask(packing.fields().iter().map(|field| &field.slot));
@@ -237,7 +226,7 @@ fn ticks(rules: &dyn NextState, packing: &Packing) -> Vec<Tick> {
         let mask = packing.mask(&part.slots);
         let together = ticks.last().map(|last| union(&last.mask, &mask));
         match (ticks.last_mut(), together) {
-            (Some(last), Some(together)) if is_close(&together, MOST_TIMED) => {
+            (Some(last), Some(together)) if is_close(&together, MAX_TICK_BITS) => {
                 last.parts.push(number);
                 last.mask = together;
             }
@@ -255,28 +244,26 @@ fn ticks(rules: &dyn NextState, packing: &Packing) -> Vec<Tick> {
     ticks
 }
 
-/// Whether so many bits of one word span all bits of a mask.
-fn is_close(mask: &[u64], most: u32) -> bool {
+/// Whether a mask spans at most `max` bits of one word.
+fn is_close(mask: &[u64], max: u32) -> bool {
     let mut words = mask.iter().filter(|bits| **bits != 0);
     let span = |bits: &u64| u64::BITS - bits.leading_zeros() - bits.trailing_zeros();
-    words.next().is_some_and(|bits| span(bits) <= most) && words.next().is_none()
+    words.next().is_some_and(|bits| span(bits) <= max) && words.next().is_none()
 }
 
 struct Builder<'a> {
     rules: &'a dyn NextState,
     packing: &'a Packing,
-    names: &'a Names,
+    names: &'a Normaliser,
 }
 
-/// The groups of a run, and the slot that selects among them.
-struct Together {
+struct GroupRun {
     groups: Vec<u16>,
     selector: Option<u16>,
 }
 
 impl Builder<'_> {
-    /// Groups that belong to the same owner, one behind another.
-    fn runs(&self) -> Vec<Together> {
+    fn runs(&self) -> Vec<GroupRun> {
         let mut runs: Vec<(Option<Owner>, Vec<u16>)> = Vec::new();
         for (number, group) in (0..).zip(self.rules.groups()) {
             let owner = self.owner(group);
@@ -285,14 +272,14 @@ impl Builder<'_> {
                 _ => runs.push((owner, vec![number])),
             }
         }
-        let runs = runs.into_iter().map(|(_, groups)| Together {
+        let runs = runs.into_iter().map(|(_, groups)| GroupRun {
             selector: self.selector(&groups),
             groups,
         });
         runs.collect()
     }
 
-    /// To whom a group belongs: to the owner of what it needs, or else of what it writes.
+    /// The owner of the group's first guard slot, or else of a slot it writes.
     fn owner(&self, group: &Group) -> Option<Owner> {
         let slots = self.rules.slots();
         let owner = |slot: &u16| match slots[usize::from(*slot)].owner {
@@ -310,30 +297,30 @@ impl Builder<'_> {
         })
     }
 
-    /// The slot that tells most of these groups apart by what they need.
+    /// The slot whose guard values best distinguish these groups.
     fn selector(&self, groups: &[u16]) -> Option<u16> {
         let mut numbers: BTreeMap<u16, BTreeSet<u16>> = BTreeMap::new();
         for (slot, number) in groups.iter().flat_map(|group| &self.group(*group).needs) {
-            let fits = self.rules.slots()[usize::from(*slot)].most < MOST_SELECTED;
+            let fits = self.rules.slots()[usize::from(*slot)].most < MAX_SELECTOR;
             if fits && self.packing.field(*slot).is_some() {
                 numbers.entry(*slot).or_default().insert(*number);
             }
         }
         let slots = numbers.into_iter();
-        let most = slots.max_by_key(|(slot, numbers)| (numbers.len(), std::cmp::Reverse(*slot)));
-        most.map(|(slot, _)| slot)
+        let max = slots.max_by_key(|(slot, numbers)| (numbers.len(), std::cmp::Reverse(*slot)));
+        max.map(|(slot, _)| slot)
     }
 
     fn group(&self, number: u16) -> &Group {
         &self.rules.groups()[usize::from(number)]
     }
 
-    fn add(&self, run: &Together, plan: &mut Plan, known: &mut HashMap<Vec<u16>, u16>) {
+    fn add(&self, run: &GroupRun, plan: &mut Plan, known: &mut HashMap<Vec<u16>, u16>) {
         let selector = run.selector.and_then(|slot| self.packing.field(slot));
-        let most = run
+        let max = run
             .selector
             .map_or(0, |slot| self.rules.slots()[usize::from(slot)].most);
-        let by_number = (0..=most).map(|number| {
+        let by_number = (0..=max).map(|number| {
             let possible = |group: &&u16| {
                 let mut needs = self.group(**group).needs.iter();
                 needs.all(|(slot, needed)| Some(*slot) != run.selector || *needed == number)
@@ -355,19 +342,18 @@ impl Builder<'_> {
         plan.runs.push(run);
     }
 
-    /// Puts groups together that need the same, and look at nearly the same.
     fn bundles(&self, groups: &[u16], selector: Option<u16>) -> Vec<Vec<u16>> {
         let mut bundles: Vec<(Vec<u16>, Vec<u64>, u32)> = Vec::new();
         for group in groups {
-            let mask = self.looks_at(*group);
+            let mask = self.key_mask(*group);
             let bits = count(&mask);
-            if let Some((groups, together, most)) = bundles.last_mut() {
+            if let Some((groups, together, max)) = bundles.last_mut() {
                 let both = union(together, &mask);
                 let needs = |group: u16| self.needs(group, selector);
-                let is_close = count(&both) <= bits.max(*most) + MORE_BITS;
+                let is_close = count(&both) <= bits.max(*max) + BUNDLE_SLACK_BITS;
                 if is_close && needs(groups[0]) == needs(*group) {
                     groups.push(*group);
-                    *most = bits.max(*most);
+                    *max = bits.max(*max);
                     *together = both;
                     continue;
                 }
@@ -377,15 +363,14 @@ impl Builder<'_> {
         bundles.into_iter().map(|(groups, ..)| groups).collect()
     }
 
-    /// What a group needs besides what the selector says.
+    /// A group's guard conjuncts, except on the selector.
     fn needs(&self, group: u16, selector: Option<u16>) -> BTreeSet<(u16, u16)> {
         let needs = self.group(group).needs.iter().copied();
         needs.filter(|(slot, _)| Some(*slot) != selector).collect()
     }
 
-    /// The bits that decide what a group does: what it reads, and the numbers that it writes and that
-    /// are renamed.
-    fn looks_at(&self, number: u16) -> Vec<u64> {
+    /// The bits that determine a group's effect: its reads, and the normalised slots it writes.
+    fn key_mask(&self, number: u16) -> Vec<u64> {
         let group = self.group(number);
         let needed = group.needs.iter().map(|(slot, _)| slot);
         let renamed: BTreeSet<u16> = self.names.named.iter().map(|named| named.slot).collect();
@@ -398,7 +383,7 @@ impl Builder<'_> {
             let slots: Vec<u16> = list.clone().collect();
             let bits = self.packing.mask(&slots);
             if bits.iter().zip(&mask).any(|(bits, mask)| bits & mask != 0) {
-                mask = union(&mask, &bits); // Its members may change places.
+                mask = union(&mask, &bits); // Sorting can move any element.
             }
         }
         if let Some((slot, _)) = self.rules.violated() {
@@ -411,16 +396,18 @@ impl Builder<'_> {
     }
 
     fn bundle(&self, groups: Vec<u16>, selector: Option<u16>) -> Bundle {
-        let masks = groups.iter().map(|group| self.looks_at(*group));
+        let masks = groups.iter().map(|group| self.key_mask(*group));
         let mask = masks
             .reduce(|one, other| union(&one, &other))
             .unwrap_or_default();
         let is_outside =
-            |named: &NamedField| mask[usize::from(named.field.word)] & named.field.mask() == 0;
-        let keepers = named_fields(self.packing, self.names, true);
-        let outside = (0..).zip(&keepers).filter(|(_, named)| is_outside(named));
+            |named: &RankedField| mask[usize::from(named.field.word)] & named.field.mask() == 0;
+        let strong_fields = ranked_fields(self.packing, self.names, true);
+        let outside = (0..)
+            .zip(&strong_fields)
+            .filter(|(_, named)| is_outside(named));
         let outside = outside.map(|(number, _)| number).collect();
-        let mut renamed = named_fields(self.packing, self.names, false);
+        let mut renamed = ranked_fields(self.packing, self.names, false);
         renamed.retain(is_outside);
         let needs = groups.first().map(|group| self.needs(*group, selector));
         Bundle {
@@ -432,19 +419,18 @@ impl Builder<'_> {
         }
     }
 
-    /// The bits that are needed, word by word.
-    fn bits_of(&self, needs: impl Iterator<Item = (u16, u16)>) -> Vec<Need> {
+    fn bits_of(&self, needs: impl Iterator<Item = (u16, u16)>) -> Vec<Conjunct> {
         let mut bits: BTreeMap<usize, (u64, u64)> = BTreeMap::new();
         for (slot, number) in needs {
             if let Some(field) = self.packing.field(slot) {
                 let (mask, wanted) = bits.entry(field.word.into()).or_default();
                 *mask |= field.mask();
-                *wanted |= u64::from(number) << field.behind;
+                *wanted |= u64::from(number) << field.shift;
             }
         }
         let needs = bits
             .into_iter()
-            .map(|(word, (mask, bits))| Need { word, mask, bits });
+            .map(|(word, (mask, bits))| Conjunct { word, mask, bits });
         needs.collect()
     }
 }

@@ -1,35 +1,32 @@
-//! The whole explored space: the states of all workers together.
+//! Read-only view of all workers' stores after exploration. Every state has a unique number; the
+//! numbering may have gaps.
 
 use std::sync::Arc;
 
 use super::Job;
 use super::graph::Graph;
-use super::locality::Likeness;
-use super::store::{Near, Root, Store};
+use super::locality::Locality;
+use super::store::{BaseState, Root, Store};
 
-/// The states of all workers. Each has a number, not all numbers have a state.
 #[derive(Debug)]
 pub(super) struct Space {
-    /// What was searched.
     pub(super) job: Arc<Job>,
     stores: Vec<Store>,
-    /// The first number of each store, and the end of the last.
+    /// The first number of each store, then the end of the last.
     bases: Vec<u32>,
 }
 
-/// Somebody who walks about in the space.
+/// A current state, which speeds up lookups of similar ones.
 #[derive(Debug)]
-pub(super) struct Walker {
-    /// That of the job.
-    likeness: Likeness,
-    /// Who keeps the state where the walker is.
+pub(super) struct Cursor {
+    locality: Locality,
+    /// Owner of the current state.
     worker: usize,
-    /// For each worker the last of its states where the walker was.
-    near: Vec<Near>,
+    /// The state last visited in each store.
+    near: Vec<BaseState>,
 }
 
-impl Walker {
-    /// The state where the walker is.
+impl Cursor {
     #[inline]
     pub(super) fn state(&self) -> &[u64] {
         self.near[self.worker].state()
@@ -37,7 +34,7 @@ impl Walker {
 }
 
 impl Space {
-    /// The space of which each worker has its store. `None` if it has too many states.
+    /// `None` if the state numbers overflow.
     pub(super) fn new(job: &Arc<Job>, mut stores: Vec<Store>) -> Option<Space> {
         let mut bases = vec![0];
         let mut end = 0_u32;
@@ -52,7 +49,6 @@ impl Space {
         })
     }
 
-    /// Where the states lead, if that was noted.
     #[inline]
     pub(super) fn graph(&self) -> Option<&Graph> {
         match self.stores.as_slice() {
@@ -61,43 +57,42 @@ impl Space {
         }
     }
 
-    /// All numbers are below this.
+    /// Exclusive upper bound of the state numbers.
     pub(super) fn end(&self) -> u32 {
         self.bases.last().copied().unwrap_or(0)
     }
 
-    /// Somebody who has not gone to any state yet.
-    pub(super) fn walker(&self) -> Walker {
-        Walker {
-            likeness: self.job.likeness.clone(),
+    pub(super) fn cursor(&self) -> Cursor {
+        Cursor {
+            locality: self.job.locality.clone(),
             worker: 0,
-            near: self.stores.iter().map(Store::nowhere).collect(),
+            near: self.stores.iter().map(Store::empty_base).collect(),
         }
     }
 
-    /// Goes to the state of a number, if there is no graph. The answer is whether there is one.
+    /// Moves the cursor and returns whether the state exists. Only valid without a recorded graph.
     #[inline]
-    pub(super) fn go_to(&self, number: u32, walker: &mut Walker) -> bool {
+    pub(super) fn go_to(&self, number: u32, cursor: &mut Cursor) -> bool {
         let (worker, root) = self.root(number);
         let Some(root) = root else {
             return false;
         };
-        self.stores[worker].approach(root, &mut walker.near[worker]);
-        walker.worker = worker;
+        self.stores[worker].decompress(root, &mut cursor.near[worker]);
+        cursor.worker = worker;
         true
     }
 
-    /// The number of a packed representative. It is found faster near the state where the walker is.
+    /// The number of a packed representative.
     #[inline]
-    pub(super) fn find(&self, walker: &mut Walker, state: &[u64]) -> Option<u32> {
-        let worker = walker.likeness.keeper(state, self.stores.len());
-        let spot = self.stores[worker].find(state, &walker.near[worker])?;
-        Some(self.bases[worker] + spot)
+    pub(super) fn find(&self, cursor: &mut Cursor, state: &[u64]) -> Option<u32> {
+        let worker = cursor.locality.owner_of(state, self.stores.len());
+        let position = self.stores[worker].find(state, &cursor.near[worker])?;
+        Some(self.bases[worker] + position)
     }
 
     fn root(&self, number: u32) -> (usize, Option<Root>) {
         let worker = self.bases.partition_point(|base| *base <= number) - 1;
-        // Stores without a state have the base of the next one, and the last of equals is taken.
+        // An empty store shares its base with the next, so take the last match.
         let root = self.stores[worker].root_at(number - self.bases[worker]);
         (worker, root)
     }

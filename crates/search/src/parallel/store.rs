@@ -1,13 +1,11 @@
-//! The states that one worker keeps, each once.
+//! One worker's visited set, with tree compression (Laarman, van de Pol and Weber, "Parallel
+//! Recursive State Compression for Free", 2011).
 //!
-//! States have most of what they are made of in common with others. So a state of several words is cut
-//! in two ([`Packing::half`]), and the halves again; every word, and every pair of numbers of halves, is kept once and has
-//! a number, and what is left of a state is the pair of numbers of its halves: its *root*. A state of
-//! one word is its own root. The set of the roots ([`super::compact_set`]) is all that grows with the number
-//! of states. Nothing is left to the luck of a hash.
+//! A state is split recursively, first at [`Packing::half`]. Every word and every pair of child
+//! indices is interned. The top pair, the *root*, identifies the state and goes into a
+//! [`super::compact_set`]. A one-word state is its own root.
 //!
-//! No state knows how it was reached, or at which cost: that is worked out afterwards, where it is
-//! needed (see [`super::paths`]).
+//! Storage is exact. Parents and costs are not stored; [`super::paths`] recomputes them.
 
 use std::hash::{BuildHasher, Hasher};
 use std::sync::Arc;
@@ -16,71 +14,65 @@ use fencepost_semantics::next_state::TransitionLabel;
 use foldhash::fast::FixedState;
 
 use super::budget::Budget;
-use super::compact_set::{Home, News, Roots, Spot};
-use super::graph::{Graph, Traits};
-use super::intern::Words;
+use super::compact_set::{CompactSet, Home, Insertion, Position};
+use super::graph::{Graph, StateLabel};
+use super::intern::Interner;
 use super::pack::Packing;
 use crate::Limit;
 
-/// States of one length, each stored once.
 #[derive(Debug)]
 pub(super) struct Store {
     words: usize,
-    /// The words by their place in a state, then the pairs by the node of the tree.
-    parts: Vec<Words>,
-    /// The nodes below the root, each behind what it is made of.
+    /// One table per word, then one per inner node.
+    parts: Vec<Interner>,
+    /// Children of the inner nodes, in post-order.
     nodes: Vec<(usize, usize)>,
-    /// What the root is made of.
+    /// Children of the root.
     root: (usize, usize),
-    /// How many bits the two numbers of a root have, in the set of roots.
+    /// Widths of a root's two indices in `roots`.
     bits: (u32, u32),
-    roots: Roots,
-    /// Where the states lead, while that is noted; then they have numbers.
+    roots: CompactSet,
+    /// While the graph is recorded, states have ids.
     graph: Option<Graph>,
     len: u64,
-    /// The state with which others are compared.
-    near: Near,
-    wanted: Wanted,
+    base: BaseState,
+    batch: Batch,
     budget: Arc<Budget>,
     claimed: usize,
-    /// How much of the budget the graph has.
-    drawn: usize,
+    /// Bytes claimed for the graph.
+    graph_bytes: usize,
 }
 
-/// After so many bytes more the budget is asked for the graph.
-const PACE: usize = 1 << 20;
+/// Graph growth, in bytes, between budget claims.
+const GRAPH_CLAIM_BYTES: usize = 1 << 20;
 
-/// A stored state, and the numbers of its parts. A state that is like it is found by what differs.
+/// A stored state with its tree indices. Similar states need lookups only where they differ.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Near {
+pub(super) struct BaseState {
     words: Vec<u64>,
     numbers: Vec<u32>,
 }
 
-/// States whose roots are wanted. They are looked up together, part by part: so the memory fetches what is
-/// needed for one while another is looked at.
+/// States to compress together, table by table, so that cache misses overlap.
 #[derive(Debug, Default)]
-struct Wanted {
+struct Batch {
     len: usize,
-    /// The numbers of their parts, one state behind another; [`OPEN`] where it is not that of the near state.
+    /// Tree indices of each state; [`UNKNOWN`] where it differs from the base state.
     numbers: Vec<u32>,
-    /// For each part the states in which it is open, and the word that has to be looked up.
+    /// Per table, the `(state, word)` pairs to look up.
     open: Vec<Vec<(usize, u64)>>,
 }
 
-/// No part has this number.
-const OPEN: u32 = u32::MAX;
+const UNKNOWN: u32 = u32::MAX;
 
-/// How many states are looked up together.
 pub(super) const BATCH: usize = 64;
 
-/// What a state is in its store: the numbers of its halves, or the state itself.
+/// A compressed state: the indices of its halves, or its only word.
 pub(super) type Root = u64;
 
-/// How many bits a number has at first.
-const FEW_BITS: u32 = 10;
+const INITIAL_INDEX_BITS: u32 = 10;
 
-/// The hash of a packed state. The same in every process.
+/// Gives the same hash in every process.
 #[inline]
 pub(super) fn hash(state: &[u64]) -> u64 {
     let mut hasher = FixedState::with_seed(0).build_hasher();
@@ -89,7 +81,6 @@ pub(super) fn hash(state: &[u64]) -> u64 {
 }
 
 impl Store {
-    /// An empty store of states that are packed like this.
     pub(super) fn new(packing: &Packing, budget: Arc<Budget>) -> Store {
         let words = packing.words();
         let mut nodes = Vec::new();
@@ -103,99 +94,95 @@ impl Store {
         };
         let bits = match words {
             1 => (packing.used()[0], 0),
-            _ => (FEW_BITS, FEW_BITS),
+            _ => (INITIAL_INDEX_BITS, INITIAL_INDEX_BITS),
         };
         let parts = words + nodes.len();
         let mut store = Store {
-            parts: (0..parts).map(|_| Words::default()).collect(),
-            near: Near::none(words, parts),
-            wanted: Wanted {
+            parts: (0..parts).map(|_| Interner::default()).collect(),
+            base: BaseState::none(words, parts),
+            batch: Batch {
                 open: vec![Vec::new(); parts],
-                ..Wanted::default()
+                ..Batch::default()
             },
             words,
             nodes,
             root,
             bits,
-            roots: Roots::new(bits.0 + bits.1, false),
+            roots: CompactSet::new(bits.0 + bits.1, false),
             graph: None,
             len: 0,
             budget,
             claimed: 0,
-            drawn: 0,
+            graph_bytes: 0,
         };
-        // If that is too much already, it is noticed as soon as the store grows.
+        // If this exceeds the budget, the next claim fails too.
         let _ = store.claim(store.roots.bytes());
         store
     }
 
-    /// Notes from now on where the states lead, if that is possible. There are none yet.
-    pub(super) fn draw_graph(&mut self) {
-        let roots = Roots::new(self.bits.0 + self.bits.1, true);
-        if roots.is_named() {
+    /// Starts recording the graph, if ids fit. The store must be empty.
+    pub(super) fn record_graph(&mut self) {
+        let roots = CompactSet::new(self.bits.0 + self.bits.1, true);
+        if roots.has_ids() {
             self.graph = Some(Graph::default());
             self.roots = roots;
         }
     }
 
-    /// Where the states lead, if that is noted.
     #[inline]
     pub(super) fn graph(&self) -> Option<&Graph> {
         self.graph.as_ref()
     }
 
-    /// Notes where a state leads, if that is noted: its traits, and its transitions.
-    pub(super) fn note_steps(
+    pub(super) fn record_edges(
         &mut self,
         root: Root,
         kinds: &[TransitionLabel],
-        traits: impl FnOnce() -> Traits,
+        state_label: impl FnOnce() -> StateLabel,
     ) {
-        let root = self.in_set(root);
+        let root = self.to_key(root);
         if let Some(graph) = &mut self.graph
-            && let Some(number) = self.roots.name(root)
+            && let Some(number) = self.roots.id(root)
         {
-            graph.note(number, traits(), kinds);
+            graph.note(number, state_label(), kinds);
         }
     }
 
-    /// Says where the last transitions lead that were noted.
-    pub(super) fn lead(&mut self, to: &[u32]) -> Result<(), Limit> {
+    /// Completes the edges recorded last, and drops the graph if it is too large.
+    pub(super) fn set_targets(&mut self, to: &[u32]) -> Result<(), Limit> {
         let Some(graph) = &mut self.graph else {
             return Ok(());
         };
-        graph.lead(to);
-        let more = graph.bytes().saturating_sub(self.drawn);
-        let has_room = graph.has_room() && (more < PACE || self.budget.claim(more).is_ok());
-        if !has_room {
-            return self.forget_graph();
+        graph.set_targets(to);
+        let more = graph.bytes().saturating_sub(self.graph_bytes);
+        let has_capacity =
+            graph.has_capacity() && (more < GRAPH_CLAIM_BYTES || self.budget.claim(more).is_ok());
+        if !has_capacity {
+            return self.drop_graph();
         }
-        if more >= PACE {
-            self.drawn += more;
+        if more >= GRAPH_CLAIM_BYTES {
+            self.graph_bytes += more;
         }
         Ok(())
     }
 
-    /// Notes no more where states lead.
-    pub(super) fn forget_graph(&mut self) -> Result<(), Limit> {
+    pub(super) fn drop_graph(&mut self) -> Result<(), Limit> {
         if self.graph.take().is_none() {
             return Ok(());
         }
-        self.budget.release(std::mem::take(&mut self.drawn));
-        self.lay_out_anew(|number| number)
+        self.budget.release(std::mem::take(&mut self.graph_bytes));
+        self.rebuild(|number| number)
     }
 
-    /// No state yet with which others could be compared.
-    pub(super) fn nowhere(&self) -> Near {
-        Near::none(self.words, self.parts.len())
+    pub(super) fn empty_base(&self) -> BaseState {
+        BaseState::none(self.words, self.parts.len())
     }
 
-    /// How many states there are that are not pending.
+    /// Number of settled states.
     pub(super) fn len(&self) -> u64 {
         self.len
     }
 
-    /// The state of a root.
     #[inline]
     pub(super) fn state(&self, root: Root, state: &mut [u64]) {
         if self.words == 1 {
@@ -217,42 +204,41 @@ impl Store {
         self.unfold(right, low(word >> 32), state);
     }
 
-    /// Restores a state, and says that those whose roots are wanted next are like it.
+    /// Decompresses a state and makes it the base for the next lookups.
     #[inline]
-    pub(super) fn stand_at(&mut self, root: Root, state: &mut [u64]) {
-        let mut near = std::mem::take(&mut self.near);
-        self.approach(root, &mut near);
-        state.copy_from_slice(&near.words);
-        self.near = near;
+    pub(super) fn load_base(&mut self, root: Root, state: &mut [u64]) {
+        let mut base = std::mem::take(&mut self.base);
+        self.decompress(root, &mut base);
+        state.copy_from_slice(&base.words);
+        self.base = base;
     }
 
-    /// Makes a state the one with which others are compared.
     #[inline]
-    pub(super) fn approach(&self, root: Root, near: &mut Near) {
+    pub(super) fn decompress(&self, root: Root, base: &mut BaseState) {
         if self.words == 1 {
-            near.words[0] = root;
+            base.words[0] = root;
             return;
         }
-        self.note(self.root.0, low(root), near);
-        self.note(self.root.1, low(root >> 32), near);
+        self.note(self.root.0, low(root), base);
+        self.note(self.root.1, low(root >> 32), base);
     }
 
-    fn note(&self, part: usize, number: u32, near: &mut Near) {
-        near.numbers[part] = number;
+    fn note(&self, part: usize, number: u32, base: &mut BaseState) {
+        base.numbers[part] = number;
         let word = self.parts[part].get(number);
         if part < self.words {
-            near.words[part] = word;
+            base.words[part] = word;
             return;
         }
         let (left, right) = self.nodes[part - self.words];
-        self.note(left, low(word), near);
-        self.note(right, low(word >> 32), near);
+        self.note(left, low(word), base);
+        self.note(right, low(word >> 32), base);
     }
 
-    /// Wants the root of a state: [`Store::roots`] shows it.
+    /// Adds a state to the batch for [`Store::roots`].
     #[inline]
-    pub(super) fn want(&mut self, state: &[u64]) {
-        let (near, Wanted { len, numbers, open }) = (&self.near, &mut self.wanted);
+    pub(super) fn enqueue(&mut self, state: &[u64]) {
+        let (base, Batch { len, numbers, open }) = (&self.base, &mut self.batch);
         let number = *len;
         *len += 1;
         if self.words == 1 {
@@ -260,50 +246,48 @@ impl Store {
             return;
         }
         let first = numbers.len();
-        let known = near.words.iter().zip(&near.numbers);
+        let known = base.words.iter().zip(&base.numbers);
         let parts = state.iter().zip(known).zip(&mut *open);
-        numbers.extend(parts.map(|((word, (near, known)), open)| {
-            if word == near && *known != OPEN {
+        numbers.extend(parts.map(|((word, (base, known)), open)| {
+            if word == base && *known != UNKNOWN {
                 return *known;
             }
             open.push((number, *word));
-            OPEN
+            UNKNOWN
         }));
         for (part, (left, right)) in (self.words..).zip(&self.nodes) {
-            let is_open = numbers[first + left] == OPEN || numbers[first + right] == OPEN;
+            let is_open = numbers[first + left] == UNKNOWN || numbers[first + right] == UNKNOWN;
             if is_open {
-                open[part].push((number, 0)); // What it holds is known when they are.
+                open[part].push((number, 0)); // Filled in once the children are interned.
             }
-            numbers.push(if is_open { OPEN } else { near.numbers[part] });
+            numbers.push(if is_open { UNKNOWN } else { base.numbers[part] });
         }
     }
 
-    /// Shows the roots of the states that are wanted, in their order. Their parts are stored if they are
-    /// new.
+    /// Compresses the batch and visits its roots in order.
     #[inline]
     pub(super) fn roots(&mut self, mut visit: impl FnMut(Root)) -> Result<(), Limit> {
-        let mut wanted = std::mem::take(&mut self.wanted);
+        let mut batch = std::mem::take(&mut self.batch);
         let mut found = Ok(());
         if self.words == 1 {
-            wanted.open[0].iter().for_each(|(_, word)| visit(*word));
+            batch.open[0].iter().for_each(|(_, word)| visit(*word));
         } else {
-            found = (0..self.parts.len()).try_for_each(|part| self.look_up(part, &mut wanted));
+            found = (0..self.parts.len()).try_for_each(|part| self.look_up(part, &mut batch));
             if found.is_ok() {
-                let states = wanted.numbers.chunks_exact(self.parts.len());
+                let states = batch.numbers.chunks_exact(self.parts.len());
                 states.for_each(|of| visit(pair(of[self.root.0], of[self.root.1])));
             }
         }
-        wanted.len = 0;
-        wanted.numbers.clear();
-        wanted.open.iter_mut().for_each(Vec::clear);
-        self.wanted = wanted;
+        batch.len = 0;
+        batch.numbers.clear();
+        batch.open.iter_mut().for_each(Vec::clear);
+        self.batch = batch;
         found
     }
 
-    /// Finds the numbers of a part where they are open.
-    fn look_up(&mut self, part: usize, wanted: &mut Wanted) -> Result<(), Limit> {
+    fn look_up(&mut self, part: usize, batch: &mut Batch) -> Result<(), Limit> {
         let parts = self.parts.len();
-        let Wanted { numbers, open, .. } = wanted;
+        let Batch { numbers, open, .. } = batch;
         let open = &mut open[part];
         if part >= self.words {
             let (left, right) = self.nodes[part - self.words];
@@ -315,18 +299,18 @@ impl Store {
         let known = &self.parts[part];
         let seen = open
             .iter()
-            .fold(0, |seen, (_, word)| seen ^ known.touch(*word));
-        std::hint::black_box(seen); // Or nobody would look at all.
+            .fold(0, |seen, (_, word)| seen ^ known.prefetch(*word));
+        std::hint::black_box(seen); // Keeps the prefetch loads.
         for (number, word) in open {
             numbers[*number * parts + part] = self.number(part, *word)?;
         }
         Ok(())
     }
 
-    /// The root of one state, while no others are wanted.
+    /// Compresses one state. The batch must be empty.
     pub(super) fn root(&mut self, state: &[u64]) -> Result<Root, Limit> {
         let mut only = 0;
-        self.want(state);
+        self.enqueue(state);
         self.roots(|root| only = root)?;
         Ok(only)
     }
@@ -341,91 +325,88 @@ impl Store {
         })
     }
 
-    /// The root of a state, if its parts are stored.
-    fn find_root(&self, state: &[u64], near: &Near) -> Option<Root> {
+    /// The root of a state, if all its subtrees are interned.
+    fn find_root(&self, state: &[u64], base: &BaseState) -> Option<Root> {
         if self.words == 1 {
             return Some(state[0]);
         }
         Some(pair(
-            self.fold(self.root.0, state, near)?,
-            self.fold(self.root.1, state, near)?,
+            self.fold(self.root.0, state, base)?,
+            self.fold(self.root.1, state, base)?,
         ))
     }
 
-    fn fold(&self, part: usize, state: &[u64], near: &Near) -> Option<u32> {
-        let known = near.numbers[part];
+    fn fold(&self, part: usize, state: &[u64], base: &BaseState) -> Option<u32> {
+        let known = base.numbers[part];
         let (word, is_near) = if part < self.words {
-            (state[part], state[part] == near.words[part])
+            (state[part], state[part] == base.words[part])
         } else {
             let (left, right) = self.nodes[part - self.words];
             let numbers = (
-                self.fold(left, state, near)?,
-                self.fold(right, state, near)?,
+                self.fold(left, state, base)?,
+                self.fold(right, state, base)?,
             );
-            let are_near = numbers == (near.numbers[left], near.numbers[right]);
+            let are_near = numbers == (base.numbers[left], base.numbers[right]);
             (pair(numbers.0, numbers.1), are_near)
         };
-        match is_near && known != OPEN {
+        match is_near && known != UNKNOWN {
             true => Some(known),
             false => self.parts[part].find(word),
         }
     }
 
-    /// Adds a state by itself.
     pub(super) fn add(&mut self, state: &[u64], is_pending: bool) -> Result<(), Limit> {
         let root = self.root(state)?;
         self.insert(&[root], is_pending, |_, _, _| Ok(()))
     }
 
-    /// Adds states by their roots, no more than [`BATCH`]. They become pending, or are not pending any
-    /// more; `visit` is told what became of each, and its number if it has one.
+    /// Inserts at most [`BATCH`] roots as pending or settled. `visit` gets each result and id.
     #[inline]
     pub(super) fn insert(
         &mut self,
         roots: &[Root],
         is_pending: bool,
-        mut visit: impl FnMut(Root, News, u32) -> Result<(), Limit>,
+        mut visit: impl FnMut(Root, Insertion, u32) -> Result<(), Limit>,
     ) -> Result<(), Limit> {
         if self.words > 1 {
             self.widen()?;
         }
-        // To look at many places before the first is needed lets the memory fetch them all at once.
+        // Prefetch all buckets first.
         let mut homes = [Home::default(); BATCH];
         let mut seen = 0;
         for (home, root) in homes.iter_mut().zip(roots) {
-            *home = self.roots.home(self.in_set(*root));
-            seen ^= self.roots.touch(*home);
+            *home = self.roots.home(self.to_key(*root));
+            seen ^= self.roots.prefetch(*home);
         }
-        std::hint::black_box(seen); // Or nobody would look at all.
+        std::hint::black_box(seen); // Keeps the prefetch loads.
         for (home, root) in homes.iter().zip(roots) {
             if let Some(bytes) = self.roots.growth(*home) {
                 self.claim(bytes)?;
             }
-            let (news, number) = self.roots.put(*home, is_pending)?;
-            if news == News::Settled || news == News::New && !is_pending {
+            let (insertion, number) = self.roots.put(*home, is_pending)?;
+            if insertion == Insertion::Settled || insertion == Insertion::New && !is_pending {
                 self.len += 1;
             }
-            visit(*root, news, number)?;
+            visit(*root, insertion, number)?;
         }
         Ok(())
     }
 
-    /// The number of a state, after [`Store::settle`]: where it stands, or its own if it has one. It is
-    /// found the faster the more it is like the near one.
+    /// A state's id, or without a graph its position. Valid after [`Store::settle`].
     #[inline]
-    pub(super) fn find(&self, state: &[u64], near: &Near) -> Option<Spot> {
-        let root = self.find_root(state, near)?;
+    pub(super) fn find(&self, state: &[u64], base: &BaseState) -> Option<Position> {
+        let root = self.find_root(state, base)?;
         if self.words > 1 && !self.fits(root) {
             return None;
         }
         match self.graph {
-            Some(_) => self.roots.name(self.in_set(root)),
-            None => self.roots.find(self.in_set(root)),
+            Some(_) => self.roots.id(self.to_key(root)),
+            None => self.roots.find(self.to_key(root)),
         }
     }
 
-    /// Fixes the number of each state: below the one that is the answer. No state may be added after
-    /// that. `None` if there are too many.
+    /// Fixes the state numbers and returns their upper bound; `None` on overflow. No insertion may
+    /// follow.
     pub(super) fn settle(&mut self) -> Option<u32> {
         match self.graph {
             Some(_) => Some(self.roots.len()),
@@ -433,34 +414,33 @@ impl Store {
         }
     }
 
-    /// The root of the state that stands somewhere, if there is no graph. `None` if there is none.
-    pub(super) fn root_at(&self, spot: Spot) -> Option<Root> {
-        let (number, is_pending) = self.roots.number(spot)?;
-        (!is_pending).then(|| self.out_of_set(number))
+    /// The settled root at a position. Only valid without a recorded graph.
+    pub(super) fn root_at(&self, position: Position) -> Option<Root> {
+        let (number, is_pending) = self.roots.key(position)?;
+        (!is_pending).then(|| self.to_root(number))
     }
 
-    /// The roots of all states that are not pending.
+    /// The roots of all settled states.
     pub(super) fn all(&self) -> impl Iterator<Item = Root> + '_ {
         let settled = self.entries().filter(|(_, is_pending)| !is_pending);
         settled.map(|(root, _)| root)
     }
 
-    /// The roots of all states, and whether they are pending.
+    /// All roots with their pending flags.
     pub(super) fn entries(&self) -> impl Iterator<Item = (Root, bool)> + '_ {
-        let numbers = self.roots.numbers();
-        numbers.map(|(number, is_pending)| (self.out_of_set(number), is_pending))
+        let numbers = self.roots.keys();
+        numbers.map(|(number, is_pending)| (self.to_root(number), is_pending))
     }
 
-    /// A root as the set of roots has it.
     #[inline]
-    fn in_set(&self, root: Root) -> u64 {
+    fn to_key(&self, root: Root) -> u64 {
         match self.words {
             1 => root,
             _ => u64::from(low(root)) | (root >> 32) << self.bits.0,
         }
     }
 
-    fn out_of_set(&self, number: u64) -> Root {
+    fn to_root(&self, number: u64) -> Root {
         match self.words {
             1 => number,
             _ => number & ((1 << self.bits.0) - 1) | (number >> self.bits.0) << 32,
@@ -471,7 +451,7 @@ impl Store {
         root >> 32 >> self.bits.1 == 0 && u64::from(low(root)) >> self.bits.0 == 0
     }
 
-    /// Makes the numbers of a root as long as they have to be.
+    /// Widens the keys when an index no longer fits.
     #[inline]
     fn widen(&mut self) -> Result<(), Limit> {
         let lens = (self.parts[self.root.0].len(), self.parts[self.root.1].len());
@@ -486,18 +466,18 @@ impl Store {
         let old = self.bits;
         let bits = |len: usize| usize::BITS - (len - 1).leading_zeros();
         self.bits = (bits(lens.0).max(old.0), bits(lens.1).max(old.1));
-        let behind = self.bits.0;
-        self.lay_out_anew(|number| number & ((1 << old.0) - 1) | (number >> old.0) << behind)
+        let shift = self.bits.0;
+        self.rebuild(|number| number & ((1 << old.0) - 1) | (number >> old.0) << shift)
     }
 
-    /// Changes the numbers in the set of roots, or leaves out what nobody needs any more.
-    fn lay_out_anew(&mut self, change: impl Fn(u64) -> u64) -> Result<(), Limit> {
-        let roots = std::mem::replace(&mut self.roots, Roots::new(0, false));
+    /// Rebuilds the root set with mapped keys, dropping ids that are no longer needed.
+    fn rebuild(&mut self, change: impl Fn(u64) -> u64) -> Result<(), Limit> {
+        let roots = std::mem::replace(&mut self.roots, CompactSet::new(0, false));
         let before = roots.bytes();
         let bits = self.bits.0 + self.bits.1;
-        self.roots = roots.changed(bits, self.graph.is_some(), change)?;
-        if !self.roots.is_named() {
-            self.graph = None; // It speaks of numbers that are gone.
+        self.roots = roots.map_keys(bits, self.graph.is_some(), change)?;
+        if !self.roots.has_ids() {
+            self.graph = None; // Its state ids are gone.
         }
         let after = self.roots.bytes();
         self.claim(after.saturating_sub(before))
@@ -510,16 +490,14 @@ impl Store {
     }
 }
 
-impl Near {
-    /// No state, of so many words and parts.
-    fn none(words: usize, parts: usize) -> Near {
-        Near {
+impl BaseState {
+    fn none(words: usize, parts: usize) -> BaseState {
+        BaseState {
             words: vec![0; words],
-            numbers: vec![OPEN; parts],
+            numbers: vec![UNKNOWN; parts],
         }
     }
 
-    /// The state itself.
     #[inline]
     pub(super) fn state(&self) -> &[u64] {
         &self.words
@@ -528,11 +506,11 @@ impl Near {
 
 impl Drop for Store {
     fn drop(&mut self) {
-        self.budget.release(self.claimed + self.drawn);
+        self.budget.release(self.claimed + self.graph_bytes);
     }
 }
 
-/// The part of the tree that holds these words of a state; nodes are added behind what they hold.
+/// Builds the subtree for the words `first..end` and returns its table index.
 fn node(first: usize, end: usize, words: usize, nodes: &mut Vec<(usize, usize)>) -> usize {
     if end - first == 1 {
         return first;

@@ -1,57 +1,56 @@
-//! Somebody who shows where the states of the explored space lead.
+//! Successor function over stored state numbers. It reads the recorded graph if there is one, and
+//! otherwise recomputes successors.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::expand::Expander;
-use super::graph::Traits;
-use super::space::{Space, Walker};
+use super::graph::StateLabel;
+use super::space::{Cursor, Space};
 use crate::cancel;
 use crate::sequential::guarded;
 
-/// Shows the traits and the transitions of states: those that were noted, or else it works them out.
-pub(super) struct Guide<'a> {
+pub(super) struct StoredSuccessors<'a> {
     space: &'a Space,
     expander: Expander,
-    /// Is at the state that was asked for last, unless there is a graph.
-    walker: Walker,
+    cursor: Cursor,
     at: Option<u32>,
     unpacked: Vec<u16>,
 }
 
-impl<'a> Guide<'a> {
-    pub(super) fn new(space: &'a Space) -> Guide<'a> {
-        Guide {
+impl<'a> StoredSuccessors<'a> {
+    pub(super) fn new(space: &'a Space) -> StoredSuccessors<'a> {
+        StoredSuccessors {
             space,
             expander: space.job.expander(),
-            walker: space.walker(),
+            cursor: space.cursor(),
             at: None,
             unpacked: Vec::new(),
         }
     }
 
-    /// Goes to a state. The answer is whether there is one of this number.
+    /// Returns whether the state exists.
     #[inline]
     fn go_to(&mut self, number: u32) -> bool {
         if self.at != Some(number) {
-            let is_there = self.space.go_to(number, &mut self.walker);
+            let is_there = self.space.go_to(number, &mut self.cursor);
             self.at = is_there.then_some(number);
         }
         self.at.is_some()
     }
 
-    /// The traits of a state. `None` if no state has this number.
+    /// `None` if no state has this number.
     #[inline]
-    pub(super) fn traits(&mut self, number: u32) -> Option<Traits> {
+    pub(super) fn state_label(&mut self, number: u32) -> Option<StateLabel> {
         if let Some(graph) = self.space.graph() {
-            return Some(graph.traits(number));
+            return Some(graph.state_label(number));
         }
         self.go_to(number).then(|| {
-            let state = self.walker.state();
-            self.space.job.traits(state, &mut self.unpacked)
+            let state = self.cursor.state();
+            self.space.job.state_label(state, &mut self.unpacked)
         })
     }
 
-    /// Shows the transitions of a state: what each is, and the number of the state that it leads to.
+    /// Visits the label and target of each transition of a state.
     #[inline]
     pub(super) fn steps(&mut self, number: u32, mut visit: impl FnMut(TransitionLabel, u32)) {
         cancel::checkpoint();
@@ -61,12 +60,12 @@ impl<'a> Guide<'a> {
         if !self.go_to(number) {
             return;
         }
-        let opened = guarded(|| self.expander.open(self.walker.state()), Vec::new);
+        let opened = guarded(|| self.expander.open(self.cursor.state()), Vec::new);
         if !matches!(opened, Ok(Ok(()))) {
-            return; // That was found out when the space was explored.
+            return; // The exploration has recorded this error.
         }
         for (kind, next) in self.expander.steps() {
-            if let Some(to) = self.space.find(&mut self.walker, next) {
+            if let Some(to) = self.space.find(&mut self.cursor, next) {
                 visit(kind, to);
             }
         }

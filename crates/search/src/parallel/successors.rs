@@ -1,6 +1,7 @@
-//! From one packed state to its successors, by what was learned.
+//! Successor generation on packed states, through the transition cache.
 //!
-//! Debug builds compare the result with the uncached rules for the states that [`CrossCheck`] selects.
+//! It yields the same transitions in the same order as [`Unpacked`], which handles cache misses.
+//! Debug builds verify this for the states that [`CrossCheck`] selects.
 
 use std::sync::Arc;
 
@@ -8,44 +9,44 @@ use fencepost_semantics::next_state::{NextState, TransitionLabel};
 
 use super::Job;
 use super::cross_check::CrossCheck;
-use super::normalise::{MOST, Names, NewNames, Number, Ranks};
-use super::pack::{Field, Misfit, Packing, narrow};
-use super::plan::{Bundle, Dense, Due, Need, Plan};
-use super::transition_cache::{Learned, Moves, kind_in, names_in, rest};
-use super::unpacked::Whole;
+use super::normalise::{MAX_RANKS, Normaliser, Number, Ranks, Renaming};
+use super::pack::{ExpandError, Field, Packing, narrow};
+use super::plan::{Bundle, Conjunct, Dense, Plan, Urgency};
+use super::transition_cache::{Moves, TransitionCache, label_in, renaming_in, trailer};
+use super::unpacked::Unpacked;
 
-/// Works out the transitions of one state after another, without a single allocation once it is warm.
+/// Reuses its buffers from state to state.
 #[derive(Debug)]
 pub(super) struct Successors {
     rules: Arc<dyn NextState>,
     packing: Arc<Packing>,
-    names: Arc<Names>,
+    names: Arc<Normaliser>,
     plan: Arc<Plan>,
-    whole: Whole,
-    /// Whether the rules have to be asked, and were told the state.
-    is_laid_out: bool,
-    learned: Learned,
-    /// For each of [`Plan::ticks`] that has one, a table: one more than the bits after it, or zero.
+    unpacked: Unpacked,
+    /// Whether `unpacked` holds the current state.
+    is_unpacked: bool,
+    cache: TransitionCache,
+    /// Lookup tables for [`Plan::ticks`]: the new bits plus one, or 0 if unknown.
     dense: Vec<Vec<u32>>,
-    /// For each of [`Plan::dues`] that has one, a table: 1 if it is not due, 2 if it is, or zero.
+    /// Lookup tables for [`Plan::dues`]: 0 unknown, 1 not urgent, 2 urgent.
     due: Vec<Vec<u8>>,
-    /// The bits of what the last transition has violated.
+    /// Mask of the `violated` slot.
     violated: Vec<u64>,
     kinds: Vec<TransitionLabel>,
-    /// Where the transitions lead, one behind another.
+    /// The successor states, concatenated.
     next: Vec<u64>,
     before: Vec<u64>,
     key: Vec<u64>,
-    /// For each slot that keeps a number alive, the bit of this number.
+    /// The live value of each of [`Plan::strong_fields`].
     alive: Vec<Alive>,
-    /// These bits after the tick, and before it.
+    /// Live-value bit sets after and before the tick.
     bits: Vec<(u64, u64)>,
     packed: Vec<u64>,
     moves: Vec<u64>,
     cross_check: CrossCheck,
 }
 
-/// That a number is there: one bit, of several words.
+/// A value's position in the live-value bit set.
 #[derive(Clone, Copy, Debug, Default)]
 struct Alive {
     word: usize,
@@ -58,13 +59,13 @@ impl Alive {
         let class = u32::from(number.class);
         Alive {
             word: usize::from(number.class / 4),
-            bit: 1 << (u32::from(number.number % MOST) + u32::from(MOST) * (class % 4)),
+            bit: 1 << (u32::from(number.number % MAX_RANKS) + u32::from(MAX_RANKS) * (class % 4)),
         }
     }
 }
 
 /// How many transitions of a bundle can be cached.
-const MOST_MOVES: usize = u16::MAX as usize;
+const MAX_MOVES: usize = u16::MAX as usize;
 
 impl Successors {
     pub(super) fn new(job: &Job) -> Successors {
@@ -73,9 +74,9 @@ impl Successors {
         let table = |dense: Option<Dense>| dense.map_or(0, Dense::places);
         let violated = job.rules.violated().map(|(slot, _)| slot);
         Successors {
-            whole: Whole::new(&job.rules, packing, &job.names),
-            is_laid_out: false,
-            learned: Learned::new(words + plan.outside_words, Arc::clone(&job.budget)),
+            unpacked: Unpacked::new(&job.rules, packing, &job.names),
+            is_unpacked: false,
+            cache: TransitionCache::new(words + plan.outside_words, Arc::clone(&job.budget)),
             dense: plan
                 .ticks
                 .iter()
@@ -91,7 +92,7 @@ impl Successors {
             next: Vec::new(),
             before: vec![0; words],
             key: vec![0; words + plan.outside_words],
-            alive: vec![Alive::default(); plan.keepers.len()],
+            alive: vec![Alive::default(); plan.strong_fields.len()],
             bits: vec![(0, 0); plan.outside_words],
             packed: vec![0; words],
             moves: Vec::new(),
@@ -103,28 +104,26 @@ impl Successors {
         }
     }
 
-    /// What the transitions of the opened state are.
     #[inline]
     pub(super) fn kinds(&self) -> &[TransitionLabel] {
         &self.kinds
     }
 
-    /// Where the transitions lead, one behind another.
+    /// The successor states, concatenated.
     #[inline]
     pub(super) fn next(&mut self) -> &mut [u64] {
         &mut self.next
     }
 
-    /// Where one of the transitions leads.
     #[inline]
     pub(super) fn state(&self, choice: usize) -> &[u64] {
         let words = self.before.len();
         &self.next[choice * words..][..words]
     }
 
-    /// Works out the transitions from a packed state.
+    /// Computes the successors of a state.
     #[inline]
-    pub(super) fn open(&mut self, state: &[u64]) -> Result<(), Misfit> {
+    pub(super) fn open(&mut self, state: &[u64]) -> Result<(), ExpandError> {
         match state.len() {
             1 => self.open_words::<1>(state),
             2 => self.open_words::<2>(state),
@@ -137,18 +136,18 @@ impl Successors {
         }
     }
 
-    /// As [`Successors::open`], for states of so many words; 0 stands for any number of them.
-    fn open_words<const N: usize>(&mut self, state: &[u64]) -> Result<(), Misfit> {
+    /// Specialised for states of `N` words; 0 handles any length.
+    fn open_words<const N: usize>(&mut self, state: &[u64]) -> Result<(), ExpandError> {
         self.kinds.clear();
         self.next.clear();
-        self.is_laid_out = false;
+        self.is_unpacked = false;
         let words = if N == 0 { state.len() } else { N };
         let state = &state[..words];
         for ((before, state), violated) in self.before.iter_mut().zip(state).zip(&self.violated) {
             *before = state & !violated;
         }
-        if !self.note_numbers() {
-            return self.by_the_rules(state);
+        if !self.record_live_values() {
+            return self.open_uncached(state);
         }
         let plan = Arc::clone(&self.plan);
         for run in &plan.runs {
@@ -158,12 +157,12 @@ impl Successors {
             };
             for number in bundles {
                 let bundle = &plan.bundles[usize::from(*number)];
-                let has = |need: &Need| self.before[need.word] & need.mask == need.bits;
+                let has = |need: &Conjunct| self.before[need.word] & need.mask == need.bits;
                 if !bundle.needs.iter().all(has) {
                     continue;
                 }
                 let Some(moves) = self.moves_of::<N>(*number, bundle)? else {
-                    return self.by_the_rules(state);
+                    return self.open_uncached(state);
                 };
                 self.apply::<N>(moves, bundle);
             }
@@ -173,19 +172,19 @@ impl Successors {
         }
         debug_assert!(
             !self.cross_check.selects_next() || self.agrees(state),
-            "what was learned is not what the rules say"
+            "cached and uncached successors differ"
         );
         Ok(())
     }
 
-    /// Notes which numbers of each class there are. The answer is whether they can be told apart.
+    /// Records the live counter values and ids. Returns whether they fit into a cache key.
     #[inline]
-    fn note_numbers(&mut self) -> bool {
+    fn record_live_values(&mut self) -> bool {
         let mut fit = true;
-        for (alive, named) in self.alive.iter_mut().zip(&self.plan.keepers) {
+        for (alive, named) in self.alive.iter_mut().zip(&self.plan.strong_fields) {
             *alive = match named.coding.number(named.field.of(&self.before)) {
                 Some(number) => {
-                    fit &= number.number < MOST;
+                    fit &= number.number < MAX_RANKS;
                     Alive::of(number)
                 }
                 None => Alive::default(),
@@ -194,13 +193,13 @@ impl Successors {
         fit
     }
 
-    /// The moves of a bundle in the opened state; `None` if there are too many to cache.
+    /// A bundle's moves in the current state; `None` if there are too many to cache.
     #[inline]
     fn moves_of<const N: usize>(
         &mut self,
         number: u16,
         bundle: &Bundle,
-    ) -> Result<Option<Moves>, Misfit> {
+    ) -> Result<Option<Moves>, ExpandError> {
         let words = if N == 0 { self.before.len() } else { N };
         let key = &mut self.key;
         let seen = self.before.iter().zip(&bundle.mask);
@@ -208,110 +207,108 @@ impl Successors {
             *key = before & mask;
         }
         key[words..].fill(0);
-        for keeper in &bundle.outside {
-            let alive = self.alive[usize::from(*keeper)];
+        for index in &bundle.outside {
+            let alive = self.alive[usize::from(*index)];
             key[words + alive.word] |= alive.bit;
         }
-        match self.learned.find(number, key) {
+        match self.cache.find(number, key) {
             Some(moves) => Ok(Some(moves)),
             None => self.learn(number, bundle),
         }
     }
 
-    /// Adds the transitions of these moves.
     #[inline]
     fn apply<const N: usize>(&mut self, moves: Moves, bundle: &Bundle) {
         let words = if N == 0 { self.before.len() } else { N };
         let stride = 2 * words + 1;
         let range = moves.range(stride);
         let before = &self.before[..words];
-        for step in self.learned.moves()[range].chunks_exact(stride) {
+        for step in self.cache.moves()[range].chunks_exact(stride) {
             let (kept, flipped) = (&step[..words], &step[words..2 * words]);
             let rest = step[2 * words];
             let first = self.next.len();
             let changed = before.iter().zip(kept).zip(flipped);
             self.next
                 .extend(changed.map(|((before, kept), flipped)| before & kept ^ flipped));
-            self.kinds.push(kind_in(rest));
-            let names = names_in(rest);
+            self.kinds.push(label_in(rest));
+            let names = renaming_in(rest);
             if names != 0 {
-                let names = self.learned.names(names, self.names.classes);
+                let names = self.cache.names(names, self.names.classes);
                 rename(&mut self.next[first..], bundle, names, &self.plan.lists);
             }
         }
     }
 
     #[cold]
-    fn learn(&mut self, number: u16, bundle: &Bundle) -> Result<Option<Moves>, Misfit> {
-        self.lay_out();
+    fn learn(&mut self, number: u16, bundle: &Bundle) -> Result<Option<Moves>, ExpandError> {
+        self.unpack();
         let mut moves = std::mem::take(&mut self.moves);
         moves.clear();
         let mut count = 0;
         for group in &bundle.groups {
             count += self.learn_group((*group).into(), bundle, &mut moves)?;
         }
-        if count > MOST_MOVES {
+        if count > MAX_MOVES {
             return Ok(None);
         }
-        let found = self.learned.insert(number, &self.key, count, &moves);
+        let found = self.cache.insert(number, &self.key, count, &moves);
         self.moves = moves;
         Ok(found)
     }
 
-    /// Writes down the moves of a group. The answer is how many there are.
+    /// Appends a group's moves and returns their count.
     fn learn_group(
         &mut self,
         group: usize,
         bundle: &Bundle,
         moves: &mut Vec<u64>,
-    ) -> Result<usize, Misfit> {
-        if !self.whole.is_possible(group) {
+    ) -> Result<usize, ExpandError> {
+        if !self.unpacked.is_possible(group) {
             return Ok(0);
         }
-        let count = self.whole.fire(group)?;
+        let count = self.unpacked.fire(group)?;
         let words = self.before.len();
         let first = moves.len();
         for number in 0..count {
-            let kind = self.whole.kind(number);
-            let ranks = self.whole.take(number, &mut self.packed)?;
-            let names = new_names(ranks, &self.names, &self.before, &self.plan);
+            let kind = self.unpacked.kind(number);
+            let ranks = self.unpacked.take(number, &mut self.packed)?;
+            let names = renamings(ranks, &self.names, &self.before, &self.plan);
             let names = match names {
                 None => 0,
                 Some(names) => self
-                    .learned
+                    .cache
                     .number_of(names)
-                    .ok_or_else(|| Misfit::Model("there are too many names".to_string()))?,
+                    .ok_or_else(|| ExpandError::Model("there are too many names".to_string()))?,
             };
             let at = moves.len();
             moves.resize(at + 2 * words, 0);
-            moves.push(rest(kind, names));
-            self.note_change(group, bundle, number, &mut moves[at..at + 2 * words])?;
+            moves.push(trailer(kind, names));
+            self.record_change(group, bundle, number, &mut moves[at..at + 2 * words])?;
         }
-        self.tell_apart(group, bundle, &mut moves[first..])?;
+        self.resolve_blind_writes(group, bundle, &mut moves[first..])?;
         Ok(count)
     }
 
-    /// Writes down which bits a transition keeps, and which it flips then. Where a slot is written that
-    /// was not looked at, its bits are neither for now.
-    fn note_change(
+    /// Computes a transition's keep and flip masks, except for slots written without being read.
+    fn record_change(
         &mut self,
         group: usize,
         bundle: &Bundle,
         number: usize,
         change: &mut [u64],
-    ) -> Result<(), Misfit> {
+    ) -> Result<(), ExpandError> {
         let words = self.before.len();
         let (kept, flipped) = change.split_at_mut(words);
         let known = &self.rules.groups()[group];
-        let after = self.whole.after(number);
+        let after = self.unpacked.after(number);
         for field in self.packing.fields() {
             let (word, mask) = (usize::from(field.word), field.mask());
             let slot = usize::from(field.slot);
             let is_seen = bundle.mask[word] & mask != 0;
             let is_written = known.writes.contains(&field.slot);
             let is_violated = self.violated[word] & mask != 0;
-            if !is_written && !is_violated && after[slot] != self.whole.state[slot] {
-                return Err(Misfit::Group(known.label.clone()));
+            if !is_written && !is_violated && after[slot] != self.unpacked.state[slot] {
+                return Err(ExpandError::Group(known.label.clone()));
             }
             if is_seen || is_violated {
                 kept[word] |= mask;
@@ -323,14 +320,14 @@ impl Successors {
         Ok(())
     }
 
-    /// Finds out of slots that are written without a look at them whether they are kept or set: the
-    /// group is fired once more, with other numbers there. What is set is not kept, and flipped from zero.
-    fn tell_apart(
+    /// Decides whether write-only slots are kept or overwritten, by firing the group again with
+    /// other values in them.
+    fn resolve_blind_writes(
         &mut self,
         group: usize,
         bundle: &Bundle,
         moves: &mut [u64],
-    ) -> Result<(), Misfit> {
+    ) -> Result<(), ExpandError> {
         let known = &self.rules.groups()[group];
         let is_unseen = |slot: &&u16| {
             self.packing.field(**slot).is_some_and(|field| {
@@ -345,43 +342,44 @@ impl Successors {
         }
         let words = self.before.len();
         let stride = 2 * words + 1;
-        let number_of =
-            |whole: &Whole, number: usize, slot: u16| whole.after(number)[usize::from(slot)];
-        let once: Vec<u16> = self.whole.state.clone();
+        let number_of = |unpacked: &Unpacked, number: usize, slot: u16| {
+            unpacked.after(number)[usize::from(slot)]
+        };
+        let once: Vec<u16> = self.unpacked.state.clone();
         let first: Vec<Vec<u16>> = (0..moves.len() / stride)
             .map(|number| {
                 let after = unseen
                     .iter()
-                    .map(|slot| number_of(&self.whole, number, *slot));
+                    .map(|slot| number_of(&self.unpacked, number, *slot));
                 after.collect()
             })
             .collect();
-        self.whole.alter(&unseen);
-        let count = self.whole.fire(group)?;
-        let dishonest = || Misfit::Group(known.label.clone());
+        self.unpacked.alter(&unseen);
+        let count = self.unpacked.fire(group)?;
+        let undeclared_access = || ExpandError::Group(known.label.clone());
         if count != first.len() {
-            return Err(dishonest());
+            return Err(undeclared_access());
         }
         for (number, step) in moves.chunks_exact_mut(stride).enumerate() {
             let (kept, flipped) = step.split_at_mut(words);
             for (slot, once_after) in unseen.iter().zip(&first[number]) {
                 let at = usize::from(*slot);
-                let again_after = number_of(&self.whole, number, *slot);
+                let again_after = number_of(&self.unpacked, number, *slot);
                 let Some(field) = self.packing.field(*slot) else {
                     continue;
                 };
                 let word = usize::from(field.word);
                 if *once_after == again_after {
-                    flipped[word] |= u64::from(again_after) << field.behind;
-                } else if *once_after == once[at] && again_after == self.whole.state[at] {
+                    flipped[word] |= u64::from(again_after) << field.shift;
+                } else if *once_after == once[at] && again_after == self.unpacked.state[at] {
                     kept[word] |= field.mask();
                 } else {
-                    return Err(dishonest());
+                    return Err(undeclared_access());
                 }
             }
         }
-        self.is_laid_out = false;
-        self.lay_out();
+        self.is_unpacked = false;
+        self.unpack();
         Ok(())
     }
 
@@ -392,7 +390,7 @@ impl Successors {
 
     /// Whether any of these [`NextState::dues`] is due in a packed state.
     pub(super) fn is_any_due(&mut self, plan: &Plan, dues: &[usize], state: &[u64]) -> bool {
-        self.is_laid_out = false;
+        self.is_unpacked = false;
         self.before.copy_from_slice(state);
         dues.iter().any(|number| self.is_due::<0>(plan, *number))
     }
@@ -411,32 +409,32 @@ impl Successors {
         self.due[number][place] == 2
     }
 
-    fn find_due(&mut self, plan: &Plan, number: usize, due: &Due) -> bool {
+    fn find_due(&mut self, plan: &Plan, number: usize, due: &Urgency) -> bool {
         let words = self.before.len();
         for at in 0..words {
             self.key[at] = self.before[at] & due.mask[at];
         }
         self.key[words..].fill(0);
         let name = narrow(plan.bundles.len() + number);
-        if let Some(moves) = self.learned.find(name, &self.key) {
+        if let Some(moves) = self.cache.find(name, &self.key) {
             return moves.count != 0;
         }
         let is_due = self.ask_due(number);
-        // What it stands for is only counted, and has no words.
-        self.learned.insert(name, &self.key, is_due.into(), &[]);
+        // The move count encodes the result.
+        self.cache.insert(name, &self.key, is_due.into(), &[]);
         is_due
     }
 
     #[cold]
     fn ask_due(&mut self, due: usize) -> bool {
-        self.lay_out();
+        self.unpack();
         match self.rules.dues() {
-            [] => !self.whole.can_tick(),
-            _ => self.rules.is_due(due, &self.whole.state),
+            [] => !self.unpacked.can_tick(),
+            _ => self.rules.is_due(due, &self.unpacked.state),
         }
     }
 
-    fn tick<const N: usize>(&mut self, plan: &Plan) -> Result<(), Misfit> {
+    fn tick<const N: usize>(&mut self, plan: &Plan) -> Result<(), ExpandError> {
         let words = if N == 0 { self.before.len() } else { N };
         let first = self.next.len();
         for at in 0..words {
@@ -450,7 +448,7 @@ impl Successors {
                     if after == 0 {
                         after = self.learn_dense(plan, number, place)?;
                     }
-                    self.next[first + dense.word] |= u64::from(after - 1) << dense.behind;
+                    self.next[first + dense.word] |= u64::from(after - 1) << dense.shift;
                 }
                 None => self.tick_some::<N>(plan, number, first)?,
             }
@@ -466,25 +464,30 @@ impl Successors {
     }
 
     #[cold]
-    fn learn_dense(&mut self, plan: &Plan, number: usize, place: usize) -> Result<u32, Misfit> {
+    fn learn_dense(
+        &mut self,
+        plan: &Plan,
+        number: usize,
+        place: usize,
+    ) -> Result<u32, ExpandError> {
         self.pack_tick(plan, number)?;
         let tick = &plan.ticks[number];
         let Some(dense) = tick.dense else {
             return Ok(1);
         };
-        // It has no more bits than there are tables for.
+        // A dense index always fits.
         let after = 1 + u32::try_from(dense.place(&self.packed)).unwrap_or(0);
         self.dense[number][place] = after;
         Ok(after)
     }
 
-    /// Lets time pass for parts of a state of which there is no table.
+    /// Ticks parts that are too wide for a lookup table.
     fn tick_some<const N: usize>(
         &mut self,
         plan: &Plan,
         number: usize,
         first: usize,
-    ) -> Result<(), Misfit> {
+    ) -> Result<(), ExpandError> {
         let words = self.before.len();
         let tick = &plan.ticks[number];
         for at in 0..words {
@@ -492,28 +495,29 @@ impl Successors {
         }
         self.key[words..].fill(0);
         let name = narrow(plan.bundles.len() + plan.dues.len() + number);
-        let moves = match self.learned.find(name, &self.key) {
+        let moves = match self.cache.find(name, &self.key) {
             Some(moves) => moves,
             None => {
                 self.pack_tick(plan, number)?;
                 let after = self.packed.iter().zip(&tick.mask);
                 let after: Vec<u64> = after.map(|(after, mask)| after & mask).collect();
-                let found = self.learned.insert(name, &self.key, 1, &after);
-                found.ok_or_else(|| Misfit::Model("there is too much to remember".to_string()))?
+                let found = self.cache.insert(name, &self.key, 1, &after);
+                found.ok_or_else(|| {
+                    ExpandError::Model("there is too much to remember".to_string())
+                })?
             }
         };
-        let set = &self.learned.moves()[moves.range(words)];
+        let set = &self.cache.moves()[moves.range(words)];
         for (next, set) in self.next[first..].iter_mut().zip(set) {
             *next |= set;
         }
         Ok(())
     }
 
-    /// Packs what becomes of the opened state when time passes for some of its parts.
-    fn pack_tick(&mut self, plan: &Plan, number: usize) -> Result<(), Misfit> {
-        self.lay_out();
+    fn pack_tick(&mut self, plan: &Plan, number: usize) -> Result<(), ExpandError> {
+        self.unpack();
         let tick = &plan.ticks[number];
-        let next = self.whole.tick(&tick.parts);
+        let next = self.unpacked.tick(&tick.parts);
         self.packing.pack(next, &mut self.packed)?;
         let rest = self.packed.iter().zip(&self.before).zip(&tick.mask);
         if rest
@@ -521,24 +525,24 @@ impl Successors {
             .any(|((after, before), mask)| (after ^ before) & !mask != 0)
         {
             let part = &self.rules.parts()[usize::from(tick.parts[0])];
-            return Err(Misfit::Group(part.label.clone()));
+            return Err(ExpandError::Group(part.label.clone()));
         }
         Ok(())
     }
 
-    /// Renames what has to be renamed after the tick: numbers may have died.
-    fn rename_after_tick(&mut self, first: usize) -> Result<(), Misfit> {
+    /// Normalises after the tick, in which values may have died.
+    fn rename_after_tick(&mut self, first: usize) -> Result<(), ExpandError> {
         self.bits.fill((0, 0));
         let mut fit = true;
-        for (named, before) in self.plan.keepers.iter().zip(&self.alive) {
+        for (named, before) in self.plan.strong_fields.iter().zip(&self.alive) {
             self.bits[before.word].1 |= before.bit;
             if let Some(number) = named.coding.number(named.field.of(&self.next[first..])) {
-                fit &= number.number < MOST;
+                fit &= number.number < MAX_RANKS;
                 let after = Alive::of(number);
                 self.bits[after.word].0 |= after.bit;
             }
         }
-        // States are renamed. So if none has died, all stays as it is.
+        // The source state was normalised, so nothing changes unless a value died.
         if fit && self.bits.iter().all(|(after, before)| after == before) {
             return Ok(());
         }
@@ -548,58 +552,62 @@ impl Successors {
         self.packing.pack(&state, &mut self.next[first..])
     }
 
-    fn lay_out(&mut self) {
-        if !self.is_laid_out {
-            self.whole.open(&self.before);
-            self.is_laid_out = true;
+    fn unpack(&mut self) {
+        if !self.is_unpacked {
+            self.unpacked.open(&self.before);
+            self.is_unpacked = true;
         }
     }
 
-    /// The transitions by the rules alone.
-    fn by_the_rules(&mut self, state: &[u64]) -> Result<(), Misfit> {
+    fn open_uncached(&mut self, state: &[u64]) -> Result<(), ExpandError> {
         let (kinds, all) = (&mut self.kinds, &mut self.next);
         kinds.clear();
         all.clear();
-        self.whole.all(state, &mut self.packed, |kind, next| {
+        self.unpacked.all(state, &mut self.packed, |kind, next| {
             kinds.push(kind);
             all.extend_from_slice(next);
         })
     }
 
-    /// Whether the rules say the same.
+    /// Whether the uncached successors are the same.
     fn agrees(&mut self, state: &[u64]) -> bool {
         let mut choice = 0;
         let mut agree = true;
         let (kinds, all) = (&self.kinds, &self.next);
         let words = self.before.len();
-        let told = self.whole.all(state, &mut self.packed, |kind, next| {
+        let result = self.unpacked.all(state, &mut self.packed, |kind, next| {
             agree &= kinds.get(choice) == Some(&kind);
             agree &= all.get(choice * words..(choice + 1) * words) == Some(next);
             choice += 1;
         });
-        agree && told.is_ok() && choice == kinds.len()
+        agree && result.is_ok() && choice == kinds.len()
     }
 }
 
-/// What the numbers of each class become, if any of those that there were becomes another.
-fn new_names(ranks: &Ranks, known: &Names, before: &[u64], plan: &Plan) -> Option<Vec<NewNames>> {
+/// The renaming of each class, or `None` if every live value is unchanged.
+fn renamings(
+    ranks: &Ranks,
+    known: &Normaliser,
+    before: &[u64],
+    plan: &Plan,
+) -> Option<Vec<Renaming>> {
     let names: Vec<_> = ranks
         .iter()
         .enumerate()
-        .map(|(class, numbers)| NewNames::among(numbers, known.lowest(class)))
+        .map(|(class, numbers)| Renaming::among(numbers, known.lowest(class)))
         .collect();
-    let numbers = plan.keepers.iter();
+    let numbers = plan.strong_fields.iter();
     let mut numbers = numbers.filter_map(|named| named.coding.number(named.field.of(before)));
     let stays = numbers
         .all(|Number { class, number }| names[usize::from(class)].get(number) == Some(number));
     (!stays).then_some(names)
 }
 
-/// Renames the numbers that stand outside of what a bundle looks at.
-fn rename(state: &mut [u64], bundle: &Bundle, names: &[NewNames], lists: &[Vec<Field>]) {
+/// Applies a renaming to the slots outside a bundle's mask.
+fn rename(state: &mut [u64], bundle: &Bundle, names: &[Renaming], lists: &[Vec<Field>]) {
     for named in &bundle.renamed {
         if let Some(Number { class, number }) = named.coding.number(named.field.of(state)) {
-            let new = names[usize::from(class)].get(number % MOST);
+            let new = names[usize::from(class)].get(number % MAX_RANKS);
             let value = new.map(|number| named.coding.value(Number { class, number }));
             named.field.put(value.unwrap_or(0), state);
         }
@@ -607,7 +615,6 @@ fn rename(state: &mut [u64], bundle: &Bundle, names: &[NewNames], lists: &[Vec<F
     lists.iter().for_each(|list| sort(state, list));
 }
 
-/// Sorts a list.
 fn sort(state: &mut [u64], list: &[Field]) {
     let values = list.iter().map(|field| field.of(state));
     let mut values: smallvec::SmallVec<[u16; 8]> = values.collect();

@@ -1,14 +1,13 @@
-//! Reductions: one representative of all states that differ only in names.
+//! Symmetry reduction over interchangeable clients and servers (scalarsets: Ip and Dill, "Better
+//! Verification Through Symmetry", 1996).
 //!
-//! Interchangeable clients are rows of slots, interchangeable servers are columns; a number that means a
-//! client or a server moves with it. The rules say which are interchangeable: a permutation maps
-//! executions to executions, faults to faults and violations to violations.
+//! Clients are rows of slots and servers are columns; values that refer to them are permuted too.
+//! The model guarantees that permutations preserve executions, faults and violations.
 //!
-//! Clients are first put into order by what no permutation changes. Every order of those that are still
-//! equal is tried, unless to swap them changes nothing; for each, the columns of the servers are sorted,
-//! and the state that comes first wins. The representative is the same for all states of a class, unless
-//! there are too many orders to try: then there are a few for a class, which costs time and nothing
-//! else, because which it is depends on the state alone.
+//! Clients are sorted by a permutation-invariant hash. For each order of tied clients the server
+//! columns are sorted, and the least state is the representative. Beyond [`MAX_ORDERS`] an orbit
+//! may have several representatives. That only costs time, since the choice depends on the state
+//! alone.
 
 use std::hash::{BuildHasher, Hasher};
 use std::ops::Range;
@@ -18,43 +17,39 @@ use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, Owner, Slot, Slot
 use foldhash::fast::FixedState;
 
 use super::Reductions;
-use super::pack::{Misfit, Packing};
+use super::pack::{ExpandError, Packing};
 
-/// So many orders are tried.
-const MOST_ORDERS: usize = 120;
+const MAX_ORDERS: usize = 120;
 
-/// For so many states the representative is remembered.
-const REMEMBERED: usize = 1 << 14;
+const CACHE_SIZE: usize = 1 << 14;
 
-/// Finds representatives.
 #[derive(Debug)]
 pub(super) struct Symmetry {
     packing: Arc<Packing>,
-    /// How many clients there are, as far as that matters.
     clients: usize,
-    /// Clients that are interchangeable.
-    alike: Vec<Vec<usize>>,
-    /// The slots of each client, with its part of what servers have for each client.
+    /// Classes of interchangeable clients.
+    classes: Vec<Vec<usize>>,
+    /// The slots of each client, including its entries at servers.
     rows: Vec<Vec<u16>>,
     /// The slots of each pair of clients.
     pairs: Vec<Vec<Vec<u16>>>,
-    /// For each service whose servers are interchangeable the slots of each of its servers.
+    /// Per symmetric service, the slots of each server.
     columns: Vec<Vec<Vec<u16>>>,
-    /// For each of these services the slots that say which server, and by how many they are moved.
+    /// Per symmetric service, `(slot, offset)` of references to its servers.
     servers_in: Vec<Vec<(u16, u16)>>,
-    /// Slots that say which client, and by how many they are moved.
+    /// `(slot, offset)` of references to clients.
     clients_in: Vec<(u16, u16)>,
-    /// Slots that have an id, which says which client has made it, and by how many they are moved.
+    /// `(slot, offset)` of ids, which encode the client that created them.
     ids_in: Vec<(u16, u16)>,
-    /// Slots that are sorted lists.
+    /// Slot ranges that are kept sorted.
     lists: Vec<Range<u16>>,
-    /// Slots that are sets of clients.
+    /// Slots that hold sets of clients.
     sets_in: Vec<u16>,
-    /// For each slot what is hashed with it: the same for all slots that may change places.
+    /// A hash salt per slot, equal for slots that a permutation can exchange.
     place: Vec<u64>,
-    /// For each slot whether it says which client or server.
-    means: Vec<bool>,
-    remembered: Remembered,
+    /// Whether each slot refers to a client or server.
+    is_reference: Vec<bool>,
+    cache: Cache,
     scratch: Scratch,
 }
 
@@ -69,27 +64,26 @@ struct Scratch {
     order: Vec<usize>,
 }
 
-/// The representatives of some states.
+/// Direct-mapped cache of representatives.
 #[derive(Debug)]
-struct Remembered {
+struct Cache {
     words: usize,
-    /// A state and its representative, one behind another.
+    /// Each entry is a state followed by its representative.
     pairs: Vec<u64>,
     is_used: Vec<bool>,
 }
 
 impl Symmetry {
-    /// The symmetries of these rules that are to be used.
     pub(super) fn new(
         rules: &dyn NextState,
         packing: &Arc<Packing>,
         reductions: Reductions,
     ) -> Symmetry {
         let slots = rules.slots();
-        let mut alike: Vec<Vec<usize>> = Vec::new();
+        let mut classes: Vec<Vec<usize>> = Vec::new();
         if reductions.clients && merges_clients(rules) {
             let sets = rules.like_clients().iter();
-            alike = sets
+            classes = sets
                 .map(|set| set.iter().map(|client| usize::from(*client)).collect())
                 .collect();
         }
@@ -100,13 +94,13 @@ impl Symmetry {
         };
         let mut symmetry = Symmetry {
             packing: Arc::clone(packing),
-            clients: alike
+            clients: classes
                 .iter()
                 .flatten()
                 .map(|client| client + 1)
                 .max()
                 .unwrap_or(0),
-            alike,
+            classes,
             rows: Vec::new(),
             pairs: Vec::new(),
             columns: vec![Vec::new(); services.len()],
@@ -116,14 +110,14 @@ impl Symmetry {
             lists: rules.lists().to_vec(),
             sets_in: Vec::new(),
             place: vec![0; slots.len()],
-            means: vec![false; slots.len()],
-            remembered: Remembered::new(packing.words()),
+            is_reference: vec![false; slots.len()],
+            cache: Cache::new(packing.words()),
             scratch: Scratch::default(),
         };
         for (number, slot) in (0..).zip(slots) {
             symmetry.add(number, slot.owner, slot.meaning, services);
         }
-        symmetry.name_places(slots, services);
+        symmetry.assign_salts(slots, services);
         let clients = symmetry.rows.len().max(symmetry.pairs.len());
         symmetry.clients = symmetry.clients.max(clients);
         symmetry
@@ -131,7 +125,7 @@ impl Symmetry {
 
     /// Whether every state is its own representative.
     pub(super) fn is_trivial(&self) -> bool {
-        self.alike.is_empty() && self.columns.is_empty()
+        self.classes.is_empty() && self.columns.is_empty()
     }
 
     fn add(&mut self, slot: u16, owner: Owner, meaning: SlotType, services: &[u8]) {
@@ -143,43 +137,42 @@ impl Symmetry {
             Owner::World | Owner::Client(_) | Owner::Clients(..) => None,
         };
         if let Some((at, server)) = server {
-            place_for(&mut self.columns[at], server).push(slot);
+            get_or_extend(&mut self.columns[at], server).push(slot);
         }
         match owner {
             Owner::Client(client) | Owner::ServerOfClient(_, _, client) => {
-                place_for(&mut self.rows, client.into()).push(slot);
+                get_or_extend(&mut self.rows, client.into()).push(slot);
             }
             Owner::Clients(one, other) => {
-                let row = place_for(&mut self.pairs, one.into());
-                place_for(row, other.into()).push(slot);
+                let row = get_or_extend(&mut self.pairs, one.into());
+                get_or_extend(row, other.into()).push(slot);
             }
             Owner::World | Owner::Server(..) => {}
         }
         let at = usize::from(slot);
         match meaning {
-            SlotType::Client(moved) => self.clients_in.push((slot, moved)),
+            SlotType::Client(offset) => self.clients_in.push((slot, offset)),
             SlotType::Clients => self.sets_in.push(slot),
-            SlotType::Id(moved) | SlotType::WeakId(moved) => self.ids_in.push((slot, moved)),
-            SlotType::Server(service, moved) => {
+            SlotType::Id(offset) | SlotType::WeakId(offset) => self.ids_in.push((slot, offset)),
+            SlotType::Server(service, offset) => {
                 let Some(service) = service_at(service) else {
                     return;
                 };
-                self.servers_in[service].push((slot, moved));
+                self.servers_in[service].push((slot, offset));
             }
             SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => return,
         }
-        self.means[at] = true;
+        self.is_reference[at] = true;
     }
 
-    /// Gives all slots that may change places the same name.
-    fn name_places(&mut self, slots: &[Slot], services: &[u8]) {
+    fn assign_salts(&mut self, slots: &[Slot], services: &[u8]) {
         let mut owners: Vec<(u64, u64)> = Vec::new();
         for slot in slots {
             let permuted = |service: u8, server: u8| match services.contains(&service) {
                 true => u64::from(service) << 8,
                 false => u64::from(service) << 8 | (1 + u64::from(server)),
             };
-            // The number of the client is left out: it is hashed as that of its row.
+            // Omit the client index, so that keys are permutation-invariant.
             let owner = match slot.owner {
                 Owner::World => 0,
                 Owner::Server(service, server) => 1 << 32 | permuted(service, server),
@@ -189,7 +182,7 @@ impl Symmetry {
             };
             owners.push((owner, 0));
         }
-        // The position of a slot among those of the very same owner.
+        // Each slot's index among those of its owner.
         for at in 0..slots.len() {
             let earlier = (0..at).filter(|other| slots[*other].owner == slots[at].owner);
             owners[at].1 = earlier.count() as u64;
@@ -205,13 +198,13 @@ impl Symmetry {
         }
     }
 
-    /// Replaces a packed state by its representative.
-    pub(super) fn represent(&mut self, packed: &mut [u64]) -> Result<(), Misfit> {
+    /// Replaces a packed state by its symmetry representative.
+    pub(super) fn canonicalise(&mut self, packed: &mut [u64]) -> Result<(), ExpandError> {
         if self.is_trivial() {
             return Ok(());
         }
-        let place = self.remembered.place(packed);
-        if self.remembered.recall(place, packed) {
+        let place = self.cache.place(packed);
+        if self.cache.recall(place, packed) {
             return Ok(());
         }
         let mut scratch = std::mem::take(&mut self.scratch);
@@ -222,25 +215,30 @@ impl Symmetry {
         found
     }
 
-    fn remember(&mut self, place: usize, packed: &mut [u64], best: &Slots) -> Result<(), Misfit> {
+    fn remember(
+        &mut self,
+        place: usize,
+        packed: &mut [u64],
+        best: &Slots,
+    ) -> Result<(), ExpandError> {
         let words = packed.len();
-        self.remembered.pairs[place * 2 * words..][..words].copy_from_slice(packed);
+        self.cache.pairs[place * 2 * words..][..words].copy_from_slice(packed);
         self.packing.pack(best, packed)?;
-        self.remembered.pairs[(place * 2 + 1) * words..][..words].copy_from_slice(packed);
-        self.remembered.is_used[place] = true;
+        self.cache.pairs[(place * 2 + 1) * words..][..words].copy_from_slice(packed);
+        self.cache.is_used[place] = true;
         Ok(())
     }
 
-    /// Finds the representative of `scratch.state`, and puts it into `scratch.best`.
+    /// Writes the representative of `scratch.state` to `scratch.best`.
     fn find(&self, scratch: &mut Scratch) {
         let clients = self.clients;
         scratch.order.clear();
         scratch.order.extend(0..clients);
         scratch.sorted.clone_from(&scratch.state);
         let mut ties: Vec<Vec<usize>> = Vec::new();
-        if !self.alike.is_empty() {
+        if !self.classes.is_empty() {
             self.write_keys(&scratch.state, &mut scratch.keys);
-            for class in &self.alike {
+            for class in &self.classes {
                 let mut by_key = class.clone();
                 by_key.sort_by_key(|client| scratch.keys[*client]);
                 for (place, member) in class.iter().zip(&by_key) {
@@ -276,7 +274,7 @@ impl Symmetry {
         }
     }
 
-    /// Whether it makes a difference to swap clients whose keys are the same.
+    /// Whether swapping tied clients changes the state.
     fn differ(&self, tie: &[usize], scratch: &mut Scratch) -> bool {
         let clients = self.clients;
         tie.windows(2).any(|pair| {
@@ -287,7 +285,7 @@ impl Symmetry {
         })
     }
 
-    /// Hashes for each client what no permutation changes.
+    /// Computes each client's permutation-invariant hash.
     fn write_keys(&self, state: &Slots, keys: &mut Vec<u64>) {
         let clients = self.clients;
         keys.clear();
@@ -303,7 +301,7 @@ impl Symmetry {
                 u64::from(state[usize::from(slot)]),
             )
         };
-        let plain = |slot: &u16| !self.means[usize::from(*slot)];
+        let plain = |slot: &u16| !self.is_reference[usize::from(*slot)];
         for (client, row) in self.rows.iter().enumerate() {
             for (place, number) in row.iter().filter(|slot| plain(slot)).map(|slot| of(*slot)) {
                 keys[client] = keys[client].wrapping_add(hash(&[place, number]));
@@ -319,18 +317,18 @@ impl Symmetry {
                 }
             }
         }
-        for (slot, moved) in &self.clients_in {
+        for (slot, offset) in &self.clients_in {
             let (place, number) = of(*slot);
             let named = usize::try_from(number)
                 .ok()
-                .and_then(|n| n.checked_sub((*moved).into()));
+                .and_then(|n| n.checked_sub((*offset).into()));
             if let Some(key) = named.and_then(|client| keys.get_mut(client)) {
                 *key = key.wrapping_add(hash(&[place, 3]));
             }
         }
-        for (slot, moved) in &self.ids_in {
+        for (slot, offset) in &self.ids_in {
             let (place, value) = of(*slot);
-            let id = value.saturating_sub((*moved).into());
+            let id = value.saturating_sub((*offset).into());
             let maker = usize::try_from(id / u64::from(IDS_PER_POOL)).unwrap_or(usize::MAX);
             if let Some(key) = keys.get_mut(maker).filter(|_| id > 0) {
                 *key = key.wrapping_add(hash(&[place, 5, id % u64::from(IDS_PER_POOL)]));
@@ -348,7 +346,7 @@ impl Symmetry {
         }
     }
 
-    /// Puts the clients into another order: the client at each place is the one that `order` names.
+    /// Moves client `order[i]` to position `i`.
     fn permute(&self, state: &Slots, order: &[usize], to: &mut Vec<u16>) {
         to.clear();
         to.extend_from_slice(state);
@@ -377,19 +375,19 @@ impl Symmetry {
                 *renamed = super::pack::narrow(new);
             }
         }
-        for (slot, moved) in &self.clients_in {
+        for (slot, offset) in &self.clients_in {
             let value = &mut to[usize::from(*slot)];
-            let client = value.checked_sub(*moved).map(usize::from);
+            let client = value.checked_sub(*offset).map(usize::from);
             if let Some(client) = client.filter(|client| *client < order.len()) {
-                *value = moved + renamed[client];
+                *value = offset + renamed[client];
             }
         }
-        for (slot, moved) in &self.ids_in {
+        for (slot, offset) in &self.ids_in {
             let value = &mut to[usize::from(*slot)];
-            let id = value.saturating_sub(*moved);
+            let id = value.saturating_sub(*offset);
             let maker = usize::from(id / IDS_PER_POOL);
             if id > 0 && maker < order.len() {
-                *value = moved + renamed[maker] * IDS_PER_POOL + id % IDS_PER_POOL;
+                *value = offset + renamed[maker] * IDS_PER_POOL + id % IDS_PER_POOL;
             }
         }
         for slot in &self.sets_in {
@@ -403,16 +401,16 @@ impl Symmetry {
         }
     }
 
-    /// Sorts the columns of the servers of each service. What says which server moves with it.
+    /// Sorts each service's server columns and updates references to them.
     fn sort_columns(&self, state: &mut Slots, spare: &mut Vec<u16>) {
         for (columns, named) in self.columns.iter().zip(&self.servers_in) {
             let column = |state: &Slots, server: usize| -> smallvec::SmallVec<[u16; 16]> {
                 let own = columns[server].iter().map(|slot| state[usize::from(*slot)]);
-                let is_named = named.iter().map(|(slot, moved)| {
+                let is_referenced = named.iter().map(|(slot, offset)| {
                     let value = usize::from(state[usize::from(*slot)]);
-                    u16::from(value == usize::from(*moved) + server)
+                    u16::from(value == usize::from(*offset) + server)
                 });
-                own.chain(is_named).collect()
+                own.chain(is_referenced).collect()
             };
             let mut order: smallvec::SmallVec<[usize; 8]> = (0..columns.len()).collect();
             if order.is_sorted_by_key(|server| column(state, *server)) {
@@ -426,21 +424,21 @@ impl Symmetry {
                     state[usize::from(*to)] = spare[usize::from(*from)];
                 }
             }
-            for (slot, moved) in named {
+            for (slot, offset) in named {
                 let value = &mut state[usize::from(*slot)];
-                let old = value.checked_sub(*moved).map(usize::from);
+                let old = value.checked_sub(*offset).map(usize::from);
                 let new = old.and_then(|old| order.iter().position(|other| *other == old));
                 if let Some(new) = new {
-                    *value = moved + super::pack::narrow(new);
+                    *value = offset + super::pack::narrow(new);
                 }
             }
         }
     }
 }
 
-impl Remembered {
-    fn new(words: usize) -> Remembered {
-        Remembered {
+impl Cache {
+    fn new(words: usize) -> Cache {
+        Cache {
             words,
             pairs: Vec::new(),
             is_used: Vec::new(),
@@ -449,14 +447,14 @@ impl Remembered {
 
     fn place(&mut self, state: &[u64]) -> usize {
         if self.is_used.is_empty() {
-            self.pairs.resize(REMEMBERED * 2 * self.words, 0);
-            self.is_used.resize(REMEMBERED, false);
+            self.pairs.resize(CACHE_SIZE * 2 * self.words, 0);
+            self.is_used.resize(CACHE_SIZE, false);
         }
-        let hash = super::store::hash(state) >> (u64::BITS - REMEMBERED.ilog2());
+        let hash = super::store::hash(state) >> (u64::BITS - CACHE_SIZE.ilog2());
         usize::try_from(hash).unwrap_or(0)
     }
 
-    /// Replaces a state by its representative, if that is known.
+    /// Replaces a state by its cached representative, if there is one.
     fn recall(&self, place: usize, state: &mut [u64]) -> bool {
         let words = self.words;
         let pair = &self.pairs[place * 2 * words..][..2 * words];
@@ -468,20 +466,19 @@ impl Remembered {
     }
 }
 
-/// Whether client symmetry applies. Module `loops` explains what liveness checks need for it.
+/// Whether client symmetry applies. [`super::cycles`] explains what liveness checks need for it.
 pub(super) fn merges_clients(rules: &dyn NextState) -> bool {
     let are_several = rules.like_clients().iter().any(|set| set.len() > 1);
     // A permutation may swap two fairness conditions of one loop, which a family's union does not cover.
     are_several && rules.loops().iter().all(|wanted| wanted.fair.len() <= 1)
 }
 
-/// All orders of so many clients in which the members of each tie change places; not all if there are
-/// too many. The first changes nothing.
+/// Up to [`MAX_ORDERS`] permutations within the ties, starting with the identity.
 fn orders(clients: usize, ties: &[Vec<usize>]) -> Vec<Vec<usize>> {
     let mut orders = vec![(0..clients).collect::<Vec<_>>()];
     for tie in ties {
         for place in 1..tie.len() {
-            if orders.len() * (place + 1) > MOST_ORDERS {
+            if orders.len() * (place + 1) > MAX_ORDERS {
                 return orders;
             }
             let known = orders.clone();
@@ -497,8 +494,7 @@ fn orders(clients: usize, ties: &[Vec<usize>]) -> Vec<Vec<usize>> {
     orders
 }
 
-/// The place of a number in a list that is made as long as it has to be.
-fn place_for<T: Default>(list: &mut Vec<T>, at: usize) -> &mut T {
+fn get_or_extend<T: Default>(list: &mut Vec<T>, at: usize) -> &mut T {
     if list.len() <= at {
         list.resize_with(at + 1, T::default);
     }

@@ -1,4 +1,5 @@
-//! The search against a naive walk over the same rules, for small random programs.
+//! Differential tests of the parallel search against the sequential one, on random [`NextState`]
+//! implementations that bypass the compiler.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -14,9 +15,9 @@ use super::*;
 use crate::result::{Property, PropertySet};
 use crate::sequential;
 
-/// What a client does at one place of its program, with one server.
+/// A guarded command of one client on one server.
 #[derive(Clone, Debug)]
-struct Line {
+struct Command {
     guard: Guard,
     effects: Vec<Effect>,
     to: u16,
@@ -35,34 +36,33 @@ enum Guard {
 
 #[derive(Clone, Copy, Debug)]
 enum Effect {
-    /// The word of the world becomes this.
+    /// Sets the global variable.
     Word(u16),
-    /// The server is the client's.
+    /// Acquires the server.
     Take,
     Free,
-    /// The server has a number that is higher than all others.
+    /// Gives the server a fresh, highest counter value.
     Raise,
-    /// The client has the server's number.
+    /// Copies the server's counter to the client.
     Copy,
-    /// What the world knows of the newest number.
+    /// Copies the server's counter to the weak global slot.
     Note,
     Forget,
     Join,
-    /// If the client's number is lower than the one of the server, a property is violated.
+    /// Violates a property if the client's counter is stale.
     Judge(u16),
-    /// The plain slot of the client is written without a look at it, sometimes.
+    /// Conditionally writes a slot without reading it.
     Write(u16),
 }
 
-/// A random program of some clients and servers.
 #[derive(Debug)]
 struct Random {
     clients: u16,
     servers: u16,
     slots: Vec<Slot>,
     groups: Vec<Group>,
-    /// For each group the client, the server, and the line.
-    does: Vec<(u16, u16, Line)>,
+    /// The client, server and command of each group.
+    does: Vec<(u16, u16, Command)>,
     parts: Vec<TickPart>,
     tick_reads: SlotSet,
     dues: Vec<SlotSet>,
@@ -79,16 +79,16 @@ const NEWEST: u16 = 2;
 const VIOLATED: u16 = 3;
 const HOLDERS: u16 = 4;
 const FIRST: u16 = 5;
-/// By how many the numbers of servers and clients are moved.
-const MOVED: [u16; 2] = [1, 2];
+/// Encoding offsets of server and client counters.
+const OFFSETS: [u16; 2] = [1, 2];
 const FRESH: u16 = 9;
 const PLACES: u16 = 4;
-/// Larger programs are left out.
-const MOST_STATES: usize = 3_000;
+/// Larger programs are skipped.
+const MAX_STATES: usize = 3_000;
 
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn roll(&mut self) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
@@ -115,9 +115,9 @@ impl Random {
     }
 
     fn new(seed: u64) -> Random {
-        let mut dice = Dice(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1);
-        (0..5).for_each(|_| _ = dice.below(7));
-        let (clients, servers) = (1 + dice.below(3), 1 + dice.below(2));
+        let mut rng = Rng(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1);
+        (0..5).for_each(|_| _ = rng.below(7));
+        let (clients, servers) = (1 + rng.below(3), 1 + rng.below(2));
         let mut random = Random {
             clients,
             servers,
@@ -131,10 +131,10 @@ impl Random {
             like_clients: Vec::new(),
             like_servers: Vec::new(),
             derived: vec![HOLDERS],
-            fails: dice.happens(5),
+            fails: rng.happens(5),
         };
         random.add_slots();
-        // So that states have one word, a few, and many.
+        // Vary the number of words per state.
         for slot in random
             .slots
             .iter_mut()
@@ -143,13 +143,13 @@ impl Random {
         {
             slot.most |= [0, 255, u16::MAX][usize::try_from(seed % 3).unwrap()];
         }
-        let lines: Vec<Vec<Line>> = (0..PLACES)
-            .map(|_| (0..1 + dice.below(2)).map(|_| line(&mut dice)).collect())
+        let commands: Vec<Vec<Command>> = (0..PLACES)
+            .map(|_| (0..1 + rng.below(2)).map(|_| command(&mut rng)).collect())
             .collect();
         for client in 0..clients {
-            for (place, lines) in (0..).zip(&lines) {
-                for line in lines {
-                    (0..servers).for_each(|server| random.add(client, server, place, line));
+            for (place, commands) in (0..).zip(&commands) {
+                for command in commands {
+                    (0..servers).for_each(|server| random.add(client, server, place, command));
                 }
             }
         }
@@ -159,20 +159,20 @@ impl Random {
                 .push((0..u8::try_from(clients).unwrap()).collect());
         }
         random.like_servers.push(0);
-        if dice.happens(50) {
+        if rng.happens(50) {
             random.dues = (0..clients)
                 .map(|client| vec![random.client(client), random.client(client) + 1])
                 .collect();
         }
-        random.add_loop(&mut dice);
+        random.add_loop(&mut rng);
         random
     }
 
     fn add_slots(&mut self) {
-        let mut add = |name: String, most, owner, meaning| {
+        let mut add = |name: String, max, owner, meaning| {
             self.slots.push(Slot {
                 name,
-                most,
+                most: max,
                 owner,
                 meaning,
             });
@@ -200,7 +200,7 @@ impl Random {
                 format!("server[{server}].number"),
                 FRESH + 1,
                 owner,
-                SlotType::Rank(3, MOVED[0]),
+                SlotType::Rank(3, OFFSETS[0]),
             );
         }
         for client in 0..u8::try_from(self.clients).unwrap() {
@@ -217,7 +217,7 @@ impl Random {
                 format!("{client}.number"),
                 FRESH + 2,
                 owner,
-                SlotType::Rank(3, MOVED[1]),
+                SlotType::Rank(3, OFFSETS[1]),
             );
             add(format!("{client}.plain"), 2, owner, SlotType::Plain);
         }
@@ -237,17 +237,17 @@ impl Random {
         }
     }
 
-    fn add(&mut self, client: u16, server: u16, place: u16, line: &Line) {
+    fn add(&mut self, client: u16, server: u16, place: u16, command: &Command) {
         let (c, s) = (self.client(client), self.server(server));
         let mut reads = BTreeSet::from([c, c + 1]);
         let mut writes = BTreeSet::from([c, c + 1, VIOLATED, HOLDERS]);
-        match line.guard {
+        match command.guard {
             Guard::Always => {}
             Guard::Word(_) => _ = reads.insert(WORD),
             Guard::Free | Guard::Mine => _ = reads.insert(s),
             Guard::Newer => reads.extend([c + 3, s + 2]),
         }
-        for effect in &line.effects {
+        for effect in &command.effects {
             match effect {
                 Effect::Word(_) => _ = writes.insert(WORD),
                 Effect::Take | Effect::Free => writes.extend([s, s + 1]),
@@ -278,55 +278,55 @@ impl Random {
             writes: writes.into_iter().collect(),
             needs: [(c, place), (c + 1, 0)][..1 + usize::from(place % 2)].to_vec(),
         });
-        self.does.push((client, server, line.clone()));
+        self.does.push((client, server, command.clone()));
     }
 
-    fn add_loop(&mut self, dice: &mut Dice) {
-        let each = (0..dice.below(3)).map(|_| 1 << dice.below(4)).collect();
-        let (with, without) = match dice.below(4) {
+    fn add_loop(&mut self, rng: &mut Rng) {
+        let each = (0..rng.below(3)).map(|_| 1 << rng.below(4)).collect();
+        let (with, without) = match rng.below(4) {
             0 => (1, 0),
             1 => (0, 1),
             _ => (0, 0),
         };
-        let fair = (0..dice.below(2))
-            .map(|_| (1 << dice.below(4), 1 << dice.below(2)))
+        let fair = (0..rng.below(2))
+            .map(|_| (1 << rng.below(4), 1 << rng.below(2)))
             .collect();
         self.loops.push(AcceptanceCondition {
             property: Property::StuckLock,
             with,
             without,
-            never: 1 << dice.below(6),
+            never: 1 << rng.below(6),
             each,
             fair,
         });
     }
 }
 
-fn line(dice: &mut Dice) -> Line {
-    let guard = match dice.below(8) {
-        0 => Guard::Word(dice.below(3)),
+fn command(rng: &mut Rng) -> Command {
+    let guard = match rng.below(8) {
+        0 => Guard::Word(rng.below(3)),
         1 | 2 => Guard::Free,
         3 => Guard::Mine,
         4 => Guard::Newer,
         _ => Guard::Always,
     };
-    let effects = (0..dice.below(4)).map(|_| match dice.below(10) {
-        0 => Effect::Word(dice.below(3)),
+    let effects = (0..rng.below(4)).map(|_| match rng.below(10) {
+        0 => Effect::Word(rng.below(3)),
         1 => Effect::Take,
         2 => Effect::Free,
         3 => Effect::Raise,
         4 | 5 => Effect::Copy,
         6 => Effect::Note,
-        7 => [Effect::Forget, Effect::Join][usize::from(dice.below(2))],
-        8 => Effect::Judge(1 + dice.below(2)),
-        _ => Effect::Write(dice.below(3)),
+        7 => [Effect::Forget, Effect::Join][usize::from(rng.below(2))],
+        8 => Effect::Judge(1 + rng.below(2)),
+        _ => Effect::Write(rng.below(3)),
     });
-    Line {
+    Command {
         effects: effects.collect(),
         guard,
-        to: dice.below(PLACES),
-        faults: dice.happens(20).into(),
-        marks: 1 << dice.below(6),
+        to: rng.below(PLACES),
+        faults: rng.happens(20).into(),
+        marks: 1 << rng.below(6),
     }
 }
 
@@ -354,14 +354,14 @@ impl NextState for Random {
         state: &Slots,
         visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<(), String> {
-        let (client, server, line) = &self.does[group];
+        let (client, server, command) = &self.does[group];
         let (c, s) = (
             usize::from(self.client(*client)),
             usize::from(self.server(*server)),
         );
-        let number = |value: u16, moved: u16| value.checked_sub(moved);
-        let newer = number(state[s + 2], MOVED[0]) > number(state[c + 3], MOVED[1]);
-        let possible = match line.guard {
+        let number = |value: u16, offset: u16| value.checked_sub(offset);
+        let newer = number(state[s + 2], OFFSETS[0]) > number(state[c + 3], OFFSETS[1]);
+        let possible = match command.guard {
             Guard::Always => true,
             Guard::Word(word) => state[usize::from(WORD)] == word,
             Guard::Free => state[s] == 0,
@@ -374,15 +374,15 @@ impl NextState for Random {
             return Ok(());
         }
         let mut next = state.to_vec();
-        next[c] = line.to;
+        next[c] = command.to;
         next[c + 1] = 1;
-        for effect in &line.effects {
+        for effect in &command.effects {
             match effect {
                 Effect::Word(word) => next[usize::from(WORD)] = *word,
                 Effect::Take => (next[s], next[s + 1]) = (client + 1, 2),
                 Effect::Free => (next[s], next[s + 1]) = (0, 0),
                 Effect::Raise => next[s + 2] = FRESH,
-                Effect::Copy => next[c + 3] = state[s + 2] + MOVED[1] - MOVED[0],
+                Effect::Copy => next[c + 3] = state[s + 2] + OFFSETS[1] - OFFSETS[0],
                 Effect::Note => next[usize::from(NEWEST)] = state[s + 2],
                 Effect::Forget => next[c + 3] = 0,
                 Effect::Join => next[usize::from(MEMBERS)] ^= 1 << client,
@@ -395,17 +395,17 @@ impl NextState for Random {
                 }
             }
         }
-        if self.fails && state[usize::from(WORD)] == 2 && matches!(line.guard, Guard::Word(_)) {
+        if self.fails && state[usize::from(WORD)] == 2 && matches!(command.guard, Guard::Word(_)) {
             return Err("this is not done".into());
         }
         self.derive(&mut next);
         let kind = TransitionLabel {
-            faults: line.faults,
-            marks: line.marks,
+            faults: command.faults,
+            marks: command.marks,
         };
         visit(kind, &next);
-        if line.effects.len() == 3 {
-            next[c] = (line.to + 1) % PLACES;
+        if command.effects.len() == 3 {
+            next[c] = (command.to + 1) % PLACES;
             visit(kind, &next);
         }
         Ok(())
@@ -478,7 +478,7 @@ impl NextState for Random {
     }
 }
 
-/// The same rules, on whole states, as plainly as can be.
+/// An independent, unoptimised state space over the same model.
 struct Naive(Arc<dyn NextState>);
 
 impl Naive {
@@ -486,23 +486,23 @@ impl Naive {
         let mut state = state.to_vec();
         let mut numbers: BTreeMap<u8, BTreeSet<u16>> = BTreeMap::new();
         for (value, slot) in state.iter().zip(self.0.slots()) {
-            if let SlotType::Rank(class, moved) = slot.meaning {
+            if let SlotType::Rank(class, offset) = slot.meaning {
                 numbers
                     .entry(class)
                     .or_default()
-                    .extend(value.checked_sub(moved));
+                    .extend(value.checked_sub(offset));
             }
         }
         for (value, slot) in state.iter_mut().zip(self.0.slots()) {
-            let (SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved)) = slot.meaning
+            let (SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset)) = slot.meaning
             else {
                 continue;
             };
-            if let Some(number) = value.checked_sub(moved) {
+            if let Some(number) = value.checked_sub(offset) {
                 let known = &numbers[&class];
                 let rank = u16::try_from(known.range(..number).count()).unwrap();
                 *value = if known.contains(&number) {
-                    rank + moved
+                    rank + offset
                 } else {
                     0
                 };
@@ -555,7 +555,7 @@ impl fencepost_semantics::space::StateSpace for Naive {
     }
 }
 
-/// Whether there is a loop of this kind, by parts of the whole graph.
+/// Whether an accepting cycle exists, by Kosaraju's algorithm.
 fn has_loop(
     naive: &Naive,
     space: &sequential::Explored<Vec<u16>>,
@@ -596,7 +596,7 @@ fn has_loop(
     })
 }
 
-/// Follows choices from the initial state: the cost, and what is seen in the part from a position on.
+/// Replays a lasso. Returns its cost and the cycle's first state, last state, marks and facts.
 fn follow(naive: &Naive, choices: &[usize], from: usize) -> (Cost, Vec<u16>, Vec<u16>, u32, u64) {
     let mut state = naive.0.initial();
     let mut entry = state.clone();
@@ -622,14 +622,14 @@ fn search(
     threads: usize,
     reductions: Reductions,
 ) -> Result<SearchResult, Failure> {
-    let swift = ParallelSearch {
+    let parallel = ParallelSearch {
         threads,
         reductions,
     };
-    swift.explore(rules, &Limits::default())
+    parallel.explore(rules, &Limits::default())
 }
 
-/// Among states in which clients have changed places, or by name where those leave a property open.
+/// Searches with full symmetry, then without client symmetry if a property stays open.
 fn reduced(rules: &Arc<dyn NextState>, threads: usize) -> SearchResult {
     let found = search(rules, threads, Reductions::ALL).unwrap();
     if found.open.is_empty() {
@@ -645,15 +645,15 @@ fn reduced(rules: &Arc<dyn NextState>, threads: usize) -> SearchResult {
 fn check(seed: u64) -> usize {
     let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
     let naive = Naive(Arc::clone(&rules));
-    let enough = |extent: crate::Progress| {
-        (extent.states > MOST_STATES).then_some(Limit::States(MOST_STATES))
+    let enough = |progress: crate::Progress| {
+        (progress.states > MAX_STATES).then_some(Limit::States(MAX_STATES))
     };
     let explored = sequential::explore(&naive, enough);
     if explored.as_ref().is_ok_and(|space| space.cut_off.is_some()) {
-        return 0; // The naive walk is too slow for it.
+        return 0; // Too large for the sequential search.
     }
     let Ok(space) = explored else {
-        let told: Vec<_> = [
+        let actual: Vec<_> = [
             (1, Reductions::NONE),
             (2, Reductions::NONE),
             (1, Reductions::ALL),
@@ -662,13 +662,14 @@ fn check(seed: u64) -> usize {
         .map(|(threads, reductions)| search(&rules, threads, reductions).unwrap_err())
         .collect();
         assert!(
-            told.iter().all(|failure| failure.cause == Cause::Model),
-            "{told:?}"
+            actual.iter().all(|failure| failure.cause == Cause::Model),
+            "{actual:?}"
         );
         assert!(
-            told.iter()
-                .all(|failure| failure.choices == told[0].choices),
-            "{told:?}"
+            actual
+                .iter()
+                .all(|failure| failure.choices == actual[0].choices),
+            "{actual:?}"
         );
         return 0;
     };
@@ -716,11 +717,11 @@ fn compare(
         let violations = (0..space.len())
             .filter(|number| space.state(*number)[usize::from(VIOLATED)] >> bit & 1 == 1);
         let best = space.best(violations).map(|number| space.choices(number));
-        let told = found
+        let actual = found
             .violations
             .get(&property)
             .map(|found| found.choices.clone());
-        assert_eq!(told, best, "seed {seed}, {property:?}");
+        assert_eq!(actual, best, "seed {seed}, {property:?}");
     }
     let wanted = &rules.loops()[0];
     let lasso = found.violations.get(&wanted.property);
@@ -761,9 +762,9 @@ fn random_programs_are_searched_as_the_naive_walk_does() {
 /// Random rules with several families of loops per property, one of them with a fact per client.
 fn with_many_loops(seed: u64) -> Random {
     let mut random = Random::new(seed);
-    let mut dice = Dice(seed + 1);
-    (0..3).for_each(|_| random.add_loop(&mut dice));
-    let marks = 1 << dice.below(6);
+    let mut rng = Rng(seed + 1);
+    (0..3).for_each(|_| random.add_loop(&mut rng));
+    let marks = 1 << rng.below(6);
     let per_client = (0..random.clients).map(|client| AcceptanceCondition {
         property: Property::WorkDone,
         with: 0,
@@ -777,8 +778,8 @@ fn with_many_loops(seed: u64) -> Random {
     // Decision diagrams need rules without errors, derived slots or safety violations.
     random.fails = false;
     random.derived.clear();
-    for (_, _, line) in &mut random.does {
-        line.effects.retain(|it| !matches!(it, Effect::Judge(_)));
+    for (_, _, command) in &mut random.does {
+        command.effects.retain(|it| !matches!(it, Effect::Judge(_)));
     }
     random
 }
@@ -823,29 +824,29 @@ fn all_engines_agree_on_properties_with_several_loops() {
     assert_eq!(verdicts.len(), 6, "each property both holds and fails");
 }
 
-/// A port that is free, or was a moment ago.
+/// A loopback address whose port was just free.
 fn host() -> String {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     listener.local_addr().unwrap().to_string()
 }
 
-/// What two processes find together, of which each has its own rules.
+/// The results of a two-process cluster.
 fn together(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
     let hosts = [host(), host()].join("\n");
     let take_part = |process: usize| {
         let cluster = cluster::Cluster::from_list(&hosts, process).unwrap();
-        let team = cluster.meet(2, &Limits::default(), &|_| {}).unwrap();
+        let session = cluster.meet(2, &Limits::default(), &|_| {}).unwrap();
         let search = |seed| {
             let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
-            let swift = ParallelSearch {
+            let parallel = ParallelSearch {
                 threads: 2,
                 reductions: Reductions::NONE,
             };
-            let found = swift.explore_together(&rules, &Limits::default(), &team);
+            let found = parallel.explore_together(&rules, &Limits::default(), &session);
             found.transpose()
         };
         let found: Vec<_> = seeds.clone().map(search).collect();
-        team.finish((process == 0).then_some(0)).unwrap();
+        session.finish((process == 0).then_some(0)).unwrap();
         found
     };
     std::thread::scope(|scope| {
@@ -879,7 +880,7 @@ fn two_processes_find_what_one_finds() {
 }
 
 #[test]
-fn a_limit_cuts_off_and_says_so() {
+fn a_reached_limit_is_reported() {
     let rules: Arc<dyn NextState> = Arc::new(Random::new(0));
     for limits in [
         Limits {
@@ -896,11 +897,11 @@ fn a_limit_cuts_off_and_says_so() {
         },
     ] {
         for threads in [1, 2] {
-            let swift = ParallelSearch {
+            let parallel = ParallelSearch {
                 threads,
                 reductions: Reductions::NONE,
             };
-            let found = swift.explore(&rules, &limits).unwrap();
+            let found = parallel.explore(&rules, &limits).unwrap();
             assert!(found.cut_off.is_some() && !found.cheapest, "{limits:?}");
         }
     }

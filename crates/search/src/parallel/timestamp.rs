@@ -1,8 +1,7 @@
-//! The cost of a state as the time of the dataflow.
+//! Path costs as timely timestamps.
 //!
-//! Costs are ordered by faults first, then by steps: a total order. The loop of the dataflow adds one
-//! step, the smallest possible advance. So timely's own progress tracking says when the states of one
-//! cost are all known, on however many workers.
+//! Costs are totally ordered by faults, then steps. The feedback edge adds one step, the smallest
+//! advance, so timely's progress tracking detects when a level is complete.
 
 use serde::{Deserialize, Serialize};
 use timely::order::{PartialOrder, TotalOrder};
@@ -11,29 +10,26 @@ use timely::progress::{PathSummary, Timestamp};
 
 use crate::sequential::Cost;
 
-/// A cost, as a timestamp.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,
 )]
-pub(super) struct Moment {
+pub(super) struct CostTime {
     faults: u32,
     steps: u32,
 }
 
-/// So many steps more.
+/// Path summary: a number of added steps.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Steps(pub(super) u32);
 
-impl Moment {
-    /// The moment of the states of this cost.
-    pub(super) fn of(cost: Cost) -> Moment {
-        Moment {
+impl CostTime {
+    pub(super) fn of(cost: Cost) -> CostTime {
+        CostTime {
             faults: cost.faults,
             steps: cost.steps,
         }
     }
 
-    /// The cost of the states of this moment.
     pub(super) fn cost(self) -> Cost {
         Cost {
             faults: self.faults,
@@ -42,19 +38,19 @@ impl Moment {
     }
 }
 
-impl PartialOrder for Moment {
-    fn less_equal(&self, other: &Moment) -> bool {
+impl PartialOrder for CostTime {
+    fn less_equal(&self, other: &CostTime) -> bool {
         self <= other
     }
 }
 
-impl TotalOrder for Moment {}
+impl TotalOrder for CostTime {}
 
-impl Timestamp for Moment {
+impl Timestamp for CostTime {
     type Summary = Steps;
 
-    fn minimum() -> Moment {
-        Moment::default()
+    fn minimum() -> CostTime {
+        CostTime::default()
     }
 }
 
@@ -64,10 +60,13 @@ impl PartialOrder for Steps {
     }
 }
 
-impl PathSummary<Moment> for Steps {
-    fn results_in(&self, moment: &Moment) -> Option<Moment> {
-        let steps = moment.steps.checked_add(self.0)?;
-        Some(Moment { steps, ..*moment })
+impl PathSummary<CostTime> for Steps {
+    fn results_in(&self, timestamp: &CostTime) -> Option<CostTime> {
+        let steps = timestamp.steps.checked_add(self.0)?;
+        Some(CostTime {
+            steps,
+            ..*timestamp
+        })
     }
 
     fn followed_by(&self, other: &Steps) -> Option<Steps> {
@@ -75,9 +74,9 @@ impl PathSummary<Moment> for Steps {
     }
 }
 
-impl Refines<()> for Moment {
-    fn to_inner((): ()) -> Moment {
-        Moment::default()
+impl Refines<()> for CostTime {
+    fn to_inner((): ()) -> CostTime {
+        CostTime::default()
     }
 
     fn to_outer(self) {}

@@ -1,10 +1,7 @@
-//! What was worked out before, and what it leads to.
+//! Transition cache, keyed by the slots that a group reads (as in LTSmin's PINS cache).
 //!
-//! A group of transitions looks at the slots that it reads and changes those that it writes, so it does
-//! the same in all states that agree in what it reads. Each such case is worked out once, by the rules
-//! themselves, and remembered as the bits that change.
-//!
-//! If there is too much to remember, everything is forgotten, and worked out again when it is needed.
+//! A group has the same effect in all states that agree on its read set, so each case is computed
+//! once and stored as bit masks. The cache is cleared when full, which affects only speed.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -14,49 +11,45 @@ use fencepost_semantics::next_state::TransitionLabel;
 use foldhash::fast::FixedState;
 
 use super::budget::Budget;
-use super::normalise::NewNames;
+use super::normalise::Renaming;
 
-/// What was worked out so far.
-///
-/// A key is a few words and a number; what is remembered for it is a list of moves. A move has for each
-/// word of a state the bits that are kept and those that are flipped then, and one word for the rest. So it
-/// is the same whatever else was looked at, and most keys share their moves with others.
+/// Maps a bundle number and a masked state to a list of *moves*. A move is a keep mask, a flip mask
+/// and a trailer word. It describes only the change, so most keys can share their lists.
 #[derive(Debug)]
-pub(super) struct Learned {
-    /// Keys one behind another, each followed by where its moves are; zero there is none.
+pub(super) struct TransitionCache {
+    /// Open addressing: each key is followed by the location of its moves, or 0 if empty.
     entries: Vec<u64>,
-    /// How many words a key has.
+    /// Words per key.
     words: usize,
     len: usize,
     moves: Vec<u64>,
-    /// Where the moves begin that have this hash.
+    /// Start of the move list with a given hash.
     begins: HashMap<u64, u32, FixedState>,
-    /// New names, those of all classes together.
-    names: Vec<NewNames>,
-    known: HashMap<Vec<NewNames>, u32, FixedState>,
+    /// Interned renamings, one entry per class each.
+    names: Vec<Renaming>,
+    known: HashMap<Vec<Renaming>, u32, FixedState>,
     budget: Arc<Budget>,
     claimed: usize,
 }
 
-/// Where the moves of a key are.
+/// The location of a move list.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Moves {
     pub(super) first: u32,
     pub(super) count: u16,
 }
 
-/// For how many keys there is room at first, and how many words all of them and their moves may take.
-const LEAST: usize = 1 << 8;
-const MOST: usize = 1 << 23;
+/// Initial capacity in keys, and maximum total size in words.
+const INITIAL_KEYS: usize = 1 << 8;
+const MAX_WORDS: usize = 1 << 23;
 
-/// Behind how many bits of the last word of a move its new names stand.
-const NAMES_BEHIND: u32 = 40;
+/// Position of the renaming index in a trailer.
+const RENAMING_SHIFT: u32 = 40;
 
-impl Learned {
-    /// Nothing yet. Keys have so many words.
-    pub(super) fn new(words: usize, budget: Arc<Budget>) -> Learned {
-        Learned {
-            entries: vec![0; LEAST * (words + 1)],
+impl TransitionCache {
+    pub(super) fn new(words: usize, budget: Arc<Budget>) -> TransitionCache {
+        TransitionCache {
+            entries: vec![0; INITIAL_KEYS * (words + 1)],
             words,
             len: 0,
             moves: Vec::new(),
@@ -68,12 +61,11 @@ impl Learned {
         }
     }
 
-    /// The moves of this key, if they are known.
     #[inline]
     pub(super) fn find(&self, number: u16, key: &[u64]) -> Option<Moves> {
         let words = self.words;
-        let most = self.entries.len() / (words + 1) - 1;
-        let mut at = hash(number, key) & most;
+        let max = self.entries.len() / (words + 1) - 1;
+        let mut at = hash(number, key) & max;
         loop {
             let entry = &self.entries[at * (words + 1)..][..=words];
             let place = entry[words];
@@ -83,29 +75,27 @@ impl Learned {
             if place >> 48 == u64::from(number) + 1 && entry[..words] == *key {
                 return Some(moves(place));
             }
-            at = (at + 1) & most;
+            at = (at + 1) & max;
         }
     }
 
-    /// All words of the moves.
     #[inline]
     pub(super) fn moves(&self) -> &[u64] {
         &self.moves
     }
 
-    /// New names by their number.
     #[inline]
-    pub(super) fn names(&self, number: usize, classes: usize) -> &[NewNames] {
+    pub(super) fn names(&self, number: usize, classes: usize) -> &[Renaming] {
         &self.names[number * classes - classes..][..classes]
     }
 
-    /// A number for new names, other than zero. `None` if there are too many.
-    pub(super) fn number_of(&mut self, names: Vec<NewNames>) -> Option<u32> {
+    /// Interns a renaming under a non-zero index. `None` on overflow.
+    pub(super) fn number_of(&mut self, names: Vec<Renaming>) -> Option<u32> {
         if let Some(number) = self.known.get(&names) {
             return Some(*number);
         }
         let number = u32::try_from(self.known.len() + 1).ok()?;
-        if number >> (u64::BITS - NAMES_BEHIND) != 0 {
+        if number >> (u64::BITS - RENAMING_SHIFT) != 0 {
             return None;
         }
         self.names.extend(&names);
@@ -113,7 +103,7 @@ impl Learned {
         Some(number)
     }
 
-    /// Remembers the moves of this key: so many, of these words. `None` if they are too many.
+    /// Caches `count` moves, encoded in `words`. `None` if there are too many.
     pub(super) fn insert(
         &mut self,
         number: u16,
@@ -122,7 +112,7 @@ impl Learned {
         words: &[u64],
     ) -> Option<Moves> {
         if 2 * (self.len + 1) * (self.words + 1) > self.entries.len() {
-            self.make_room();
+            self.grow();
         }
         let first = self.begin_of(words)?;
         let count = u16::try_from(count).ok()?;
@@ -132,7 +122,7 @@ impl Learned {
         Some(Moves { first, count })
     }
 
-    /// Where moves of these words begin. They are added unless they are there.
+    /// Interns a move list and returns its start.
     fn begin_of(&mut self, words: &[u64]) -> Option<u32> {
         let hash = super::store::hash(words);
         if let Some(first) = self.begins.get(&hash)
@@ -141,8 +131,8 @@ impl Learned {
             return Some(*first);
         }
         let more = self.moves.len() + words.len() > self.moves.capacity();
-        if more && !self.may_take(words.len().max(self.moves.len())) {
-            self.forget();
+        if more && !self.try_claim(words.len().max(self.moves.len())) {
+            self.clear();
         }
         let first = u32::try_from(self.moves.len()).ok()?;
         self.moves.extend_from_slice(words);
@@ -152,20 +142,20 @@ impl Learned {
 
     fn put(&mut self, hash: usize, key: &[u64], place: u64) {
         let stride = self.words + 1;
-        let most = self.entries.len() / stride - 1;
-        let mut at = hash & most;
+        let max = self.entries.len() / stride - 1;
+        let mut at = hash & max;
         while self.entries[at * stride + self.words] != 0 {
-            at = (at + 1) & most;
+            at = (at + 1) & max;
         }
         self.entries[at * stride..][..self.words].copy_from_slice(key);
         self.entries[at * stride + self.words] = place;
     }
 
-    /// Makes room for twice as many keys. If that is too much, everything is forgotten.
+    /// Doubles the table, or clears it if memory is short.
     #[cold]
-    fn make_room(&mut self) {
-        if !self.may_take(2 * self.entries.len()) {
-            return self.forget();
+    fn grow(&mut self) {
+        if !self.try_claim(2 * self.entries.len()) {
+            return self.clear();
         }
         let stride = self.words + 1;
         let larger = vec![0; 2 * self.entries.len()];
@@ -177,34 +167,32 @@ impl Learned {
         }
     }
 
-    /// Whether there is memory for so many words more.
-    fn may_take(&mut self, words: usize) -> bool {
+    fn try_claim(&mut self, words: usize) -> bool {
         let bytes = size_of::<u64>() * words;
         let total = self.entries.len() + self.moves.len() + self.names.len() * 2 + words;
-        if total > MOST || self.budget.claim(bytes).is_err() {
+        if total > MAX_WORDS || self.budget.claim(bytes).is_err() {
             return false;
         }
         self.claimed += bytes;
         true
     }
 
-    fn forget(&mut self) {
+    fn clear(&mut self) {
         self.entries.fill(0);
         self.len = 0;
         self.moves.clear();
         self.begins.clear();
-        // Names stay: moves that are being worked out have some already. They are few.
+        // Keep the renamings: they are few, and moves under construction refer to them.
     }
 }
 
-impl Drop for Learned {
+impl Drop for TransitionCache {
     fn drop(&mut self) {
         self.budget.release(self.claimed);
     }
 }
 
 impl Moves {
-    /// Where the words of these moves are if each has so many.
     #[inline]
     pub(super) fn range(self, stride: usize) -> Range<usize> {
         let first = self.first as usize;
@@ -212,32 +200,30 @@ impl Moves {
     }
 }
 
-/// The last word of a move: what it is, and the number of the new names.
-pub(super) fn rest(kind: TransitionLabel, names: u32) -> u64 {
-    u64::from(kind.marks) | u64::from(kind.faults) << 32 | u64::from(names) << NAMES_BEHIND
+/// A move's last word: its label and renaming index.
+pub(super) fn trailer(kind: TransitionLabel, names: u32) -> u64 {
+    u64::from(kind.marks) | u64::from(kind.faults) << 32 | u64::from(names) << RENAMING_SHIFT
 }
 
-/// What a move is, by its last word.
 #[inline]
 #[allow(
     clippy::cast_possible_truncation,
     reason = "these are the bits that were put there"
 )]
-pub(super) fn kind_in(rest: u64) -> TransitionLabel {
+pub(super) fn label_in(trailer: u64) -> TransitionLabel {
     TransitionLabel {
-        faults: (rest >> 32) as u8,
-        marks: rest as u32,
+        faults: (trailer >> 32) as u8,
+        marks: trailer as u32,
     }
 }
 
-/// The number of the new names of a move, by its last word.
 #[inline]
 #[allow(
     clippy::cast_possible_truncation,
     reason = "there are only 24 bits left"
 )]
-pub(super) fn names_in(rest: u64) -> usize {
-    (rest >> NAMES_BEHIND) as usize
+pub(super) fn renaming_in(trailer: u64) -> usize {
+    (trailer >> RENAMING_SHIFT) as usize
 }
 
 #[inline]
@@ -275,24 +261,24 @@ mod tests {
     use crate::Limits;
 
     #[test]
-    fn what_was_learned_is_found_until_it_is_forgotten() {
+    fn entries_are_found_until_the_cache_is_cleared() {
         for memory in [None, Some(1)] {
             let limits = Limits {
                 memory,
                 ..Limits::default()
             };
-            let mut learned = Learned::new(2, Arc::new(Budget::new(&limits)));
+            let mut cache = TransitionCache::new(2, Arc::new(Budget::new(&limits)));
             for code in 0..5_000 {
                 let key = [code, code * 3];
-                assert!(learned.find(7, &key).is_none());
-                learned.insert(7, &key, 1, &[code, 1, 2]);
+                assert!(cache.find(7, &key).is_none());
+                cache.insert(7, &key, 1, &[code, 1, 2]);
                 for number in [7, 8] {
-                    let found = learned.find(number, &key).map(|found| found.range(3));
-                    let moves = found.map(|range| learned.moves()[range].to_vec());
+                    let found = cache.find(number, &key).map(|found| found.range(3));
+                    let moves = found.map(|range| cache.moves()[range].to_vec());
                     assert_eq!(moves, (number == 7).then(|| vec![code, 1, 2]));
                 }
             }
-            let is_there = learned.find(7, &[0, 0]).is_some();
+            let is_there = cache.find(7, &[0, 0]).is_some();
             assert_eq!(is_there, memory.is_none());
         }
     }

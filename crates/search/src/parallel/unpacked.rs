@@ -1,35 +1,35 @@
-//! Transitions by the rules themselves, on states that are laid out whole.
+//! Uncached successor generation: unpacks a state, calls [`NextState`], then normalises and packs
+//! the results. Groups fire in order, and the tick comes last.
 
 use std::sync::Arc;
 
 use fencepost_semantics::next_state::{NextState, SlotSet, Slots, TransitionLabel};
 
-use super::normalise::{Names, Ranks};
-use super::pack::{Misfit, Packing};
+use super::normalise::{Normaliser, Ranks};
+use super::pack::{ExpandError, Packing};
 use crate::cancel;
 
-/// Takes transitions as the rules have them, one state after another.
 #[derive(Debug)]
-pub(super) struct Whole {
+pub(super) struct Unpacked {
     rules: Arc<dyn NextState>,
     packing: Arc<Packing>,
-    names: Arc<Names>,
-    /// The state from which transitions are taken.
+    names: Arc<Normaliser>,
+    /// The source state.
     pub(super) state: Vec<u16>,
-    /// Where those of one group led, before renaming, one behind another.
+    /// The last group's successors before normalisation, concatenated.
     after: Vec<u16>,
     kinds: Vec<TransitionLabel>,
     next: Vec<u16>,
     ranks: Ranks,
 }
 
-impl Whole {
+impl Unpacked {
     pub(super) fn new(
         rules: &Arc<dyn NextState>,
         packing: &Arc<Packing>,
-        names: &Arc<Names>,
-    ) -> Whole {
-        Whole {
+        names: &Arc<Normaliser>,
+    ) -> Unpacked {
+        Unpacked {
             state: rules.initial(),
             rules: Arc::clone(rules),
             packing: Arc::clone(packing),
@@ -41,21 +41,21 @@ impl Whole {
         }
     }
 
-    /// Makes a packed state the one from which transitions are taken.
+    /// Sets the source state.
     pub(super) fn open(&mut self, packed: &[u64]) {
         self.packing.unpack(packed, &mut self.state);
         self.forget_violations();
     }
 
-    /// What the transition before has violated is none of this state's concern.
+    /// Violations belong to the incoming transition and are not inherited.
     fn forget_violations(&mut self) {
         if let Some((slot, _)) = self.rules.violated() {
             self.state[usize::from(slot)] = 0;
         }
     }
 
-    /// Fires a group. The answer is how many transitions there are.
-    pub(super) fn fire(&mut self, group: usize) -> Result<usize, Misfit> {
+    /// Fires a group and returns the number of transitions.
+    pub(super) fn fire(&mut self, group: usize) -> Result<usize, ExpandError> {
         self.after.clear();
         self.kinds.clear();
         let (after, kinds) = (&mut self.after, &mut self.kinds);
@@ -65,23 +65,26 @@ impl Whole {
         };
         self.rules
             .fire(group, &self.state, &mut visit)
-            .map_err(Misfit::Model)?;
+            .map_err(ExpandError::Model)?;
         Ok(self.kinds.len())
     }
 
-    /// What one of the transitions is.
     pub(super) fn kind(&self, number: usize) -> TransitionLabel {
         self.kinds[number]
     }
 
-    /// Where one of the transitions leads, before renaming.
+    /// A successor before normalisation.
     pub(super) fn after(&self, number: usize) -> &Slots {
         let slots = self.state.len();
         &self.after[number * slots..][..slots]
     }
 
-    /// Where one of the transitions leads, packed, and the numbers that were renamed.
-    pub(super) fn take(&mut self, number: usize, packed: &mut [u64]) -> Result<&Ranks, Misfit> {
+    /// Normalises and packs a successor. Returns its values before renaming.
+    pub(super) fn take(
+        &mut self,
+        number: usize,
+        packed: &mut [u64],
+    ) -> Result<&Ranks, ExpandError> {
         cancel::checkpoint_growing(number, size_of_val(packed));
         let mut next = std::mem::take(&mut self.next);
         next.clear();
@@ -90,12 +93,11 @@ impl Whole {
         self.finish(packed)
     }
 
-    /// Whether the tick can end.
     pub(super) fn can_tick(&self) -> bool {
         self.rules.can_tick(&self.state)
     }
 
-    /// Where the tick leads if time passes for these parts, before renaming.
+    /// Ticks the given parts, without normalising.
     pub(super) fn tick(&mut self, parts: &[u16]) -> &mut Slots {
         let mut next = std::mem::take(&mut self.next);
         next.clone_from(&self.state);
@@ -106,8 +108,8 @@ impl Whole {
         &mut self.next
     }
 
-    /// Renames and packs where the tick led.
-    pub(super) fn finish(&mut self, packed: &mut [u64]) -> Result<&Ranks, Misfit> {
+    /// Normalises and packs `self.next`.
+    pub(super) fn finish(&mut self, packed: &mut [u64]) -> Result<&Ranks, ExpandError> {
         self.names.rename(&mut self.next, &mut self.ranks);
         for pool in &self.ranks[self.names.counters..] {
             self.rules.note_live_ids(pool.len());
@@ -117,28 +119,28 @@ impl Whole {
         Ok(&self.ranks)
     }
 
-    /// That what is not stored can be worked out again.
-    fn check_derived(&mut self) -> Result<(), Misfit> {
+    /// Checks that derived slots, which are not stored, can be recomputed.
+    fn check_derived(&mut self) -> Result<(), ExpandError> {
         let derived = self.rules.derived();
         if derived.is_empty() {
             return Ok(());
         }
-        let told: SlotSet = derived
+        let actual: SlotSet = derived
             .iter()
             .map(|slot| self.next[usize::from(*slot)])
             .collect();
         self.rules.derive(&mut self.next);
-        let differs = |(slot, told): &(&u16, u16)| self.next[usize::from(**slot)] != *told;
-        match derived.iter().zip(told).find(differs) {
+        let differs = |(slot, actual): &(&u16, u16)| self.next[usize::from(**slot)] != *actual;
+        match derived.iter().zip(actual).find(differs) {
             None => Ok(()),
             Some((slot, _)) => {
                 let slot = &self.rules.slots()[usize::from(*slot)];
-                Err(Misfit::Derived(slot.name.clone()))
+                Err(ExpandError::Derived(slot.name.clone()))
             }
         }
     }
 
-    /// Changes slots of the opened state, to see whether a group looks at them.
+    /// Perturbs slots of the source state, to test whether a group overwrites them.
     pub(super) fn alter(&mut self, slots: &[u16]) {
         let known = self.rules.slots();
         for slot in slots {
@@ -149,13 +151,12 @@ impl Whole {
         self.rules.derive(&mut self.state);
     }
 
-    /// Every transition of a packed state, by the rules alone.
     pub(super) fn all(
         &mut self,
         packed: &[u64],
         next: &mut [u64],
         mut visit: impl FnMut(TransitionLabel, &[u64]),
-    ) -> Result<(), Misfit> {
+    ) -> Result<(), ExpandError> {
         self.open(packed);
         for group in 0..self.rules.groups().len() {
             if !self.is_possible(group) {
@@ -175,7 +176,7 @@ impl Whole {
         Ok(())
     }
 
-    /// Whether the group has what it needs.
+    /// Whether the group's guard conjuncts hold.
     pub(super) fn is_possible(&self, group: usize) -> bool {
         let mut needs = self.rules.groups()[group].needs.iter();
         needs.all(|(slot, number)| self.state[usize::from(*slot)] == *number)

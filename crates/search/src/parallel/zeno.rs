@@ -1,10 +1,11 @@
-//! Stopped time on packed states (see [`fencepost_semantics::trap`]).
+//! Zeno check on packed states: reports a model error if time can never advance without a fault
+//! (see [`fencepost_semantics::trap`]).
 
 use fencepost_semantics::trap::{MESSAGE, Traps};
 
 use super::expand::Expander;
 use super::job::Job;
-use super::pack::Misfit;
+use super::pack::ExpandError;
 use super::successors::Successors;
 
 /// One worker's check for stopped time.
@@ -32,7 +33,7 @@ impl TimeCheck {
         job: &Job,
         state: &[u64],
         opened: &Expander,
-    ) -> Result<(), Misfit> {
+    ) -> Result<(), ExpandError> {
         let TimeCheck {
             dues,
             successors,
@@ -66,7 +67,7 @@ impl TimeCheck {
             job.rules.is_cut(&unpacked)
         };
         match trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.rules.doubts() == 0 {
-            true => Err(Misfit::Model(MESSAGE.into())),
+            true => Err(ExpandError::Model(MESSAGE.into())),
             false => Ok(()),
         }
     }

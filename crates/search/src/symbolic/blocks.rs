@@ -1,7 +1,7 @@
-//! States as short vectors: what belongs together is one number.
+//! Splits states into blocks, the variables of the decision diagrams.
 //!
-//! A block is what belongs to one server of several, to one client, or to nobody. Whatever stands in it is
-//! one value, and has a number. Blocks of servers that have the same slots share their values.
+//! There is one block per client, one per server of a replicated service, and one for the rest.
+//! Block contents are interned. Servers with the same layout share one domain, called a *sort*.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Range;
@@ -11,15 +11,14 @@ use foldhash::fast::FixedState;
 
 use super::mdd::number;
 
-/// What a step changes in a block: positions there, and what stands there afterwards.
+/// Assignments `(position, value)` within a block.
 pub(super) type Change = Vec<(usize, u16)>;
 
-/// How a state is cut into blocks, and all values that they were seen to have.
 #[derive(Debug)]
 pub(super) struct Blocks {
     pub(super) all: Vec<Block>,
     pub(super) sorts: Vec<Sort>,
-    /// For each slot its block, and where it stands there.
+    /// Each slot's block and position in it.
     pub(super) places: Vec<(usize, usize)>,
     changes: Vec<Change>,
     numbers: HashMap<Change, u32, FixedState>,
@@ -28,27 +27,24 @@ pub(super) struct Blocks {
 #[derive(Debug)]
 pub(super) struct Block {
     pub(super) slots: Vec<u16>,
-    /// With which others it shares its values.
     pub(super) sort: usize,
 }
 
-/// The values of blocks that have the same slots.
 #[derive(Debug)]
 pub(super) struct Sort {
     pub(super) values: Vec<Box<[u16]>>,
     numbers: HashMap<Box<[u16]>, u32, FixedState>,
     pub(super) meaning: Vec<SlotType>,
-    /// Where there are sorted lists.
+    /// Slot ranges that are kept sorted.
     lists: Vec<Range<usize>>,
-    /// What changes made of values.
+    /// Memoises `(change, value)` to the new value.
     changed: HashMap<(u32, u32), u32, FixedState>,
 }
 
-/// To which block a slot belongs, and with which others that shares its values.
+/// `(Some(service), server)`, `(None, 1 + client)`, or `(None, 0)` for shared slots.
 type Key = (Option<u8>, u8);
 
 impl Blocks {
-    /// How the states of these rules are cut.
     pub(super) fn new(rules: &dyn NextState) -> Blocks {
         let slots = rules.slots();
         let several: BTreeSet<u8> = slots
@@ -107,7 +103,7 @@ impl Blocks {
         blocks
     }
 
-    /// The numbers of the blocks of a state.
+    /// Encodes a state as one value per block.
     pub(super) fn cut(&mut self, state: &Slots) -> Vec<u32> {
         let sorts = &mut self.sorts;
         let blocks = self.all.iter().map(|block| {
@@ -117,7 +113,6 @@ impl Blocks {
         blocks.collect()
     }
 
-    /// Writes the value of a block into a state.
     pub(super) fn write(&self, block: usize, value: u32, state: &mut Slots) {
         let Block { slots, sort } = &self.all[block];
         let value = &self.sorts[*sort].values[value as usize];
@@ -126,7 +121,7 @@ impl Blocks {
         }
     }
 
-    /// What is not the same in a block of two states, as a number.
+    /// Interns the difference between two states in one block.
     pub(super) fn change(&mut self, block: usize, before: &Slots, after: &Slots) -> u32 {
         let slots = self.all[block].slots.iter().enumerate();
         let changed = slots.filter_map(|(at, slot)| {
@@ -143,7 +138,7 @@ impl Blocks {
         new
     }
 
-    /// What a change makes of a value.
+    /// Applies a change to a value.
     #[inline]
     pub(super) fn after(&mut self, sort: usize, change: u32, value: u32) -> u32 {
         let changes = &self.changes[change as usize];
@@ -172,7 +167,6 @@ impl Sort {
         }
     }
 
-    /// The number of a value.
     pub(super) fn number_of(&mut self, mut value: Box<[u16]>) -> u32 {
         for list in &self.lists {
             value[list.clone()].sort_unstable();
@@ -187,7 +181,6 @@ impl Sort {
     }
 }
 
-/// Where sorted lists stand among these slots.
 fn lists(rules: &dyn NextState, slots: &[u16]) -> Vec<Range<usize>> {
     let lists = rules.lists().iter().filter_map(|list| {
         let begin = slots.iter().position(|slot| *slot == list.start)?;

@@ -1,20 +1,21 @@
 //! Symbolic fair-cycle detection: a forward Emerson-Lei fixpoint.
 //!
-//! The hull starts as the reachable states that a [`AcceptanceCondition`] allows. Each condition of the loop in turn shrinks
-//! it to the states reachable, inside the hull, from a transition or state that meets the condition. No state
-//! of a fair cycle is ever removed. At the fixpoint, a strongly connected component without predecessors meets
-//! every condition by itself, so the hull is non-empty exactly if a fair cycle exists.
+//! The hull starts as the reachable states that an [`AcceptanceCondition`] allows. Each condition
+//! in turn shrinks it to the states reachable, inside the hull, from a transition or state that
+//! meets the condition. No state of a fair cycle is ever removed. At the fixpoint, a strongly
+//! connected component without predecessors meets every condition by itself, so the hull is
+//! non-empty exactly if a fair cycle exists.
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use fencepost_semantics::property::PropertySet;
 
-use super::Walk;
+use super::SymbolicSearch;
 use super::mdd::{NONE, Set};
 use super::relation::{Relation, Selection};
 
 /// A subset of the fault-free transitions.
 struct Steps {
-    /// Indices into [`Walk::relations`], with the transitions selected from each.
+    /// Indices into [`SymbolicSearch::relations`], with the transitions selected from each.
     groups: Vec<(usize, Selection)>,
     has_tick: bool,
 }
@@ -25,7 +26,7 @@ struct Condition {
     states: Set,
 }
 
-impl Walk<'_> {
+impl SymbolicSearch<'_> {
     /// The liveness properties that are violated, or whose check exceeded a limit.
     pub(super) fn open_properties(&mut self, all: Set) -> Option<PropertySet> {
         let rules = self.rules;
@@ -37,7 +38,9 @@ impl Walk<'_> {
                 Ok(())
             };
             let both = (&mut self.diagrams, &mut self.blocks);
-            facts.lead(all, &self.initial, both, &mut label).ok()?;
+            facts
+                .learn_image(all, &self.initial, both, &mut label)
+                .ok()?;
         }
         let mut open = PropertySet::EMPTY;
         for wanted in rules.loops() {

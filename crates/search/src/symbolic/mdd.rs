@@ -1,50 +1,45 @@
-//! Sets of vectors as decision diagrams.
+//! Quasi-reduced multi-valued decision diagrams (MDDs): sets of integer vectors of equal length.
 //!
-//! A set is a node: the numbers with which its vectors begin, in order, and for each the set of what
-//! follows. Equal sets are one node, so that what many vectors have in common is stored once, and worked
-//! out once. All vectors of a set are equally long; what their numbers mean is for others to know.
+//! A node is a sorted list of `(value, child)` edges to non-empty children. Nodes are hash-consed
+//! and never freed, so two sets are equal exactly if their ids are.
 
-/// A set of vectors.
+/// A node id.
 pub(super) type Set = u32;
 
-/// No vector at all.
+/// The empty set.
 pub(super) const NONE: Set = 0;
 
-/// The vector without numbers.
+/// The set that holds only the empty vector.
 pub(super) const END: Set = 1;
 
-/// A number, and what follows it.
 pub(super) type Edge = (u32, Set);
 
-/// All sets that were made.
 #[derive(Debug)]
 pub(super) struct Diagrams {
-    /// Where the edges of each node begin, and the end of the last.
+    /// Offset of each node's edges, then the end of the last.
     begins: Vec<usize>,
     edges: Vec<Edge>,
-    /// The nodes by the hash of their edges; zero where there is none.
+    /// The unique table; zero is empty.
     table: Vec<Set>,
     unions: Memo,
     differences: Memo,
 }
 
-/// Results of an operation on two sets. A later one takes the place of an earlier one.
+/// Direct-mapped operation cache.
 #[derive(Debug)]
 struct Memo(Vec<(Set, Set, Set)>);
 
-/// How many results are remembered.
-const REMEMBERED: usize = 1 << 20;
+const CACHE_SIZE: usize = 1 << 20;
 
-/// For how many nodes there is room at first.
-const LEAST: usize = 1 << 12;
+const INITIAL_NODES: usize = 1 << 12;
 
 impl Memo {
     fn new() -> Memo {
-        Memo(vec![(NONE, NONE, NONE); REMEMBERED])
+        Memo(vec![(NONE, NONE, NONE); CACHE_SIZE])
     }
 
     fn place(one: Set, other: Set) -> usize {
-        low(mixed(one.into(), other.into())) & (REMEMBERED - 1)
+        low(mixed(one.into(), other.into())) & (CACHE_SIZE - 1)
     }
 
     fn get(&self, one: Set, other: Set) -> Option<Set> {
@@ -58,42 +53,39 @@ impl Memo {
 }
 
 impl Diagrams {
-    /// The empty set, and that of the empty vector.
     pub(super) fn new() -> Diagrams {
         Diagrams {
             begins: vec![0; 3],
             edges: Vec::new(),
-            table: vec![NONE; LEAST],
+            table: vec![NONE; INITIAL_NODES],
             unions: Memo::new(),
             differences: Memo::new(),
         }
     }
 
-    /// With which numbers the vectors of a set begin, and what follows.
     pub(super) fn edges(&self, set: Set) -> &[Edge] {
         let at = set as usize;
         &self.edges[self.begins[at]..self.begins[at + 1]]
     }
 
-    /// How many edges all sets together have.
+    /// Total number of edges.
     pub(super) fn size(&self) -> usize {
         self.edges.len()
     }
 
-    /// How many bytes they take.
     pub(super) fn bytes(&self) -> usize {
         self.edges.capacity() * size_of::<Edge>()
             + self.begins.capacity() * size_of::<usize>()
             + self.table.capacity() * size_of::<Set>()
     }
 
-    /// The set with these edges, which are in order.
+    /// Interns a node. The edges must be sorted.
     pub(super) fn make(&mut self, edges: &[Edge]) -> Set {
         if edges.is_empty() {
             return NONE;
         }
         if 2 * self.begins.len() > self.table.len() {
-            self.make_room();
+            self.grow();
         }
         let mut at = hash(edges) & (self.table.len() - 1);
         while self.table[at] != NONE {
@@ -110,7 +102,7 @@ impl Diagrams {
     }
 
     #[cold]
-    fn make_room(&mut self) {
+    fn grow(&mut self) {
         let mut table = vec![NONE; 2 * self.table.len()];
         for set in 2..number(self.begins.len() - 1) {
             let mut at = hash(self.edges(set)) & (table.len() - 1);
@@ -122,7 +114,7 @@ impl Diagrams {
         self.table = table;
     }
 
-    /// The set with these edges, in any order; of equal numbers everything follows that follows one.
+    /// Builds a node from unsorted edges, uniting the children of equal values.
     pub(super) fn gather(&mut self, mut edges: Vec<Edge>) -> Set {
         edges.retain(|(_, rest)| *rest != NONE);
         if !edges.is_sorted_by(|one, other| one.0 < other.0) {
@@ -139,7 +131,6 @@ impl Diagrams {
         self.make(&edges)
     }
 
-    /// The vectors of both sets.
     pub(super) fn union(&mut self, one: Set, other: Set) -> Set {
         if one == NONE || one == other {
             return other;
@@ -171,7 +162,6 @@ impl Diagrams {
         union
     }
 
-    /// The vectors of one set that the other does not have.
     pub(super) fn minus(&mut self, one: Set, other: Set) -> Set {
         if one == NONE || one == other {
             return NONE;
@@ -216,7 +206,7 @@ impl Diagrams {
     }
 }
 
-/// A number of which there are fewer than four thousand million: memory is at its end before.
+/// Memory runs out before an index exceeds `u32`.
 pub(super) fn number(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
@@ -261,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn sets_are_what_their_vectors_are() {
+    fn union_and_difference_match_btree_sets() {
         let mut diagrams = Diagrams::new();
         let vectors = |seed: u32| -> Vectors {
             let all = (0..40).map(|at: u32| (at * at + seed * at) % 27);

@@ -1,14 +1,12 @@
-//! A search that walks sets of states instead of states.
+//! Symbolic reachability with multi-valued decision diagrams.
 //!
-//! Where messages travel between clients and several servers, what happens at one server hardly depends on
-//! what happens at the others, and states are all combinations of that. There are soon too many of them to
-//! be looked at one by one, but few sets of what can be combined with what. A state is cut into `blocks`, a
-//! set of states is a decision `diagram` over them, and a group of transitions a `relation` that is learned
-//! from the rules as the fast search learns it. Everything that can happen in a tick is done before time
-//! goes on (`clock`). Liveness is decided on the reachable set afterwards (`cycles`).
+//! With messages in flight to several servers, the state space is close to a product of independent
+//! parts, which an `mdd` over `blocks` represents compactly. Each group's `relation` is learned on
+//! the fly. Groups are chained to a fixpoint before every `tick`, and `cycles` then checks
+//! liveness.
 //!
-//! It finds out that nothing is violated, for states without any reduction. If something is, or may be, it
-//! says nothing, and the cheapest counterexample is for others to find.
+//! This search only proves properties, and uses no symmetry reduction. Counterexamples are left to
+//! the explicit search.
 
 mod blocks;
 mod cycles;
@@ -25,64 +23,62 @@ use fencepost_semantics::next_state::{Group, NextState, SlotSet, TransitionLabel
 
 use self::blocks::Blocks;
 use self::mdd::{Diagrams, END, NONE, Set};
-use self::normalise::Names;
+use self::normalise::Normaliser;
 use self::relation::{Relation, size};
-use self::tick::Clock;
+use self::tick::TickImage;
 use super::result::SearchResult;
 use super::{Limits, Progress, memory};
 
-/// A search may make so many edges in any case, and then so many for each state.
-const MANY: usize = 1 << 22;
-const FOR_ONE: usize = 4;
+/// The search gives up above both this many edges and `EDGES_PER_STATE`.
+const EDGE_ALLOWANCE: usize = 1 << 22;
+const EDGES_PER_STATE: usize = 4;
 
-/// The walk.
-struct Walk<'a> {
+struct SymbolicSearch<'a> {
     rules: &'a dyn NextState,
     limits: &'a Limits,
     begin: Instant,
     diagrams: Diagrams,
     blocks: Blocks,
-    names: Names,
-    clock: Clock,
+    names: Normaliser,
+    clock: TickImage,
     initial: Vec<u16>,
-    /// The groups by their numbers, what each has learned, and the states from which it was followed.
+    /// In firing order: each group's index, relation, and the states it was applied to.
     groups: Vec<usize>,
     relations: Vec<Relation<TransitionLabel>>,
     done: Vec<Set>,
-    /// Of what can keep the tick from ending, where it does not.
+    /// Per urgency condition, the identity on the states where it does not block the tick.
     dues: Vec<Relation<()>>,
     ticks: usize,
 }
 
-/// Explores all states, if nothing that was asked can be violated by a transition. The answer has the
-/// properties open that an infinite execution may violate.
+/// `None` unless all safety properties were proved. Unproved liveness properties are left open.
 pub(crate) fn explore(rules: &dyn NextState, limits: &Limits) -> Option<SearchResult> {
-    let mut walk = Walk::new(rules, limits)?;
-    let (all, transitions) = walk.explore()?;
-    if walk.has_zero_time_cycle(all)? {
+    let mut search = SymbolicSearch::new(rules, limits)?;
+    let (all, transitions) = search.explore()?;
+    if search.has_zero_time_cycle(all)? {
         return None; // The explicit search decides whether the cycle can be left.
     }
-    rules.note_live_ids(walk.names.most_live_ids());
+    rules.note_live_ids(search.names.most_live_ids());
     let mut found = SearchResult::nothing(rules.asked());
-    found.open = walk.open_properties(all)?;
+    found.open = search.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
     Some(SearchResult {
-        states: number(walk.size(all)),
+        states: number(search.size(all)),
         transitions: number(transitions),
-        time: walk.begin.elapsed(),
+        time: search.begin.elapsed(),
         ..found
     })
 }
 
-impl<'a> Walk<'a> {
-    /// `None` if this is nothing for states in blocks.
-    fn new(rules: &'a dyn NextState, limits: &'a Limits) -> Option<Walk<'a>> {
+impl<'a> SymbolicSearch<'a> {
+    /// `None` if the model cannot be encoded in blocks.
+    fn new(rules: &'a dyn NextState, limits: &'a Limits) -> Option<SymbolicSearch<'a>> {
         if !rules.derived().is_empty() {
             return None;
         }
         let blocks = Blocks::new(rules);
         let violated = rules.violated().map(|(slot, _)| slot);
-        // Where least is needed comes first: what arrives, before what can only happen then.
+        // Fewest guards first, so that deliveries precede the steps they enable.
         let mut groups: Vec<usize> = (0..rules.groups().len()).collect();
         groups.sort_by_key(|group| rules.groups()[*group].needs.len());
         let relation = |group: &usize| {
@@ -103,8 +99,8 @@ impl<'a> Walk<'a> {
         };
         let mut initial = rules.initial();
         naive::rename(rules, &mut initial);
-        Some(Walk {
-            clock: Clock::new(rules, &blocks)?,
+        Some(SymbolicSearch {
+            clock: TickImage::new(rules, &blocks)?,
             dues: dues
                 .iter()
                 .map(|reads| Relation::new(&blocks, reads, &[]))
@@ -112,7 +108,7 @@ impl<'a> Walk<'a> {
             done: vec![NONE; groups.len()],
             begin: Instant::now(),
             diagrams: Diagrams::new(),
-            names: Names::default(),
+            names: Normaliser::default(),
             ticks: 0,
             rules,
             limits,
@@ -123,8 +119,7 @@ impl<'a> Walk<'a> {
         })
     }
 
-    /// All states, and how many transitions there are. `None` if something is violated or wrong, or if this
-    /// leads nowhere.
+    /// The reachable set and the transition count. `None` on a violation, error or limit.
     fn explore(&mut self) -> Option<(Set, u64)> {
         let initial = self.blocks.cut(&self.initial).into_iter().rev();
         let initial = initial.fold(END, |rest, value| self.diagrams.make(&[(value, rest)]));
@@ -146,7 +141,8 @@ impl<'a> Walk<'a> {
         Some((all, transitions))
     }
 
-    /// Everything that can happen from these states before time goes on. So many states are known besides.
+    /// The closure of a set under all transitions but the tick. `known` counts the states found
+    /// earlier.
     fn within_tick(&mut self, beginning: Set, known: u64) -> Option<Set> {
         let mut all = beginning;
         loop {
@@ -169,7 +165,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Where a group leads from these states. `None` if something is violated on the way.
+    /// The image under one group. `None` on a violation or error.
     fn follow(&mut self, number: usize, set: Set) -> Option<Set> {
         let (rules, group) = (self.rules, self.groups[number]);
         let violated = rules.violated().map(|(slot, _)| usize::from(slot));
@@ -182,7 +178,7 @@ impl<'a> Walk<'a> {
         };
         let both = (&mut self.diagrams, &mut self.blocks);
         let relation = &mut self.relations[number];
-        let next = relation.lead(set, &self.initial, both, &mut fire);
+        let next = relation.learn_image(set, &self.initial, both, &mut fire);
         let next = next.ok().filter(|_| holds)?;
         Some(
             self.names
@@ -190,12 +186,12 @@ impl<'a> Walk<'a> {
         )
     }
 
-    /// Those of these states in which the tick can end.
+    /// The subset in which the tick is enabled.
     fn can_tick(&mut self, set: Set) -> Option<Set> {
         self.without_dues(set, 0..self.dues.len())
     }
 
-    /// Those of these states in which none of these dues blocks the tick.
+    /// The subset in which none of these urgency conditions holds.
     fn without_dues(&mut self, mut set: Set, dues: impl IntoIterator<Item = usize>) -> Option<Set> {
         let rules = self.rules;
         for due in dues {
@@ -211,7 +207,9 @@ impl<'a> Walk<'a> {
                 }
                 Ok(())
             };
-            set = relation.lead(set, &self.initial, both, &mut stay).ok()?;
+            set = relation
+                .learn_image(set, &self.initial, both, &mut stay)
+                .ok()?;
         }
         Some(set)
     }
@@ -231,30 +229,30 @@ impl<'a> Walk<'a> {
         size(set, &self.diagrams, &mut HashMap::default())
     }
 
-    /// `None` if a limit is reached, or if it takes more to say what states there are than there are states.
+    /// `None` if a limit is reached or the diagrams outgrow explicit storage.
     fn check(&self, states: u64) -> Option<()> {
         let states = usize::try_from(states).unwrap_or(usize::MAX);
-        let extent = Progress {
+        let progress = Progress {
             states,
             depth: self.ticks,
             waiting: 0,
         };
         if let Some(watch) = &self.limits.watch {
-            watch.tell(extent);
+            watch.publish(progress);
         }
         let made = self.diagrams.size();
-        let is_worth_it = made < MANY || made / FOR_ONE < states;
+        let is_worth_it = made < EDGE_ALLOWANCE || made / EDGES_PER_STATE < states;
         let is_over = self.limits.is_over(self.begin).is_some();
-        (is_worth_it && !is_over && self.has_room()).then_some(())
+        (is_worth_it && !is_over && self.has_capacity()).then_some(())
     }
 
-    /// Whether there is memory for as much again as one more tick may take.
-    fn has_room(&self) -> bool {
+    /// Whether there is memory to grow by half.
+    fn has_capacity(&self) -> bool {
         let groups = self.relations.iter().map(Relation::bytes);
         let learned: usize = groups.chain(self.dues.iter().map(Relation::bytes)).sum();
         let taken = learned + self.names.bytes() + self.diagrams.bytes();
-        let most = self.limits.memory.unwrap_or(usize::MAX);
+        let max = self.limits.memory.unwrap_or(usize::MAX);
         let all = memory::resident().unwrap_or(taken);
-        all.saturating_add(taken / 2) < most && memory::has_room_for(taken / 2)
+        all.saturating_add(taken / 2) < max && memory::can_allocate(taken / 2)
     }
 }

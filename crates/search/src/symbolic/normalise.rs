@@ -1,7 +1,7 @@
-//! Counters and ids get their ranks, in all states of a set at once.
+//! Rank normalisation of counters and ids on a set of states.
 //!
-//! Which numbers are alive depends on all blocks. So a set is taken apart by the numbers that stand in its
-//! states, and in each part all numbers are renamed alike.
+//! Which values are live depends on all blocks. The set is therefore partitioned by the values its
+//! states contain, and one renaming is applied to each part.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -12,12 +12,12 @@ use foldhash::fast::FixedState;
 use super::blocks::Blocks;
 use super::mdd::{Diagrams, END, NONE, Set, number};
 
-/// A number that is renamed, in its class.
+/// An occurrence of a counter value or id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 struct Name {
     class: Class,
     number: u16,
-    /// Whether it stands where it is not kept alive.
+    /// Weak occurrences do not keep a value alive.
     is_weak: bool,
 }
 
@@ -27,27 +27,26 @@ enum Class {
     Pool(u16),
 }
 
-/// The parts of a set, each with the names that stand in its states.
+/// A partition: each subset with the index of its set of names.
 type Parts = Arc<[(u32, Set)]>;
 
-/// What was renamed before.
 #[derive(Debug, Default)]
-pub(super) struct Names {
-    /// Sets of names by their numbers.
+pub(super) struct Normaliser {
+    /// Interned sets of names.
     all: Vec<Vec<Name>>,
     numbers: HashMap<Vec<Name>, u32, FixedState>,
     unions: HashMap<(u32, u32), u32, FixedState>,
-    /// The names in each value of each sort.
+    /// The names in each `(sort, value)`.
     of: HashMap<(usize, u32), u32, FixedState>,
-    taken_apart: HashMap<(Set, usize), Parts, FixedState>,
+    partitions: HashMap<(Set, usize), Parts, FixedState>,
     renamed: HashMap<(Set, usize, u32), Set, FixedState>,
     values: HashMap<(usize, u32, u32), u32, FixedState>,
 }
 
-impl Names {
-    /// About how many bytes it takes.
+impl Normaliser {
+    /// Approximate memory use.
     pub(super) fn bytes(&self) -> usize {
-        64 * self.taken_apart.capacity() + 32 * self.renamed.capacity()
+        64 * self.partitions.capacity() + 32 * self.renamed.capacity()
     }
 
     /// The most live ids that one pool has had in one state.
@@ -64,10 +63,9 @@ impl Names {
         live.max().unwrap_or(0)
     }
 
-    /// Renames what stands in the states of a set.
     pub(super) fn rename(&mut self, set: Set, diagrams: &mut Diagrams, blocks: &mut Blocks) -> Set {
         let mut all = NONE;
-        for (names, part) in self.take_apart(set, 0, diagrams, blocks).iter() {
+        for (names, part) in self.partition(set, 0, diagrams, blocks).iter() {
             let part = match self.is_in_order(*names) {
                 true => *part,
                 false => self.rename_from((*part, 0, *names), diagrams, blocks),
@@ -114,8 +112,8 @@ impl Names {
         names
     }
 
-    /// The parts of a set by the names in its states, from a block on.
-    fn take_apart(
+    /// Partitions a set by the names in blocks `at..`.
+    fn partition(
         &mut self,
         set: Set,
         at: usize,
@@ -128,13 +126,13 @@ impl Names {
         if at == blocks.all.len() {
             return Arc::new([(self.number_of(Vec::new()), END)]);
         }
-        if let Some(known) = self.taken_apart.get(&(set, at)) {
+        if let Some(known) = self.partitions.get(&(set, at)) {
             return Arc::clone(known);
         }
         let mut parts: BTreeMap<u32, Vec<(u32, Set)>> = BTreeMap::new();
         for (value, rest) in diagrams.edges(set).to_vec() {
             let own = self.in_value(blocks.all[at].sort, value, blocks);
-            for (names, rest) in self.take_apart(rest, at + 1, diagrams, blocks).iter() {
+            for (names, rest) in self.partition(rest, at + 1, diagrams, blocks).iter() {
                 let names = self.union(own, *names);
                 parts.entry(names).or_default().push((value, *rest));
             }
@@ -142,11 +140,11 @@ impl Names {
         let parts = parts.into_iter();
         let parts = parts.map(|(names, edges)| (names, diagrams.gather(edges)));
         let parts: Parts = parts.collect();
-        self.taken_apart.insert((set, at), Arc::clone(&parts));
+        self.partitions.insert((set, at), Arc::clone(&parts));
         parts
     }
 
-    /// Whether every name is its rank already.
+    /// Whether the renaming is the identity.
     fn is_in_order(&self, names: u32) -> bool {
         let names = &self.all[names as usize];
         names
@@ -186,7 +184,7 @@ impl Names {
         let numbers = sort_of.values[value as usize].iter().zip(&sort_of.meaning);
         let renamed = numbers.map(|(number, meaning)| match name(*meaning, *number) {
             None => *number,
-            // What stands nowhere where it would be kept alive is nothing.
+            // A value with only weak occurrences is cleared.
             Some(name) => rank(all, name).map_or(0, |rank| number + rank - name.number),
         });
         let renamed = sort_of.number_of(renamed.collect());
@@ -195,15 +193,15 @@ impl Names {
     }
 }
 
-/// The number that stands there, if it is one that is renamed.
+/// Decodes a slot value, if it is a counter or id.
 fn name(meaning: SlotType, value: u16) -> Option<Name> {
     let is_weak = matches!(meaning, SlotType::WeakRank(..) | SlotType::WeakId(_));
     let (class, number) = match meaning {
-        SlotType::Rank(class, moved) | SlotType::WeakRank(class, moved) => {
-            (Class::Counter(class), value.checked_sub(moved)?)
+        SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => {
+            (Class::Counter(class), value.checked_sub(offset)?)
         }
-        SlotType::Id(moved) | SlotType::WeakId(moved) => {
-            let id = value.checked_sub(moved).filter(|id| *id > 0)?;
+        SlotType::Id(offset) | SlotType::WeakId(offset) => {
+            let id = value.checked_sub(offset).filter(|id| *id > 0)?;
             (Class::Pool(id / IDS_PER_POOL), id % IDS_PER_POOL)
         }
         SlotType::Plain | SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => {
@@ -217,7 +215,7 @@ fn name(meaning: SlotType, value: u16) -> Option<Name> {
     })
 }
 
-/// What a name becomes among these: its place in its class, if it is alive.
+/// The new rank, or `None` if the value is dead.
 fn rank(names: &[Name], name: Name) -> Option<u16> {
     let alive = names
         .iter()

@@ -1,9 +1,8 @@
-//! What a group of transitions makes of a set of states.
+//! One group's transition relation as a decision diagram, learned on the fly as in LTSmin.
 //!
-//! A group looks at some slots, and does the same wherever the same stands there. So of each block only that
-//! part counts which it reads or writes. Every combination of such parts that stands in any state is fired
-//! once, and what becomes of it is kept in the form of a set of vectors too: for each block the part, and the
-//! change that is made there. That set and a set of states are walked side by side.
+//! A state set is projected onto the slots that the group reads or writes, and each new projection
+//! is fired once. The relation interleaves each block's projection with its change. An image is the
+//! relational product of that diagram and the set.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::Hash;
@@ -23,14 +22,14 @@ pub(super) type Fire<'a, L> =
 /// The transitions learned so far, each with a label of type `L`.
 #[derive(Debug)]
 pub(super) struct Relation<L> {
-    /// For each block what counts of it, up to the last of which anything does.
-    parts: Vec<Option<Parts>>,
-    /// The combinations that were fired.
+    /// The projection of each block, up to the last one accessed.
+    parts: Vec<Option<Projection>>,
+    /// The projected states already fired.
     known: Set,
-    /// What they lead to: part, change, and so on block by block, then the label and the multiplicity.
-    leads: Set,
+    /// Vectors of projection and change per block, then label and multiplicity.
+    transitions: Set,
     projected: HashMap<(Set, usize), Set, FixedState>,
-    led: HashMap<(Set, Set, usize), Set, FixedState>,
+    images: HashMap<(Set, Set, usize), Set, FixedState>,
     labels: IndexSet<L>,
 }
 
@@ -44,33 +43,32 @@ impl Selection {
     }
 }
 
-/// What counts of the values of a block.
 #[derive(Debug)]
-struct Parts {
+struct Projection {
     sort: usize,
     positions: Vec<usize>,
-    /// What has to stand there.
+    /// Guard conjuncts `(position, value)`.
     needs: Vec<(usize, u16)>,
-    /// For each value the number of its part.
+    /// The projection index of each block value.
     of: Vec<u32>,
     numbers: HashMap<Box<[u16]>, u32, FixedState>,
-    /// For each part a value that has it.
+    /// A block value for each projection.
     examples: Vec<u32>,
 }
 
-/// Not looked at yet.
-const OPEN: u32 = u32::MAX;
+const UNKNOWN: u32 = u32::MAX;
 
-/// Nothing can happen where this stands.
-const NEVER: u32 = u32::MAX - 1;
+/// The block value fails the guard.
+const DISABLED: u32 = u32::MAX - 1;
 
-impl Parts {
+impl Projection {
     fn of(&mut self, value: u32, blocks: &Blocks) -> u32 {
         let at = value as usize;
         if at >= self.of.len() {
-            self.of.resize(blocks.sorts[self.sort].values.len(), OPEN);
+            self.of
+                .resize(blocks.sorts[self.sort].values.len(), UNKNOWN);
         }
-        if self.of[at] == OPEN {
+        if self.of[at] == UNKNOWN {
             self.of[at] = self.find(value, &blocks.sorts[self.sort].values[at]);
         }
         self.of[at]
@@ -78,7 +76,7 @@ impl Parts {
 
     fn find(&mut self, number: u32, value: &[u16]) -> u32 {
         if self.needs.iter().any(|(at, needed)| value[*at] != *needed) {
-            return NEVER;
+            return DISABLED;
         }
         let part = self.positions.iter().map(|at| value[*at]).collect();
         let examples = &mut self.examples;
@@ -90,10 +88,10 @@ impl Parts {
 }
 
 impl<L: Copy + Eq + Hash> Relation<L> {
-    /// Something that looks at these slots, and can only happen where these numbers stand.
-    pub(super) fn new(blocks: &Blocks, looks_at: &SlotSet, needs: &[(u16, u16)]) -> Self {
+    /// An empty relation over the slots `support`, guarded by `needs`.
+    pub(super) fn new(blocks: &Blocks, support: &SlotSet, needs: &[(u16, u16)]) -> Self {
         let mut positions: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
-        for slot in looks_at.iter().chain(needs.iter().map(|(slot, _)| slot)) {
+        for slot in support.iter().chain(needs.iter().map(|(slot, _)| slot)) {
             let (block, at) = blocks.places[usize::from(*slot)];
             positions.entry(block).or_default().insert(at);
         }
@@ -103,7 +101,7 @@ impl<L: Copy + Eq + Hash> Relation<L> {
                 let (of, at) = blocks.places[usize::from(*slot)];
                 (of == block).then_some((at, *needed))
             });
-            Some(Parts {
+            Some(Projection {
                 sort: blocks.all[block].sort,
                 positions: positions.get(&block)?.iter().copied().collect(),
                 needs: needs.collect(),
@@ -115,24 +113,21 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         Relation {
             parts: parts.collect(),
             known: NONE,
-            leads: NONE,
+            transitions: NONE,
             projected: HashMap::default(),
-            led: HashMap::default(),
+            images: HashMap::default(),
             labels: IndexSet::new(),
         }
     }
 
-    /// About how many bytes it takes.
+    /// Approximate memory use.
     pub(super) fn bytes(&self) -> usize {
-        32 * (self.projected.capacity() + self.led.capacity())
+        32 * (self.projected.capacity() + self.images.capacity())
     }
 
-    /// Where the states of a set lead. Combinations that are new are fired, `from` being a state that
-    /// stands for what is not looked at.
-    ///
-    /// # Errors
-    /// If the model does what is an error of the model.
-    pub(super) fn lead(
+    /// The image of a set, after learning its new projections. `from` supplies the slots outside
+    /// the support. Fails on a model error.
+    pub(super) fn learn_image(
         &mut self,
         set: Set,
         from: &[u16],
@@ -148,13 +143,12 @@ impl<L: Copy + Eq + Hash> Relation<L> {
                 fire,
                 path: Vec::new(),
             };
-            let leads = self.learn(new, &mut learning, diagrams, blocks)?;
-            self.leads = diagrams.union(self.leads, leads);
+            let transitions = self.learn(new, &mut learning, diagrams, blocks)?;
+            self.transitions = diagrams.union(self.transitions, transitions);
         }
-        Ok(self.follow(set, self.leads, 0, diagrams, blocks))
+        Ok(self.follow(set, self.transitions, 0, diagrams, blocks))
     }
 
-    /// The combinations of parts that stand in a set.
     fn project(&mut self, set: Set, at: usize, diagrams: &mut Diagrams, blocks: &Blocks) -> Set {
         if set == NONE || at == self.parts.len() {
             return set.min(END);
@@ -167,7 +161,7 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         let mut all = NONE;
         for (value, rest) in edges {
             let part = self.parts[at].as_mut().map(|parts| parts.of(value, blocks));
-            if part == Some(NEVER) {
+            if part == Some(DISABLED) {
                 continue;
             }
             let rest = self.project(rest, at + 1, diagrams, blocks);
@@ -184,7 +178,6 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         projected
     }
 
-    /// Fires combinations.
     fn learn(
         &mut self,
         combinations: Set,
@@ -213,16 +206,16 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         blocks: &mut Blocks,
     ) -> Result<Set, String> {
         cancel::checkpoint();
-        let looked_at = self.parts.iter().enumerate();
-        let looked_at = looked_at.filter_map(|(block, parts)| Some((block, parts.as_ref()?)));
-        let looked_at: Vec<(usize, &Parts)> = looked_at.collect();
+        let accessed = self.parts.iter().enumerate();
+        let accessed = accessed.filter_map(|(block, parts)| Some((block, parts.as_ref()?)));
+        let accessed: Vec<(usize, &Projection)> = accessed.collect();
         let mut state = learning.from.to_vec();
-        for ((block, parts), part) in looked_at.iter().zip(&learning.path) {
+        for ((block, parts), part) in accessed.iter().zip(&learning.path) {
             blocks.write(*block, parts.examples[*part as usize], &mut state);
         }
         let mut found: BTreeMap<(Vec<u32>, u32), u32> = BTreeMap::new();
         (learning.fire)(&state, &mut |label, after| {
-            let changes = looked_at.iter();
+            let changes = accessed.iter();
             let changes = changes.map(|(block, _)| blocks.change(*block, &state, after));
             let changes: Vec<u32> = changes.collect();
             let label = super::mdd::number(self.labels.insert_full(label).0);
@@ -242,16 +235,16 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         Ok(all)
     }
 
-    /// What the part of a value is, and what can become of it.
-    fn ways(
+    /// The node of the changes that apply to a block value.
+    fn changes_for(
         &mut self,
         value: u32,
-        leads: Set,
+        transitions: Set,
         at: usize,
         (diagrams, blocks): (&Diagrams, &Blocks),
     ) -> Set {
         let part = self.parts[at].as_mut().map(|parts| parts.of(value, blocks));
-        let edges = diagrams.edges(leads);
+        let edges = diagrams.edges(transitions);
         let found = edges.binary_search_by_key(&part, |edge| Some(edge.0));
         found.map_or(NONE, |found| edges[found].1)
     }
@@ -259,18 +252,18 @@ impl<L: Copy + Eq + Hash> Relation<L> {
     fn follow(
         &mut self,
         set: Set,
-        leads: Set,
+        transitions: Set,
         at: usize,
         diagrams: &mut Diagrams,
         blocks: &mut Blocks,
     ) -> Set {
-        if set == NONE || leads == NONE {
+        if set == NONE || transitions == NONE {
             return NONE;
         }
         if at == self.parts.len() {
             return set;
         }
-        if let Some(known) = self.led.get(&(set, leads, at)) {
+        if let Some(known) = self.images.get(&(set, transitions, at)) {
             return *known;
         }
         cancel::checkpoint();
@@ -278,32 +271,32 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         let mut after = Vec::with_capacity(edges.len());
         for (value, rest) in edges {
             let Some(sort) = self.parts[at].as_ref().map(|parts| parts.sort) else {
-                let rest = self.follow(rest, leads, at + 1, diagrams, blocks);
+                let rest = self.follow(rest, transitions, at + 1, diagrams, blocks);
                 after.push((value, rest));
                 continue;
             };
-            let ways = self.ways(value, leads, at, (diagrams, blocks));
-            if ways == NONE {
+            let changes_for = self.changes_for(value, transitions, at, (diagrams, blocks));
+            if changes_for == NONE {
                 continue;
             }
-            for (change, leads) in diagrams.edges(ways).to_vec() {
-                let rest = self.follow(rest, leads, at + 1, diagrams, blocks);
+            for (change, transitions) in diagrams.edges(changes_for).to_vec() {
+                let rest = self.follow(rest, transitions, at + 1, diagrams, blocks);
                 if rest != NONE {
                     after.push((blocks.after(sort, change, value), rest));
                 }
             }
         }
         let after = diagrams.gather(after);
-        self.led.insert((set, leads, at), after);
+        self.images.insert((set, transitions, at), after);
         after
     }
 
-    /// How many transitions there are from the states of a set, all of which were looked at before.
+    /// Counts the transitions from a set, which must have been learned.
     pub(super) fn count(&mut self, set: Set, diagrams: &Diagrams, blocks: &Blocks) -> u64 {
         let mut counted = HashMap::default();
         let mut sizes = HashMap::default();
         self.count_from(
-            (set, self.leads, 0),
+            (set, self.transitions, 0),
             diagrams,
             blocks,
             &mut counted,
@@ -313,41 +306,41 @@ impl<L: Copy + Eq + Hash> Relation<L> {
 
     fn count_from(
         &mut self,
-        (set, leads, at): (Set, Set, usize),
+        (set, transitions, at): (Set, Set, usize),
         diagrams: &Diagrams,
         blocks: &Blocks,
         counted: &mut HashMap<(Set, Set, usize), u64, FixedState>,
         sizes: &mut HashMap<Set, u64, FixedState>,
     ) -> u64 {
-        if set == NONE || leads == NONE {
+        if set == NONE || transitions == NONE {
             return 0;
         }
         if at == self.parts.len() {
-            let labels = diagrams.edges(leads).iter();
+            let labels = diagrams.edges(transitions).iter();
             let times = labels.flat_map(|(_, times)| diagrams.edges(*times));
             let times: u64 = times.map(|(times, _)| u64::from(*times)).sum();
             return times.saturating_mul(size(set, diagrams, sizes));
         }
-        if let Some(known) = counted.get(&(set, leads, at)) {
+        if let Some(known) = counted.get(&(set, transitions, at)) {
             return *known;
         }
         let mut all = 0_u64;
         for (value, rest) in diagrams.edges(set) {
             if self.parts[at].is_none() {
-                let rest = (*rest, leads, at + 1);
+                let rest = (*rest, transitions, at + 1);
                 all = all.saturating_add(self.count_from(rest, diagrams, blocks, counted, sizes));
                 continue;
             }
-            let ways = self.ways(*value, leads, at, (diagrams, blocks));
-            if ways != NONE {
-                for (_, leads) in diagrams.edges(ways) {
-                    let rest = (*rest, *leads, at + 1);
+            let changes_for = self.changes_for(*value, transitions, at, (diagrams, blocks));
+            if changes_for != NONE {
+                for (_, transitions) in diagrams.edges(changes_for) {
+                    let rest = (*rest, *transitions, at + 1);
                     let more = self.count_from(rest, diagrams, blocks, counted, sizes);
                     all = all.saturating_add(more);
                 }
             }
         }
-        counted.insert((set, leads, at), all);
+        counted.insert((set, transitions, at), all);
         all
     }
 
@@ -356,7 +349,7 @@ impl<L: Copy + Eq + Hash> Relation<L> {
         let keep: Vec<bool> = self.labels.iter().copied().map(test).collect();
         let depth = 2 * self.parts.iter().flatten().count();
         Selection(filter(
-            self.leads,
+            self.transitions,
             depth,
             &keep,
             diagrams,
@@ -365,7 +358,7 @@ impl<L: Copy + Eq + Hash> Relation<L> {
     }
 
     /// The successors of a set under selected transitions. All its states must have been passed to
-    /// [`Relation::lead`] before the selection was made.
+    /// [`Relation::learn_image`] before the selection was made.
     pub(super) fn image(
         &mut self,
         set: Set,
@@ -401,15 +394,14 @@ fn filter(
     filtered
 }
 
-/// What is needed to fire combinations.
 struct Learning<'a, 'b, L> {
     from: &'a [u16],
     fire: &'a mut Fire<'b, L>,
-    /// The parts of a combination, in the blocks that are looked at.
+    /// The projection chosen in each accessed block.
     path: Vec<u32>,
 }
 
-/// How many vectors a set has.
+/// The number of vectors in a set.
 pub(super) fn size(
     set: Set,
     diagrams: &Diagrams,

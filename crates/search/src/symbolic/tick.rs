@@ -1,4 +1,5 @@
-//! What time makes of a set of states.
+//! Image of a state set under one tick. Each tick part must lie within one block, so blocks are
+//! mapped independently.
 
 use std::collections::HashMap;
 
@@ -8,18 +9,17 @@ use foldhash::fast::FixedState;
 use super::blocks::Blocks;
 use super::mdd::{Diagrams, NONE, Set};
 
-/// What time does to each block, and what is known of that.
 #[derive(Debug)]
-pub(super) struct Clock {
-    /// For each block the parts that time changes there.
+pub(super) struct TickImage {
+    /// The tick parts of each block.
     parts: Vec<Vec<usize>>,
     values: HashMap<(usize, u32), u32, FixedState>,
     sets: HashMap<(Set, usize), Set, FixedState>,
 }
 
-impl Clock {
-    /// The clock of these rules. `None` if time does something that takes several blocks.
-    pub(super) fn new(rules: &dyn NextState, blocks: &Blocks) -> Option<Clock> {
+impl TickImage {
+    /// `None` if a tick part spans blocks.
+    pub(super) fn new(rules: &dyn NextState, blocks: &Blocks) -> Option<TickImage> {
         let mut parts = vec![Vec::new(); blocks.all.len()];
         for (number, part) in rules.parts().iter().enumerate() {
             let mut of = part
@@ -32,15 +32,14 @@ impl Clock {
             }
             parts[block].push(number);
         }
-        Some(Clock {
+        Some(TickImage {
             parts,
             values: HashMap::default(),
             sets: HashMap::default(),
         })
     }
 
-    /// A tick passes in all states of a set, of which the blocks from one on are looked at. `from` is any
-    /// state.
+    /// Ticks the blocks `at..`. `from` may be any state.
     pub(super) fn tick(
         &mut self,
         (set, at): (Set, usize),

@@ -1,6 +1,5 @@
-//! All engines over programs that nobody wrote: the interpreter, the compiled world and stateright's search see
-//! the same states and transitions and come to the same verdicts, and what is explored once for others changes
-//! neither verdicts nor counterexamples.
+//! Differential tests on random programs: all engines agree on counts and verdicts, and symmetry
+//! reduction changes neither verdicts nor counterexamples.
 
 use std::sync::Arc;
 
@@ -14,15 +13,15 @@ use fencepost_test_support::rng::{each_seed, seeds};
 use crate::fast::{Fast, Reductions};
 use crate::{Cause, Engine, Failure, Limits, Outcome, Reference, StaterightBfs, explore_program};
 
-/// Programs with more states are left out.
-const MOST: usize = 2_500;
+/// Larger programs are skipped.
+const MAX_STATES: usize = 2_500;
 
-/// How many states there are, or in what the engines differ. Nothing is said of a program that is too large.
+/// The state count (0 if too large), or how the engines differ.
 pub(super) fn agree(program: &Arc<Program>) -> Result<usize, String> {
     let explored =
         |engine: &dyn Engine, limits: &Limits| explore_program(engine, program, all(), limits);
     let few = Limits {
-        states: Some(MOST),
+        states: Some(MAX_STATES),
         ..Limits::default()
     };
     let plain = explored(&Reference, &few);
@@ -38,19 +37,18 @@ pub(super) fn agree(program: &Arc<Program>) -> Result<usize, String> {
         same(&plain, &fast, reductions == Reductions::NONE)
             .map_err(|what| format!("{reductions:?}: {what}"))?;
     }
-    let stock = explored(&StaterightBfs { threads: 1 }, &Limits::default());
-    same_in_short(&plain, &stock).map_err(|what| format!("stateright: {what}"))?;
+    let bfs = explored(&StaterightBfs { threads: 1 }, &Limits::default());
+    same_verdicts(&plain, &bfs).map_err(|what| format!("stateright: {what}"))?;
     Ok(plain.map_or(1, |plain| plain.states))
 }
 
 type Explored = Result<Outcome, Failure>;
 
-/// Whether two searches say the same, with their counterexamples; and have seen as much.
 fn same(one: &Explored, other: &Explored, counts: bool) -> Result<(), String> {
     let (one, other) = match (one, other) {
         (Ok(one), Ok(other)) => (one, other),
-        (Err(one), Err(other)) => return equal("mistake", &one.message, &other.message),
-        _ => return mistake_of_one(one, other),
+        (Err(one), Err(other)) => return equal("error", &one.message, &other.message),
+        _ => return both_fail(one, other),
     };
     equal("violations", &one.violations, &other.violations)?;
     equal("bounds", &one.bounds, &other.bounds)?;
@@ -62,10 +60,10 @@ fn same(one: &Explored, other: &Explored, counts: bool) -> Result<(), String> {
     Ok(())
 }
 
-/// The same for a search whose counterexamples are not the cheapest.
-fn same_in_short(one: &Explored, other: &Explored) -> Result<(), String> {
+/// For an engine whose counterexamples are not minimal.
+fn same_verdicts(one: &Explored, other: &Explored) -> Result<(), String> {
     let (Ok(one), Ok(other)) = (one, other) else {
-        return mistake_of_one(one, other);
+        return both_fail(one, other);
     };
     let violated = |outcome: &Outcome| outcome.violations.keys().copied().collect::<Vec<_>>();
     equal("verdicts", &violated(one), &violated(other))?;
@@ -73,14 +71,14 @@ fn same_in_short(one: &Explored, other: &Explored) -> Result<(), String> {
     equal("transitions", &one.transitions, &other.transitions)
 }
 
-fn mistake_of_one(one: &Explored, other: &Explored) -> Result<(), String> {
-    let mistake = |explored: &Explored| {
+fn both_fail(one: &Explored, other: &Explored) -> Result<(), String> {
+    let error = |explored: &Explored| {
         let failure = explored.as_ref().err();
         failure.map(|failure| (failure.cause == Cause::Model, failure.message.clone()))
     };
-    match (mistake(one), mistake(other)) {
+    match (error(one), error(other)) {
         (Some((true, _)), Some((true, _))) => Ok(()),
-        (one, other) => Err(format!("a mistake of one only: {one:?} and {other:?}")),
+        (one, other) => Err(format!("only one engine failed: {one:?} and {other:?}")),
     }
 }
 
@@ -104,19 +102,19 @@ fn all_engines_agree_on_random_texts() {
         let text = text(seed);
         let model = ModelFile::parse("random.toml", &text).and_then(|file| file.model(None, &[]));
         let Ok(model) = model else {
-            return Ok(0); // Now and then the pieces do not go together.
+            return Ok(0); // Some generated models are invalid.
         };
-        let told = |what: String| format!("{what}\n{text}");
-        lockstep(&model.program, all(), whole(), 300).map_err(told)?;
-        agree(&model.program).map_err(told)
+        let with_source = |what: String| format!("{what}\n{text}");
+        lockstep(&model.program, all(), whole(), 300).map_err(with_source)?;
+        agree(&model.program).map_err(with_source)
     });
     assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
 }
 
-/// An operation gives back a lock that is free, and takes it anew. That it was given back is noticed when the
-/// operation has ended, so that whether the grant is a new one depends on the promise from before.
+/// An operation releases a free lock and reacquires it. The release is observed when the operation
+/// ends, so whether the grant is new depends on the earlier promise.
 #[test]
-fn a_free_lock_that_is_given_back_and_taken_anew() {
+fn engines_agree_on_releasing_and_reacquiring_a_free_lock() {
     let text = "name = \"given-back\"
 [service.lock]
 code = '''
@@ -152,7 +150,7 @@ loop
           retry lock.second
 '''
 ";
-    let file = ModelFile::parse("given-back.toml", text).expect("no mistake");
-    let model = file.model(None, &[]).expect("no mistake");
+    let file = ModelFile::parse("given-back.toml", text).expect("no error");
+    let model = file.model(None, &[]).expect("no error");
     assert!(agree(&model.program).expect("they agree") > 0);
 }

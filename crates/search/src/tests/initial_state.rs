@@ -1,5 +1,4 @@
-//! Variables that can begin with any value: a verdict holds for all ways to begin (docs/language.md, "Any
-//! beginning").
+//! Tests of nondeterministic initial values (`= any`): a verdict covers all of them.
 
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_loader::{Model, ModelFile};
@@ -12,22 +11,22 @@ use crate::{Limits, Outcome, Reference};
 fn model(text: &str) -> Model {
     let file = ModelFile::parse("beginning.toml", text);
     let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
-    file.model(None, &[]).expect("it has no mistake")
+    file.model(None, &[]).expect("a valid model")
 }
 
-/// What the interpreter finds, with which all engines agree.
+/// The reference outcome, after checking that all engines agree.
 fn explored(text: &str) -> (Model, Outcome) {
     let model = model(text);
-    lockstep(&model.program, all(), whole(), 100_000).expect("the compiled world does the same");
+    lockstep(&model.program, all(), whole(), 100_000).expect("the compiled model agrees");
     assert!(
         agree(&model.program).expect("engines agree") > 0,
         "too large"
     );
     let found = crate::explore(&Reference, &model, all(), &Limits::default());
-    (model, found.expect("no mistake"))
+    (model, found.expect("no error"))
 }
 
-/// A door that one client asks for, again and again.
+/// A model whose clients repeatedly call an operation that tests one variable.
 fn asked_for(declared: &str, condition: &str) -> String {
     format!(
         "name = \"door\"\n[service.house]\ncode = '''\nstate\n  {declared}\noperation ask\n  refuse if {condition}\n'''\n\
@@ -35,9 +34,9 @@ fn asked_for(declared: &str, condition: &str) -> String {
     )
 }
 
-/// Nobody ever changes it, so there are as many worlds side by side as there are values, and the moment before.
+/// The variable is constant, so the space is one disjoint copy per value plus the initial state.
 #[test]
-fn there_is_a_world_for_each_value() {
+fn each_initial_value_adds_a_copy_of_the_space() {
     let ways = [
         ("door: 0..2", "door is 1", vec!["0", "1", "2"]),
         ("door: yes/no", "door", vec!["yes", "no"]),
@@ -55,9 +54,9 @@ fn there_is_a_world_for_each_value() {
     }
 }
 
-/// Of a table each member has a value of its own: four ways for two clients.
+/// Two clients with one boolean each give four initial choices.
 #[test]
-fn each_member_of_a_table_begins_for_itself() {
+fn table_entries_are_initialised_independently() {
     let text = asked_for("door: yes/no per client = any", "door[caller]");
     let model = model(&text);
     let checked = Product::new(&model.program, all());
@@ -66,7 +65,6 @@ fn each_member_of_a_table_begins_for_itself() {
     explored(&text);
 }
 
-/// Clients and servers that nothing tells apart still are alike.
 #[test]
 fn a_client_and_a_server_can_be_any() {
     explored(&asked_for("door: client = any", "door is caller"));
@@ -75,10 +73,9 @@ fn a_client_and_a_server_can_be_any() {
     explored(&text.replace("house.ask", "house.ask at any server"));
 }
 
-/// A lock file that is cleaned away before anybody wants the lock is in nobody's way, unless a restart brings
-/// it back.
+/// A lock file deleted before the first acquire is harmless, unless a restart brings it back.
 #[test]
-fn what_is_volatile_begins_anew_with_any_value() {
+fn a_restart_chooses_volatile_values_again() {
     let lock = |state: &str| {
         format!(
             "name = \"file\"\n[service.lock]\ncode = '''\n{state}\n  file: yes/no = any\nstate\n  owner: grant\n\
@@ -101,7 +98,7 @@ fn what_is_volatile_begins_anew_with_any_value() {
     assert_eq!(restarts, 1);
 }
 
-/// The sample of the page: a lock file that nobody deletes is in everybody's way, and nothing is done.
+/// The sample in the language reference.
 #[test]
 fn a_lock_file_that_is_left_over_sticks() {
     let page = include_str!("../../../../docs/language.md");

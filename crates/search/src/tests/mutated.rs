@@ -1,5 +1,4 @@
-//! Model files after a slip of the pen, or three: each is read or refused, soon, and whatever can be read can
-//! be searched.
+//! Mutation fuzzing of model files: each is rejected or searched, without a panic or hang.
 
 use std::time::{Duration, Instant};
 
@@ -11,8 +10,7 @@ use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use crate::{Cause, Fast, Limits, explore};
 
-/// What is mutated: the catalogue, the same in full, which has the code of the library, and the samples of the
-/// page about the language.
+/// The corpus: catalogue models, their expansions, and documentation samples.
 fn texts() -> Vec<String> {
     let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/language.md");
     let page = std::fs::read_to_string(page).expect("it is in the repository");
@@ -23,26 +21,26 @@ fn texts() -> Vec<String> {
         let file = ModelFile::parse(name, catalogue::text(name)).expect("it is in the catalogue");
         texts.push((*text).to_owned());
         if file.is_short() {
-            texts.push(file.expanded(None, &[]).expect("it has no mistake"));
+            texts.push(file.expanded(None, &[]).expect("a valid model"));
         }
     }
     texts
 }
 
-/// The words, numbers and signs of a text, each with where it stands.
+/// Tokens with their byte offsets.
 fn words(text: &str) -> Vec<(usize, &str)> {
     let mut words: Vec<(usize, &str)> = Vec::new();
-    for (at, letter) in text.char_indices() {
-        let end = at + letter.len_utf8();
+    for (at, character) in text.char_indices() {
+        let end = at + character.len_utf8();
         match words.last_mut() {
             Some((start, word))
-                if letter.is_alphanumeric()
+                if character.is_alphanumeric()
                     && *start + word.len() == at
                     && word.ends_with(char::is_alphanumeric) =>
             {
                 *word = &text[*start..end];
             }
-            _ if letter.is_whitespace() => {}
+            _ if character.is_whitespace() => {}
             _ => words.push((at, &text[at..end])),
         }
     }
@@ -64,22 +62,22 @@ const SIGNS: [&str; 12] = [
     "", "é", "'", "\"", " ", "\t", "\0", "(", ")", "..", "[", "=",
 ];
 
-/// The text with one thing changed: a line, a word, a number, or a sign.
-fn slip(text: &str, other: &str, dice: &mut Rng) -> String {
+/// Changes one line, word, number or symbol.
+fn mutate(text: &str, other: &str, rng: &mut Rng) -> String {
     let mut lines: Vec<&str> = text.lines().collect();
-    let at = dice.below(lines.len().max(1));
+    let at = rng.below(lines.len().max(1));
     let words = words(text);
-    match dice.below(8) {
+    match rng.below(8) {
         0 if !lines.is_empty() => drop(lines.remove(at)),
-        1 if !lines.is_empty() => lines.insert(at, lines[dice.below(lines.len())]),
+        1 if !lines.is_empty() => lines.insert(at, lines[rng.below(lines.len())]),
         2 => {
             let others: Vec<&str> = other.lines().collect();
-            lines.insert(at.min(lines.len()), others[dice.below(others.len())]);
+            lines.insert(at.min(lines.len()), others[rng.below(others.len())]);
         }
         3 if !lines.is_empty() => lines[at] = lines[at].trim_start(),
         4 => {
-            let sign = SIGNS[dice.below(SIGNS.len())];
-            let at = dice.below(text.len() + 1);
+            let sign = SIGNS[rng.below(SIGNS.len())];
+            let at = rng.below(text.len() + 1);
             let at = (0..=at)
                 .rev()
                 .find(|at| text.is_char_boundary(*at))
@@ -91,13 +89,13 @@ fn slip(text: &str, other: &str, dice: &mut Rng) -> String {
                 |word: &&(usize, &str)| word.1.starts_with(|c: char| c.is_ascii_digit());
             let numbers: Vec<_> = words.iter().filter(is_number).collect();
             let (at, word) = match numbers.as_slice() {
-                [_, ..] if kind == 5 => *numbers[dice.below(numbers.len())],
-                _ => words[dice.below(words.len())],
+                [_, ..] if kind == 5 => *numbers[rng.below(numbers.len())],
+                _ => words[rng.below(words.len())],
             };
             let others = self::words(other);
             let new = match kind {
-                5 => NUMBERS[dice.below(NUMBERS.len())],
-                _ => others[dice.below(others.len())].1,
+                5 => NUMBERS[rng.below(NUMBERS.len())],
+                _ => others[rng.below(others.len())].1,
             };
             return format!("{}{new}{}", &text[..at], &text[at + word.len()..]);
         }
@@ -106,7 +104,7 @@ fn slip(text: &str, other: &str, dice: &mut Rng) -> String {
     lines.join("\n")
 }
 
-/// Reads a text, and looks at the first states if it can be read. The answer is whether it can.
+/// Returns whether the text loads, and if so explores its first states.
 fn read_and_searched(text: &str) -> Result<bool, String> {
     let Ok(file) = ModelFile::parse("mutated.toml", text) else {
         return Ok(false);
@@ -130,10 +128,10 @@ fn read_and_searched(text: &str) -> Result<bool, String> {
 fn every_mutated_model_is_read_or_refused_and_soon() {
     let texts = texts();
     let read = each_seed(seeds(100, 1_500), |seed| {
-        let mut dice = Rng::new(seed);
-        let mut text = dice.one(&texts);
-        for _ in 0..=dice.below(3) {
-            text = slip(&text, &texts[dice.below(texts.len())], &mut dice);
+        let mut rng = Rng::new(seed);
+        let mut text = rng.one(&texts);
+        for _ in 0..=rng.below(3) {
+            text = mutate(&text, &texts[rng.below(texts.len())], &mut rng);
         }
         let begin = Instant::now();
         let read = std::panic::catch_unwind(|| read_and_searched(&text));

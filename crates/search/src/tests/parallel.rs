@@ -1,4 +1,4 @@
-//! The fast search over compiled worlds, held against a plain walk.
+//! Differential tests of the parallel search against a naive one, on compiled models.
 
 use std::sync::Arc;
 
@@ -18,39 +18,39 @@ fn violable() -> PropertySet {
     all.filter(|property| !property.is_about_loops()).collect()
 }
 
-fn swift(
+fn parallel(
     rules: &Arc<dyn NextState>,
     reductions: Reductions,
 ) -> Result<crate::result::SearchResult, Failure> {
-    let swift = ParallelSearch {
+    let parallel = ParallelSearch {
         threads: 1,
         reductions,
     };
-    swift.explore(rules, &Limits::default())
+    parallel.explore(rules, &Limits::default())
 }
 
-/// What is wrong about what the fast search says of a world.
+/// The state count (0 if skipped), or how the searches differ.
 fn differs(compiled: Compiled) -> Result<usize, String> {
     let rules: Arc<dyn NextState> = Arc::new(compiled);
     let walked = match walk(&*rules, 3_000) {
         Ok(walked) if walked.is_complete => walked,
         Ok(_) => return Ok(0),
         Err(words) => {
-            let found = swift(&rules, Reductions::NONE);
+            let found = parallel(&rules, Reductions::NONE);
             return match found {
                 Err(_) => Ok(0),
                 Ok(_) => Err(format!("no error of the model: {words}")),
             };
         }
     };
-    let found = swift(&rules, Reductions::NONE).map_err(|failure| format!("{failure:?}"))?;
+    let found = parallel(&rules, Reductions::NONE).map_err(|failure| format!("{failure:?}"))?;
     if (found.states, found.transitions) != (walked.states, walked.transitions) {
         return Err(format!(
             "{} states, {} transitions instead of {walked:?}",
             found.states, found.transitions
         ));
     }
-    let reduced = swift(&rules, Reductions::ALL).map_err(|failure| format!("{failure:?}"))?;
+    let reduced = parallel(&rules, Reductions::ALL).map_err(|failure| format!("{failure:?}"))?;
     let (slot, properties) = rules.violated().expect("something is asked");
     for (at, property) in properties.iter().enumerate() {
         let is_violated = walked.violated >> at & 1 == 1;
@@ -86,7 +86,7 @@ fn differs(compiled: Compiled) -> Result<usize, String> {
 }
 
 #[test]
-fn the_fast_search_of_the_guide_finds_what_a_plain_walk_finds() {
+fn matches_the_naive_search_on_the_study_guide() {
     for fencing in [
         study_guide::Fencing::Off,
         study_guide::Fencing::On,
@@ -106,7 +106,7 @@ fn the_fast_search_of_the_guide_finds_what_a_plain_walk_finds() {
 }
 
 #[test]
-fn the_fast_search_of_random_programs_finds_what_a_plain_walk_finds() {
+fn matches_the_naive_search_on_random_programs() {
     let seeds = seeds(12, 150);
     let count = seeds.clone().count();
     let found = each(seeds, |program| {

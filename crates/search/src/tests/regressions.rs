@@ -1,11 +1,10 @@
-//! What random programs have found, as small as it gets: each made engines differ.
+//! Minimised random programs on which the engines once disagreed.
 
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_loader::ModelFile;
 
 use super::engines::agree;
 
-/// A model with this code of its lock service and of its two clients.
 fn text(servers: &str, lock: &str, client: &str) -> String {
     format!(
         "name = \"found\"\n[service.lock]\n{servers}code = '''\nstate\n  owner: grant\n{lock}'''\n\
@@ -17,7 +16,7 @@ fn text(servers: &str, lock: &str, client: &str) -> String {
 
 const THREE: &str = "servers = 3\nquorum = \"majority\"\n";
 
-const FOUND: [(&str, &str, &str, &str); 10] = [
+const CASES: [(&str, &str, &str, &str); 10] = [
     (
         "an instant that is further back than any comparison looks",
         "",
@@ -82,11 +81,11 @@ const FOUND: [(&str, &str, &str, &str); 10] = [
 
 #[test]
 #[ignore = "exhaustive"]
-fn engines_agree_on_what_has_been_found() {
-    for (what, servers, lock, client) in FOUND {
+fn engines_agree_on_past_regressions() {
+    for (what, servers, lock, client) in CASES {
         let text = text(servers, lock, client);
         let model = ModelFile::parse("found.toml", &text).and_then(|file| file.model(None, &[]));
-        let model = model.unwrap_or_else(|mistakes| panic!("{what}: {}", mistakes[0]));
+        let model = model.unwrap_or_else(|errors| panic!("{what}: {}", errors[0]));
         let walked = lockstep(&model.program, all(), whole(), 2_000);
         walked.unwrap_or_else(|wrong| panic!("{what}: {wrong}"));
         let states = agree(&model.program).unwrap_or_else(|wrong| panic!("{what}: {wrong}"));

@@ -1,4 +1,4 @@
-//! The search that walks sets of states, held against a plain walk over the same rules.
+//! Differential tests of the symbolic search against the explicit ones.
 
 use std::sync::Arc;
 
@@ -13,8 +13,8 @@ use fencepost_test_support::rng::seeds;
 use crate::parallel::{ParallelSearch, Reductions};
 use crate::{Limits, symbolic};
 
-/// Programs with more states are left out.
-const MOST: usize = 3_000;
+/// Larger programs are skipped.
+const MAX_STATES: usize = 3_000;
 
 fn compiled(program: &Arc<Program>, asked: PropertySet) -> Result<Compiled, String> {
     let options = Options {
@@ -33,7 +33,9 @@ fn of(is_it: impl Fn(Property) -> bool) -> PropertySet {
 /// Returns 0 for programs that are too large or that decision diagrams cannot represent.
 fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let rules = compiled(program, of(Property::is_about_loops))?;
-    let walked = walk(&rules, MOST).ok().filter(|walked| walked.is_complete);
+    let walked = walk(&rules, MAX_STATES)
+        .ok()
+        .filter(|walked| walked.is_complete);
     let found = symbolic::explore(&rules, &Limits::default());
     let (Some(walked), Some(found)) = (walked, found) else {
         return Ok(0);
@@ -44,13 +46,13 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
             found.states, found.transitions
         ));
     }
-    let swift = ParallelSearch {
+    let parallel = ParallelSearch {
         threads: 1,
         reductions: Reductions::NONE,
     };
     let rules: Arc<dyn NextState> = Arc::new(rules);
-    let told = swift.rule_out(&rules, &Limits::default());
-    let open = told.map_err(|failure| format!("{failure:?}"))?.open;
+    let result = parallel.rule_out(&rules, &Limits::default());
+    let open = result.map_err(|failure| format!("{failure:?}"))?.open;
     match open == found.open {
         true => Ok(walked.states),
         false => Err(format!("{:?} is open instead of {open:?}", found.open)),
@@ -58,18 +60,20 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
 }
 
 #[test]
-fn sets_of_states_are_the_states_of_random_programs() {
+fn matches_the_explicit_search_on_random_programs() {
     let found = each(seeds(12, 150), agrees);
     let compared = found.iter().filter(|states| **states > 1).count();
     assert!(3 * compared > found.len(), "{compared} of {}", found.len());
 }
 
 #[test]
-fn what_random_programs_violate_is_noticed_in_sets_of_states() {
+fn detects_safety_violations_in_random_programs() {
     let found = each(seeds(12, 150), |program| {
         let suits = symbolic::explore(&compiled(program, PropertySet::EMPTY)?, &Limits::default());
         let rules = compiled(program, of(|property| !property.is_about_loops()))?;
-        let walked = walk(&rules, MOST).ok().filter(|walked| walked.is_complete);
+        let walked = walk(&rules, MAX_STATES)
+            .ok()
+            .filter(|walked| walked.is_complete);
         let Some(walked) = walked.filter(|_| suits.is_some()) else {
             return Ok(None);
         };

@@ -1,4 +1,4 @@
-//! Why a write passed.
+//! Explains why a write was accepted: which guard it passed, or that it had none.
 
 use fencepost_language::program::{DataId, Instruction, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
@@ -6,7 +6,7 @@ use fencepost_semantics::interpreter::{Observation, Response};
 use crate::refusal::{Passed, passed};
 use crate::{Trace, phrase};
 
-/// Why the write of the thread in the step at this position was accepted, as a clause.
+/// The reason as a clause to follow "because".
 pub(super) fn why(trace: &Trace, position: usize, thread: ThreadId, data: DataId) -> String {
     let service = trace.program().data[usize::from(data)].service;
     match passed(trace, position, service) {
@@ -39,7 +39,7 @@ fn found_nothing(trace: &Trace, service: ServiceId) -> String {
     format!("the {name} found nothing wrong with it")
 }
 
-/// Whether an operation that was called in this step refuses some calls.
+/// Whether an operation called in this step contains a `refuse`.
 fn can_refuse(trace: &Trace, service: ServiceId, position: usize) -> bool {
     let program = trace.program();
     let refuses = |operation: u8| {
@@ -57,10 +57,9 @@ fn can_refuse(trace: &Trace, service: ServiceId, position: usize) -> bool {
     })
 }
 
-/// Nothing was asked of the write.
 fn accepts_everything(trace: &Trace, service: ServiceId, position: usize) -> String {
     let name = phrase::service(trace.program(), service);
-    // The library's store is handed the token whether or not it looks at it.
+    // The library's store receives the token even when it does not check it.
     let takes_token = trace.steps[position].seen.iter().any(|seen| {
         matches!(seen, Observation::Called { service: of, args, .. } if *of == service && !args.is_empty())
     });
@@ -116,8 +115,8 @@ fn highest_applied(trace: &Trace, position: usize, data: DataId) -> Option<i64> 
         .max()
 }
 
-/// The client of the newest grant, if it is newer than the writer's and nothing has been written under
-/// it yet.
+/// The client and token of the newest grant, if it belongs to another client that has not written
+/// yet.
 fn newer_without_write(
     trace: &Trace,
     position: usize,
@@ -138,7 +137,7 @@ fn newer_without_write(
     (!has_written).then_some((newest.client, newest.token?))
 }
 
-/// The lock service was asked in an earlier step of its own.
+/// Applies if the thread's previous step was a successful `vouch` call.
 fn vouched(trace: &Trace, position: usize, thread: ThreadId) -> Option<String> {
     let program = trace.program();
     let asked = trace.steps[..position]

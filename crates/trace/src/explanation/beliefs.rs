@@ -1,4 +1,4 @@
-//! The stories of clients that act as holders.
+//! Explains `belief-overlap`: two clients act as holder of one lock at the same time.
 
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_semantics::interpreter::Observation;
@@ -7,7 +7,6 @@ use super::client_history::story;
 use crate::phrase::{self, interval, paragraph};
 use crate::{LeaseInterval, Trace};
 
-/// Two clients act as holders at the same instant.
 pub(super) fn overlap(trace: &Trace, position: usize) -> Option<String> {
     let step = &trace.steps[position];
     let (newcomer, lock) = step.seen.iter().find_map(|seen| match seen {
@@ -37,7 +36,7 @@ pub(super) fn overlap(trace: &Trace, position: usize) -> Option<String> {
     ))
 }
 
-/// What had become of the promise that the client goes by.
+/// Says whether the client's latest lease was still live.
 fn promise(trace: &Trace, client: ClientId, lock: LockId, position: usize) -> Option<String> {
     let tick = trace.steps[position].tick;
     let of = |lease: &&LeaseInterval| (lease.lock, lease.client) == (lock, client);

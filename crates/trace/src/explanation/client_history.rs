@@ -1,4 +1,4 @@
-//! What one client did under one grant, as a sentence.
+//! Summarises in one sentence what a client did under one grant, and how its lease ended.
 
 use std::collections::BTreeSet;
 
@@ -7,29 +7,28 @@ use fencepost_semantics::interpreter::{ClearedBy, Event, Observation, Response};
 
 use crate::describe::clients_of;
 use crate::phrase::{self, interval, listed};
-use crate::step_summary::{Deed, Heard, heard};
+use crate::step_summary::{AcquireFailure, StepSummary, acquire_failure};
 use crate::{Grant, LeaseEnd, LeaseInterval, Trace, clocks, crash, messages, partition};
 
-/// "A acquired the lock at tick 0 (token 1, lease [0, 10)), read '' at tick 1 and was paused from tick
-/// 2 to tick 12; its lease expired at tick 10." Tells what the client did before the step at `until`.
+/// The client's history before step `until`: "A acquired the lock at tick 0 (token 1, lease [0,
+/// 10)) and read '' at tick 1; its lease expired at tick 10."
 pub(super) fn story(trace: &Trace, client: ClientId, until: usize) -> String {
-    told(trace, client, trace.grant_of(client, until), until)
+    history(trace, client, trace.grant_of(client, until), until)
 }
 
-/// The same of whoever does something in the step at `until`, or has sent the message that does it.
+/// The history of the thread that acts in step `until`, or that sent the message delivered there.
 pub(super) fn story_behind(trace: &Trace, thread: ThreadId, until: usize) -> String {
     let grant = trace.grant_behind(thread, until);
-    told(trace, trace.client_of(thread), grant, until)
+    history(trace, trace.client_of(thread), grant, until)
 }
 
-/// As [`story_behind`], with what it did in the step at this position, the last of the story. That step may have
-/// ended its grant too.
+/// Like [`story_behind`], but includes step `last`, which may have ended the grant.
 pub(super) fn story_with(trace: &Trace, thread: ThreadId, last: usize) -> String {
     let grant = trace.grant_behind(thread, last);
-    told(trace, trace.client_of(thread), grant, last + 1)
+    history(trace, trace.client_of(thread), grant, last + 1)
 }
 
-fn told(trace: &Trace, client: ClientId, grant: Option<&Grant>, until: usize) -> String {
+fn history(trace: &Trace, client: ClientId, grant: Option<&Grant>, until: usize) -> String {
     let begin = grant.map_or_else(
         || begin_without_grant(trace, client, until),
         |grant| grant.step,
@@ -52,7 +51,7 @@ fn told(trace: &Trace, client: ClientId, grant: Option<&Grant>, until: usize) ->
         begin
     };
     for position in first..until {
-        parts.extend(part(trace, client, position, until));
+        parts.extend(clause(trace, client, position, until));
     }
     if parts.is_empty() {
         parts.push("had done nothing before".to_string());
@@ -63,8 +62,8 @@ fn told(trace: &Trace, client: ClientId, grant: Option<&Grant>, until: usize) ->
     format!("{name} {}{fate}.", listed(&parts))
 }
 
-/// Where the work began that the client is at without a grant: with a denial, with its own release, or with
-/// its first step.
+/// Where a history without a grant starts: at the latest denial, release or crash, or else the
+/// first step.
 fn begin_without_grant(trace: &Trace, client: ClientId, until: usize) -> usize {
     let marks = |position: &usize| without_grant(trace, client, *position).is_some();
     let first =
@@ -72,7 +71,7 @@ fn begin_without_grant(trace: &Trace, client: ClientId, until: usize) -> usize {
     (0..until).rev().find(marks).or(first).unwrap_or(until)
 }
 
-/// What took the client's grant away, or kept it from having one, if that was in this step.
+/// How the client lost or failed to get its grant in this step.
 fn without_grant(trace: &Trace, client: ClientId, position: usize) -> Option<String> {
     let step = trace.steps.get(position)?;
     if let Some(crashed) = crashed(trace, client, position) {
@@ -100,9 +99,9 @@ fn without_grant(trace: &Trace, client: ClientId, position: usize) -> Option<Str
     } else if !began && let Some(lock) = step.seen.iter().find_map(asked) {
         let own = trace.program().clients[usize::from(client)].threads.start;
         let thread = step.thread().unwrap_or(own);
-        Some(match heard(trace.program(), step, thread, lock) {
-            Some(Heard::Refusal) => format!("was denied the lock at tick {tick}"),
-            Some(Heard::Nothing) => {
+        Some(match acquire_failure(trace.program(), step, thread, lock) {
+            Some(AcquireFailure::Refusal) => format!("was denied the lock at tick {tick}"),
+            Some(AcquireFailure::Nothing) => {
                 format!("had no answer when it asked for the lock at tick {tick}")
             }
             None => format!("wanted the lock at tick {tick}"),
@@ -133,8 +132,7 @@ pub(super) fn terms(trace: &Trace, grant: &Grant) -> String {
     format!("at tick {} ({token}lease {lease}{on})", grant.tick)
 }
 
-/// The servers whose promises make up a grant, and those that promised the lock later in the same tick: messages arrive
-/// one by one.
+/// The servers of a grant, including those that granted later in the same tick.
 fn promised_by(trace: &Trace, grant: &Grant) -> Vec<ServerId> {
     let is_of_it = |lease: &&LeaseInterval| {
         (lease.lock, lease.client) == (grant.lock, grant.client) && lease.covers(grant.tick)
@@ -169,8 +167,8 @@ fn crashed(trace: &Trace, client: ClientId, position: usize) -> Option<String> {
     is_its.then(|| format!("{does} at tick {}", step.tick))
 }
 
-/// What the client did or suffered in one step.
-fn part(trace: &Trace, client: ClientId, position: usize, until: usize) -> Option<String> {
+/// The clause for one step, if it involves the client.
+fn clause(trace: &Trace, client: ClientId, position: usize, until: usize) -> Option<String> {
     let program = trace.program();
     let step = &trace.steps[position];
     if let Some(crashed) = crashed(trace, client, position) {
@@ -186,11 +184,13 @@ fn part(trace: &Trace, client: ClientId, position: usize, until: usize) -> Optio
         Event::Act { thread, .. } if trace.client_of(*thread) == client => {
             did(trace, *thread, position, until)
         }
-        Event::Deliver { letter, .. } if trace.client_of(*letter) == client => {
-            let told = arrived(trace, position)?;
-            Some(match trace.comes_again(position, *letter) {
-                true => told.replacen(" at tick", " once more at tick", 1),
-                false => told,
+        Event::Deliver {
+            letter: message_id, ..
+        } if trace.client_of(*message_id) == client => {
+            let text = arrived(trace, position)?;
+            Some(match trace.is_duplicate(position, *message_id) {
+                true => text.replacen(" at tick", " once more at tick", 1),
+                false => text,
             })
         }
         Event::Proceed { thread, .. } if trace.client_of(*thread) == client => {
@@ -198,7 +198,7 @@ fn part(trace: &Trace, client: ClientId, position: usize, until: usize) -> Optio
         }
         Event::Jump { .. } if step.client(program) == Some(client) => {
             let name = phrase::name(program, client);
-            let what = clocks::in_words(program, &step.seen);
+            let what = clocks::describe(program, &step.seen);
             let what = what.replacen(&format!("{name}'s clock jumps"), "had its clock jump", 1);
             Some(format!("{what} at tick {}", step.tick))
         }
@@ -206,14 +206,14 @@ fn part(trace: &Trace, client: ClientId, position: usize, until: usize) -> Optio
     }
 }
 
-/// What came of a message of the client that arrived, and when it was sent if it did something to a value.
+/// The clause for a delivery.
 fn arrived(trace: &Trace, position: usize) -> Option<String> {
     let step = &trace.steps[position];
     let tick = step.tick;
     let value = |data: u8| trace.show(&step.after.values[usize::from(data)]);
     let sent = || {
         let mut requests = messages::of(trace).into_iter();
-        let sent = requests.find(|message| !message.is_answer && message.ended == position);
+        let sent = requests.find(|message| !message.is_reply && message.ended == position);
         sent.map_or(String::new(), |message| {
             format!(" (sent at {})", trace.steps[message.sent].tick)
         })
@@ -238,8 +238,8 @@ fn arrived(trace: &Trace, position: usize) -> Option<String> {
     })
 }
 
-/// Whether a message that is sent in the step at this position is told of where it arrives.
-fn is_told_later(trace: &Trace, position: usize, service: ServiceId, until: usize) -> bool {
+/// Whether a message sent in this step is described at its delivery instead.
+fn is_described_later(trace: &Trace, position: usize, service: ServiceId, until: usize) -> bool {
     let touches_value = |seen: &Observation| {
         matches!(
             seen,
@@ -248,14 +248,14 @@ fn is_told_later(trace: &Trace, position: usize, service: ServiceId, until: usiz
     };
     let mut messages = messages::of(trace).into_iter();
     messages.any(|message| {
-        !message.is_answer
+        !message.is_reply
             && (message.sent, message.service) == (position, service)
             && message.ended < until
             && trace.steps[message.ended].seen.iter().any(touches_value)
     })
 }
 
-/// What became of a call that had waited.
+/// The clause for a blocked call that resumes.
 fn proceeded(trace: &Trace, thread: ThreadId, position: usize) -> Option<String> {
     let step = &trace.steps[position];
     let tick = step.tick;
@@ -284,7 +284,7 @@ fn proceeded(trace: &Trace, thread: ThreadId, position: usize) -> Option<String>
     })
 }
 
-/// What a thread did in a step of its own, in a story that ends before the step at `until`.
+/// The clause for a thread's own step.
 fn did(trace: &Trace, thread: ThreadId, position: usize, until: usize) -> Option<String> {
     let program = trace.program();
     let step = &trace.steps[position];
@@ -294,19 +294,19 @@ fn did(trace: &Trace, thread: ThreadId, position: usize, until: usize) -> Option
         let it = &program.services[usize::from(service)];
         phrase::plain(&it.operations[usize::from(operation)].name)
     };
-    Some(match Deed::of(trace, position, thread) {
-        Deed::Read {
+    Some(match StepSummary::of(trace, position, thread) {
+        StepSummary::Read {
             data,
             accepted: true,
         } => format!("read {} at tick {tick}", value(data)),
-        Deed::Read { .. } => format!("was refused a read at tick {tick}"),
-        Deed::Write {
+        StepSummary::Read { .. } => format!("was refused a read at tick {tick}"),
+        StepSummary::Write {
             data,
             accepted: true,
         } => format!("wrote {} at tick {tick}", value(data)),
-        Deed::Write { .. } => format!("was refused a write at tick {tick}"),
-        Deed::Renewed { .. } => format!("renewed its lease at tick {tick}"),
-        Deed::Checked {
+        StepSummary::Write { .. } => format!("was refused a write at tick {tick}"),
+        StepSummary::Renewed { .. } => format!("renewed its lease at tick {tick}"),
+        StepSummary::Checked {
             service,
             operation,
             yes,
@@ -314,7 +314,7 @@ fn did(trace: &Trace, thread: ThreadId, position: usize, until: usize) -> Option
             let learned = if yes { "held" } else { "had lost" };
             format!("learned at tick {tick} that it {learned} the lock")
         }
-        Deed::Checked {
+        StepSummary::Checked {
             service,
             operation: number,
             yes,
@@ -325,20 +325,20 @@ fn did(trace: &Trace, thread: ThreadId, position: usize, until: usize) -> Option
                 operation(service, number)
             )
         }
-        Deed::LookedAtTimer { runs: true } => {
+        StepSummary::LookedAtTimer { runs: true } => {
             format!("saw on its clock at tick {tick} that it was in time")
         }
-        Deed::LookedAtTimer { runs: false } => {
+        StepSummary::LookedAtTimer { runs: false } => {
             format!("saw on its clock at tick {tick} that it was too late")
         }
-        Deed::Promised { lock, servers } => format!(
+        StepSummary::Promised { lock, servers } => format!(
             "was promised {} by {} of {} servers at tick {tick}",
             phrase::lock(program, lock),
             servers.len(),
             phrase::servers_of(program, lock)
         ),
-        Deed::Released { .. } => format!("released at tick {tick}"),
-        Deed::Called {
+        StepSummary::Released { .. } => format!("released at tick {tick}"),
+        StepSummary::Called {
             service,
             operation: number,
             answer,
@@ -353,27 +353,29 @@ fn did(trace: &Trace, thread: ThreadId, position: usize, until: usize) -> Option
                 (_, Response::Silence) => format!("had no answer to {name} at tick {tick}"),
             }
         }
-        Deed::Sent { service, .. } if is_told_later(trace, position, service, until) => {
+        StepSummary::Sent { service, .. }
+            if is_described_later(trace, position, service, until) =>
+        {
             return None;
         }
-        Deed::Sent {
+        StepSummary::Sent {
             service,
             operation: number,
             ..
         } => format!("sent {} at tick {tick}", operation(service, number)),
-        Deed::Effect { effect } => {
+        StepSummary::Effect { effect } => {
             let effect = phrase::plain(&program.effects[usize::from(effect)]);
             format!("did {effect} at tick {tick}")
         }
-        Deed::Served { .. } => format!("served what it had read at tick {tick}"),
-        Deed::Acquired { .. }
-        | Deed::Denied { .. }
-        | Deed::Unanswered(_)
-        | Deed::Waits { .. }
-        | Deed::Held(_)
-        | Deed::Dropped(_)
-        | Deed::Wants(_)
-        | Deed::WentOn => return None,
+        StepSummary::Served { .. } => format!("served what it had read at tick {tick}"),
+        StepSummary::Acquired { .. }
+        | StepSummary::Denied { .. }
+        | StepSummary::Unanswered(_)
+        | StepSummary::Waits { .. }
+        | StepSummary::Held(_)
+        | StepSummary::Dropped(_)
+        | StepSummary::Wants(_)
+        | StepSummary::Continued => return None,
     })
 }
 
@@ -393,7 +395,7 @@ fn paused(trace: &Trace, of: PauseTarget, position: usize, until: usize) -> Stri
     }
 }
 
-/// What became of the leases of a grant, if they are no longer as they were promised.
+/// How a grant's leases ended, if they all ended the same way.
 fn fate(trace: &Trace, grant: &Grant) -> Option<String> {
     let leases = trace.leases_of(grant);
     let last = *leases.iter().max_by_key(|lease| lease.end.is_none())?;
@@ -431,7 +433,7 @@ fn ended(trace: &Trace, lease: &LeaseInterval) -> Option<String> {
     }
 }
 
-/// What a defective lock service did to a lease, and whose lease it was.
+/// Describes how the service ended a lease. `whose` is a possessive.
 pub(super) fn broken(trace: &Trace, end: LeaseEnd, whose: &str) -> String {
     match end {
         LeaseEnd::FreedFor(client, tick) => format!(

@@ -1,4 +1,5 @@
-//! The stories of what the resource accepted and refused.
+//! Explains violations at the protected resource: stale or unlocked writes, lost updates, false
+//! rejections, stale reads and duplicate effects.
 
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Provenance};
@@ -9,7 +10,6 @@ use crate::phrase::{self, interval, listed, paragraph};
 use crate::queries::holders;
 use crate::{Grant, Step, Trace, refusal, variables};
 
-/// Whose write it is in the step at this position, and of what.
 fn write_at(trace: &Trace, position: usize) -> Option<(ThreadId, DataId)> {
     trace.steps[position]
         .seen
@@ -70,7 +70,7 @@ pub(super) fn lost_update(trace: &Trace, position: usize) -> Option<String> {
         let client = trace.client_of(by);
         let theirs = began(by, write);
         stories.push((theirs, story_with(trace, by, write)));
-        // Who wrote before the newer grant needs no excuse.
+        // A write before the newer grant needs no explanation.
         if theirs < mine && mine < Some(write) {
             let name = phrase::name(trace.program(), client);
             let why = accepted_write::why(trace, write, by, data);
@@ -95,12 +95,12 @@ pub(super) fn lost_update(trace: &Trace, position: usize) -> Option<String> {
         "updates are"
     };
     let gone = format!("{} {updates} lost.", listed(&losers));
-    let told = stories
+    let parts = stories
         .chain(early)
         .chain(explained_lost)
         .chain([write(trace, position, thread, data, says_why), gone])
         .chain(disjoint(trace));
-    Some(paragraph(told))
+    Some(paragraph(parts))
 }
 
 pub(super) fn false_rejection(trace: &Trace, position: usize) -> Option<String> {
@@ -155,7 +155,6 @@ pub(super) fn unlocked_write(trace: &Trace, position: usize) -> Option<String> {
     ]))
 }
 
-/// A client showed what somebody else had replaced.
 pub(super) fn stale_read(trace: &Trace, position: usize) -> Option<String> {
     let step = &trace.steps[position];
     let (thread, data) = step.seen.iter().find_map(|seen| match seen {
@@ -184,11 +183,10 @@ pub(super) fn stale_read(trace: &Trace, position: usize) -> Option<String> {
     ]))
 }
 
-/// Something happened twice that should happen once.
 pub(super) fn duplicate(trace: &Trace, position: usize) -> Option<String> {
     let program = trace.program();
     let (thread, effect, job) = effect_in(trace, position)?;
-    // A number is used again for a new job once nobody knows the old one: the latest is the same job.
+    // Job ids are reused once dead, so only the latest match is the same job.
     let first = (0..position).rfind(|earlier| {
         effect_in(trace, *earlier).is_some_and(|(_, other, of)| (other, of) == (effect, job))
     })?;
@@ -284,7 +282,7 @@ fn is_from_kept(step: &Step, thread: ThreadId) -> bool {
     })
 }
 
-/// That the writer had read before it was granted the lock.
+/// Notes that the writer read before acquiring the lock.
 fn read_too_early(
     trace: &Trace,
     snapshot: usize,
@@ -304,7 +302,7 @@ fn read_too_early(
     })
 }
 
-/// Where the writer got the value that it goes on from.
+/// The step in which the writer last read or wrote the value.
 fn snapshot_of(trace: &Trace, position: usize, thread: ThreadId, data: DataId) -> Option<usize> {
     let sender = |thread: ThreadId| trace.program().sender(thread);
     trace.steps[..position].iter().rposition(|step| {
@@ -335,13 +333,13 @@ fn last_of_each(writes: &[(usize, ThreadId)]) -> Vec<(usize, ThreadId)> {
         .collect()
 }
 
-/// That no two leases overlapped, if there were two and it is so.
+/// Notes that no leases overlapped, if there were several grants.
 fn disjoint(trace: &Trace) -> Option<String> {
     (trace.grants().count() > 1 && trace.leases_are_disjoint())
         .then(|| "All the while no two leases of one server overlapped.".to_string())
 }
 
-/// Who raised the bar to where it was before this position.
+/// Names the step that last raised the resource's highest seen token.
 fn who_raised_bar(
     trace: &Trace,
     position: usize,

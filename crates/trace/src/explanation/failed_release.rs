@@ -1,12 +1,11 @@
-//! A release that its client asked for in vain.
+//! Finds a release that was lost, refused or unanswered, to explain a stuck lock.
 
 use fencepost_language::program::{ClientId, LockId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use crate::{Trace, lost_requests, phrase};
 
-/// "A's release at tick 3 was lost": the last call before the step at `until` that was to give the client's
-/// lock back, if nothing came of it.
+/// The client's last failed release before step `until`: "A's release at tick 3 was lost".
 pub(super) fn release(
     trace: &Trace,
     client: ClientId,
@@ -26,7 +25,7 @@ pub(super) fn release(
     })
 }
 
-/// The operation that was to free the lock in this step, and what became of it.
+/// The failed release in this step, and how it failed.
 fn at(
     trace: &Trace,
     client: ClientId,
@@ -63,7 +62,7 @@ fn at(
     all.find(|(service, operation, _)| frees((*service, *operation)))
 }
 
-/// What the client asked for in vain because its request was lost in this step, on its way or at once.
+/// The client's requests that were lost in this step.
 fn lost_in(trace: &Trace, client: ClientId, position: usize) -> Vec<(ServiceId, u8)> {
     let program = trace.program();
     let step = &trace.steps[position];
@@ -72,14 +71,14 @@ fn lost_in(trace: &Trace, client: ClientId, position: usize) -> Vec<(ServiceId, 
         Event::Act { thread, .. } if program.client_of(thread) == client => {
             lost_requests::calls(program, step, thread)
         }
-        Event::Deliver { letter, .. }
-            if program.client_of(letter) == client && step.seen.iter().any(is_lost) =>
-        {
-            let letters = &trace.before(position).node.state.letters;
-            let asked = program.network.link_of(letter).and_then(|at| {
+        Event::Deliver {
+            letter: message_id, ..
+        } if program.client_of(message_id) == client && step.seen.iter().any(is_lost) => {
+            let messages = &trace.before(position).node.state.letters;
+            let asked = program.network.link_of(message_id).and_then(|at| {
                 let link = program.network.links[at];
-                let letter = letters[at].get(usize::from(letter - link.first))?;
-                Some((link.service, letter.operation))
+                let message_id = messages[at].get(usize::from(message_id - link.first))?;
+                Some((link.service, message_id.operation))
             });
             asked.into_iter().collect()
         }

@@ -1,4 +1,5 @@
-//! The stories of what the lock service granted.
+//! Explains violations by the lock service: overlapping or double grants, foreign releases and
+//! token order.
 
 use fencepost_language::program::{ClientId, LockId, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
@@ -65,7 +66,7 @@ fn token(lease: &LeaseInterval) -> String {
         .map_or(String::new(), |token| format!(" (token {token})"))
 }
 
-/// Where the stretch ends that both leases cover.
+/// The end of the two leases' intersection.
 fn shared_end(one: &LeaseInterval, other: &LeaseInterval) -> Option<u64> {
     match (one.end, other.end) {
         (Some(one), Some(other)) => Some(one.min(other)),
@@ -85,7 +86,7 @@ fn granted_in(trace: &Trace, position: usize) -> Vec<&LeaseInterval> {
     granted[granted.len().saturating_sub(count)..].to_vec()
 }
 
-/// A call freed a lock that it did not mean: another client's, or one that its own has got since.
+/// A call released another client's lease, or a newer lease of its own client.
 pub(super) fn foreign_release(trace: &Trace, position: usize) -> Option<String> {
     let step = &trace.steps[position];
     let cleared = step.seen.iter().filter_map(|seen| match seen {
@@ -238,7 +239,7 @@ pub(super) fn token_order(trace: &Trace, position: usize) -> Option<String> {
     Some(paragraph([order].into_iter().chain(drift(trace, old, new))))
 }
 
-/// That the older token came from servers that did not take part in the newer grant.
+/// Notes that the older token came from servers outside the newer quorum.
 fn drift(trace: &Trace, old: &Grant, new: &Grant) -> Option<String> {
     let newer: Vec<_> = new.servers.iter().map(|(server, _)| *server).collect();
     let source: Vec<_> = old

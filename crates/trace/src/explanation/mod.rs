@@ -1,4 +1,5 @@
-//! What went wrong, in a few sentences that follow from the trace and claim nothing else.
+//! Prose explanations of counterexamples, dispatched by property. Every statement must follow from
+//! the trace.
 
 mod accepted_write;
 mod beliefs;
@@ -13,8 +14,7 @@ use fencepost_semantics::property::Property;
 use super::phrase::{capital, paragraph};
 use super::{Trace, crash, initial_state, partition};
 
-/// How the trace violates the property: who held the lock and when, what happened to the lease, who was
-/// paused, and what was written from which value. Full sentences in one paragraph.
+/// Explains in one paragraph how the trace violates the property.
 #[must_use]
 pub fn explain(trace: &Trace, property: Property) -> String {
     paragraph(
@@ -34,9 +34,9 @@ fn violated(trace: &Trace, property: Property) -> String {
     let Some(position) = trace.violation(property) else {
         return format!("Nothing in this trace violates {}.", property.name());
     };
-    // What comes later has no part in the story, and must not colour it.
+    // Later steps must not affect the explanation.
     let trace = &trace.until(position);
-    let told = match property {
+    let text = match property {
         Property::GrantOverlap => grants::overlap(trace, position),
         Property::DoubleGrant => grants::double(trace, position),
         Property::TokenOrder => grants::token_order(trace, position),
@@ -50,12 +50,12 @@ fn violated(trace: &Trace, property: Property) -> String {
         Property::DuplicateEffect => effects::duplicate(trace, position),
         Property::StuckLock | Property::WorkDone | Property::BeliefWithoutEnd => None,
     };
-    let told = told.unwrap_or_else(|| {
+    let text = text.unwrap_or_else(|| {
         let tick = trace.steps[position].tick;
         format!("{} (tick {tick}).", capital(property.violation()))
     });
     paragraph(
-        [told]
+        [text]
             .into_iter()
             .chain(crash::of_servers(trace))
             .chain(partition::of_servers(trace)),

@@ -1,5 +1,5 @@
-//! The stories of infinite executions: a lock that nobody is ever granted again, work that is never
-//! done, a belief that never ends.
+//! Explains liveness counterexamples: `stuck-lock`, `work-done` and `belief-without-end`.
+//! Throughout, `from` is the first step of the lasso's cycle.
 
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
@@ -16,24 +16,23 @@ pub(super) fn stuck_lock(trace: &Trace) -> String {
     };
     let lock = wanted(trace, from).unwrap_or(0);
     let holders = holders(trace.program(), trace.before(from), lock);
-    let mut told = Vec::new();
+    let mut parts = Vec::new();
     if holders.is_empty() {
-        told.push(nobody(trace, lock));
+        parts.push(nobody(trace, lock));
     }
     for holder in &holders {
-        told.extend(holding(trace, *holder, from));
-        told.push(never_ends(trace, *holder, lock, from));
+        parts.extend(holding(trace, *holder, from));
+        parts.push(never_ends(trace, *holder, lock, from));
     }
-    told.push(askers(trace, lock, from));
-    paragraph(told)
+    parts.push(askers(trace, lock, from));
+    paragraph(parts)
 }
 
-/// Where the part begins that repeats.
 fn loop_of(trace: &Trace) -> Option<usize> {
     trace.loop_from.filter(|from| *from < trace.steps.len())
 }
 
-/// A lock that is asked for and never granted in the part that repeats; if possible one whose holder is stuck too.
+/// A lock requested but never granted in the cycle, preferably one whose holder is stuck too.
 fn wanted(trace: &Trace, from: usize) -> Option<LockId> {
     let program = trace.program();
     let is_stuck = |lock: &LockId| {
@@ -68,7 +67,7 @@ fn wants_again(trace: &Trace, client: ClientId, lock: LockId, from: usize) -> bo
         .any(|step| step.seen.contains(&Observation::Wanted(client, lock)))
 }
 
-/// Whether a running client asks for a lock in the part that repeats: anew, by a `retry`, or in an open attempt.
+/// Whether a client requests the lock in the cycle: by `want`, `retry` or an open attempt.
 fn asks(trace: &Trace, client: ClientId, lock: LockId, from: usize) -> bool {
     let program = trace.program();
     let retries = program.retries_of(lock).into_iter().any(|(thread, call)| {
@@ -111,9 +110,9 @@ fn nobody(trace: &Trace, lock: LockId) -> String {
     }
 }
 
-/// What the holder did under its grant, or only how it came by it if its round is over.
+/// The holder's history, or only its acquisition if it has dropped the grant.
 fn holding(trace: &Trace, holder: ClientId, from: usize) -> Option<String> {
-    // What the loop brings has no part in the story of the way in.
+    // Describe only the stem.
     let trace = &trace.until(from.checked_sub(1)?);
     if trace.grant_of(holder, from).is_some() {
         return Some(story(trace, holder, from));
@@ -130,7 +129,6 @@ fn holding(trace: &Trace, holder: ClientId, from: usize) -> Option<String> {
     ))
 }
 
-/// Why the lease does not end.
 fn never_ends(trace: &Trace, holder: ClientId, lock: LockId, from: usize) -> String {
     let name = phrase::name(trace.program(), holder);
     let ends = trace.steps[from..]
@@ -168,7 +166,6 @@ fn never_ends(trace: &Trace, holder: ClientId, lock: LockId, from: usize) -> Str
     format!("{why}, and {asked}.")
 }
 
-/// Why the holder does not release.
 fn no_release(trace: &Trace, holder: ClientId, from: usize, name: &str) -> String {
     let program = trace.program();
     let is_starved = |lock: &LockId| {
@@ -200,13 +197,13 @@ fn no_release(trace: &Trace, holder: ClientId, from: usize, name: &str) -> Strin
         return format!("{name} has finished without releasing it");
     }
     let mut threads = program.clients[usize::from(holder)].threads.clone();
-    if threads.any(|thread| variables::is_at_rest(program, now, thread)) {
+    if threads.any(|thread| variables::is_idle(program, now, thread)) {
         return format!("{name} ended its round without releasing it");
     }
     format!("{name} never gets that far")
 }
 
-/// Who asks for ever.
+/// Names the clients that retry for ever.
 fn askers(trace: &Trace, lock: LockId, from: usize) -> String {
     let asks = |client: &ClientId| wants_again(trace, *client, lock, from);
     let askers: Vec<_> = trace.client_ids().filter(asks).collect();
@@ -231,14 +228,14 @@ fn askers(trace: &Trace, lock: LockId, from: usize) -> String {
     )
 }
 
-/// Whether nobody says anything in the part that repeats, not even no.
+/// Whether no call in the cycle gets a reply.
 fn is_unanswered(trace: &Trace, from: usize) -> bool {
     let mut seen = trace.steps[from..].iter().flat_map(|step| &step.seen);
     let says = |seen: &Observation| matches!(seen, Observation::Called { answer, .. } if *answer != Response::Silence);
     !seen.any(says)
 }
 
-/// Who asked once and waits for ever.
+/// Names the clients that are blocked for ever.
 fn waiters(trace: &Trace, lock: LockId, from: usize) -> String {
     let has_asked = |client: &ClientId| asks(trace, *client, lock, from);
     let waiters: Vec<_> = trace.client_ids().filter(has_asked).collect();
@@ -253,7 +250,6 @@ fn waiters(trace: &Trace, lock: LockId, from: usize) -> String {
     )
 }
 
-/// Clients want the lock again and again, and nothing is ever written.
 pub(super) fn no_work_done(trace: &Trace) -> String {
     let Some(from) = loop_of(trace) else {
         return "This trace is finite, so it does not show that no work is done.".to_string();
@@ -290,7 +286,6 @@ pub(super) fn no_work_done(trace: &Trace) -> String {
     paragraph([first, second.to_string()])
 }
 
-/// A client believes for ever, and no promise to it runs.
 pub(super) fn belief_without_end(trace: &Trace) -> String {
     let Some(from) = loop_of(trace) else {
         return "This trace is finite, so it does not show a belief without end.".to_string();

@@ -1,15 +1,15 @@
-//! Messages as arrows from lane to lane: from where each was sent to where it arrived.
+//! Draws messages as SVG arrows from the send to the delivery or loss.
 
 use fencepost_language::program::{ClientId, ServerId, ServiceId};
 
-use super::paint::{Canvas, Ink, Point};
+use super::paint::{Canvas, Colour, Point};
 use super::scene::{SERVER_ROW, Scene};
 use crate::messages::{self, Message};
 
-/// So far from the middle of a mark an arrow begins and ends.
+/// Distance between a mark's centre and an arrow's end.
 const GAP: f64 = 7.0;
 
-/// So far above the marks of a lane an arrow goes that stays in it.
+/// Clearance of an arrow that stays within a lane.
 const ABOVE: f64 = 6.0;
 
 pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas) {
@@ -18,18 +18,18 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas) {
         let Some((from, to)) = ends(scene, &message) else {
             continue;
         };
-        // Servers that behave alike share a lane, and what is sent to them an arrow.
+        // Servers that share a lane share an arrow.
         if drawn.contains(&(from, to)) {
             continue;
         }
         drawn.push((from, to));
-        canvas.has_rims = true;
+        canvas.has_halo = true;
         draw_message(canvas, &message, from, to);
     }
 }
 
 fn draw_message(canvas: &mut Canvas, message: &Message, from: Point, to: Point) {
-    let ink = Ink::of_client(message.client);
+    let colour = Colour::of_client(message.client);
     let length = (to.0 - from.0).hypot(to.1 - from.1);
     if length <= 2.0 * GAP {
         return;
@@ -49,43 +49,43 @@ fn draw_message(canvas: &mut Canvas, message: &Message, from: Point, to: Point) 
     } else {
         at(length - GAP)
     };
-    match message.is_answer {
-        true => canvas.dashed(at(GAP), end, ink, 1.2),
-        false => canvas.line(at(GAP), end, ink, 1.2),
+    match message.is_reply {
+        true => canvas.dashed(at(GAP), end, colour, 1.2),
+        false => canvas.line(at(GAP), end, colour, 1.2),
     }
     match message.is_lost {
-        true => canvas.cross(end, ink),
-        false => canvas.head(at(length - GAP - 7.0), end, ink),
+        true => canvas.cross(end, colour),
+        false => canvas.head(at(length - GAP - 7.0), end, colour),
     }
     if message.is_refused {
-        canvas.cross(to, ink);
+        canvas.cross(to, colour);
     }
 }
 
-/// A message from server to server of one service passes above what happens there meanwhile.
+/// Routes a message within one service above that lane's marks.
 fn draw_within_lane(canvas: &mut Canvas, message: &Message, from: Point, to: Point) {
-    let ink = Ink::of_client(message.client);
+    let colour = Colour::of_client(message.client);
     let height = from.1 - GAP - ABOVE;
     let (up, down) = ((from.0 + ABOVE, height), (to.0 - ABOVE, height));
-    canvas.line((from.0 + 3.0, from.1 - GAP), up, ink, 1.2);
+    canvas.line((from.0 + 3.0, from.1 - GAP), up, colour, 1.2);
     if message.is_lost {
         let middle = f64::midpoint(up.0, down.0);
-        canvas.line(up, (middle, height), ink, 1.2);
-        canvas.cross((middle, height), ink);
+        canvas.line(up, (middle, height), colour, 1.2);
+        canvas.cross((middle, height), colour);
         return;
     }
-    canvas.line(up, down, ink, 1.2);
-    canvas.head(down, (to.0 - 3.0, to.1 - GAP), ink);
+    canvas.line(up, down, colour, 1.2);
+    canvas.head(down, (to.0 - 3.0, to.1 - GAP), colour);
 }
 
-/// Where a message begins and ends; `None` if one of its lanes is not in the picture.
+/// An arrow's endpoints; `None` if a lane is not drawn.
 fn ends(scene: &Scene<'_>, message: &Message) -> Option<(Point, Point)> {
     let lane = scene
         .clients
         .iter()
         .find(|(client, _)| *client == message.client)?;
     let client = lane.1 + 24.0;
-    if message.is_answer {
+    if message.is_reply {
         let from = scene.slot_of(message.sent)?.mark();
         let to = heard(scene, message.ended, message.client)?;
         return Some((
@@ -109,7 +109,7 @@ fn ends(scene: &Scene<'_>, message: &Message) -> Option<(Point, Point)> {
     ))
 }
 
-/// How far down the marks of a server are: in the lane of its service, or where it grants a lease.
+/// The y of a server's marks: its service's lane, or else its lease row.
 fn at_server(
     scene: &Scene<'_>,
     (service, server): (ServiceId, ServerId),
@@ -131,15 +131,14 @@ fn at_server(
     Some(lane.top + 30.0 + f64::from(row) * SERVER_ROW)
 }
 
-/// Where a client hears an answer that arrives in the step at this position: where it goes on in the same
-/// tick, or else where that begins.
+/// The x at which a reply ends: the client's next step in that tick, or else the tick's start.
 fn heard(scene: &Scene<'_>, position: usize, client: ClientId) -> Option<f64> {
     let tick = scene.trace.steps[position].tick;
     let goes_on = scene.slots.iter().find(|slot| {
         let row = &slot.row;
         row.position >= position
             && row.tick == tick
-            && row.deeds.iter().any(|(actor, ..)| *actor == client)
+            && row.actions.iter().any(|(actor, ..)| *actor == client)
     });
     let begins = || scene.begin_of(tick);
     goes_on.map(super::scene::Slot::mark).or_else(begins)

@@ -1,8 +1,8 @@
-//! Leases as bars: a filled end where they begin, an open end where they are over.
+//! Draws leases as SVG bars, with a filled start and an open end.
 
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
-use super::paint::{Canvas, Ink};
+use super::paint::{Canvas, Colour};
 use super::scene::{LEFT, SERVER_ROW, Scene, ServerLane, lease_label};
 use crate::phrase::{self, capital};
 use crate::{LeaseEnd, LeaseInterval};
@@ -13,13 +13,13 @@ pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas) {
     }
     for slot in &scene.slots {
         if let Some(mark) = &slot.lock_mark {
-            canvas.bold(slot.left + 4.0, scene.lock_mark, mark, Ink::VIOLATION);
+            canvas.bold(slot.left + 4.0, scene.lock_mark, mark, Colour::VIOLATION);
         }
     }
 }
 
 fn draw_lane(scene: &Scene<'_>, canvas: &mut Canvas, lane: &ServerLane<'_>) {
-    canvas.bold(LEFT, lane.top + 8.0, &name_of(scene, lane), Ink::FAINT);
+    canvas.bold(LEFT, lane.top + 8.0, &name_of(scene, lane), Colour::FAINT);
     for (granted, lease, row) in &lane.leases {
         let y = lane.top + 30.0 + f64::from(*row) * SERVER_ROW;
         draw_lease(scene, canvas, y, *granted, lease);
@@ -49,29 +49,29 @@ fn draw_lease(
     let Some(slot) = scene.slot_of(granted) else {
         return;
     };
-    let ink = Ink::of_client(lease.client);
+    let colour = Colour::of_client(lease.client);
     let begin = slot.mark();
     match end_of(scene, granted, lease) {
         Some(end) => {
             let end = end.max(begin);
-            canvas.line((begin, y), (end, y), ink, 4.0);
-            canvas.ring((end, y), 4.0, ink);
+            canvas.line((begin, y), (end, y), colour, 4.0);
+            canvas.ring((end, y), 4.0, colour);
         }
         None => {
-            canvas.line((begin, y), (scene.right, y), ink, 4.0);
-            canvas.dashed((scene.right, y), (scene.width - 6.0, y), ink, 4.0);
+            canvas.line((begin, y), (scene.right, y), colour, 4.0);
+            canvas.dashed((scene.right, y), (scene.width - 6.0, y), colour, 4.0);
         }
     }
-    canvas.disc((begin, y), 4.5, ink);
+    canvas.disc((begin, y), 4.5, colour);
     canvas.text(
         slot.left + 4.0,
         y - 7.0,
         &lease_label(scene.trace, lease),
-        Ink::TEXT,
+        Colour::TEXT,
     );
 }
 
-/// Where the lease is over; `None` if that is beyond the picture.
+/// The x of a lease's end; `None` beyond the picture.
 fn end_of(scene: &Scene<'_>, granted: usize, lease: &LeaseInterval) -> Option<f64> {
     let end = lease.end?;
     let given_back = lease.ended == Some(LeaseEnd::Released) && lease.end != lease.promised;

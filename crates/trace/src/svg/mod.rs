@@ -1,9 +1,7 @@
-//! A trace as a picture: time runs to the right, every client has a lane, and the lock service and the
-//! resource lie below.
+//! Renders a trace as an SVG swimlane diagram, with time running to the right.
 //!
-//! The picture stands alone and can also be put into a page: no style sheet, no script, no class
-//! names, its own background. The colours are those of Okabe and Ito, which people with any kind of
-//! colour vision can tell apart, and nothing is said by colour alone.
+//! The SVG is self-contained and embeddable: no style sheet, script or class names. Colours are
+//! based on the colour-blind-safe Okabe-Ito palette, and never carry information alone.
 
 mod arrows;
 mod lanes;
@@ -14,30 +12,29 @@ mod scene;
 use fencepost_language::document::wording::counted;
 
 use super::Trace;
-use paint::{Canvas, Ink};
+use paint::{Canvas, Colour};
 use scene::Scene;
 
-/// A picture, and where in it each step lies.
+/// A rendered SVG and the geometry of its steps.
 #[derive(Clone, Debug)]
 pub struct Picture {
     /// The picture as SVG.
     pub svg: String,
-    /// How wide it is, in pixels.
+    /// Width in pixels.
     pub width: f64,
-    /// For each step where its stretch of the axis begins and ends. Steps that are folded share one.
+    /// The x range of each step. Folded steps share one.
     pub places: Vec<(f64, f64)>,
-    /// Where the lanes begin and end, from above.
+    /// The y range of the lanes.
     pub lanes: (f64, f64),
 }
 
-/// Draws the path so far: who did what when, the leases, the pauses, what the resource held, and where
-/// properties were violated.
+/// Renders the trace's steps, leases, pauses, values and violations.
 #[must_use]
 pub fn draw(trace: &Trace) -> String {
     picture(trace, "").svg
 }
 
-/// The same as one of several pictures on a page, each of which has another `id`.
+/// Like [`draw`], with geometry. `id` must be unique among the pictures on a page.
 #[must_use]
 pub fn picture(trace: &Trace, id: &str) -> Picture {
     let scene = Scene::new(trace);
@@ -55,20 +52,20 @@ pub fn picture(trace: &Trace, id: &str) -> Picture {
 fn paint(trace: &Trace, scene: &Scene<'_>, id: &str) -> String {
     let size = (scene.width, scene.height);
     let mut canvas = Canvas::new(size, id, "Timeline", &description(trace));
-    lanes::draw_ground(scene, &mut canvas);
+    lanes::draw_background(scene, &mut canvas);
     arrows::draw(scene, &mut canvas);
     leases::draw(scene, &mut canvas);
     lanes::draw(scene, &mut canvas);
     draw_loop(scene, &mut canvas);
     for (line, y) in scene.legend_text().iter().zip(scene.legend_lines()) {
-        canvas.text(scene::LEFT, y, line, Ink::FAINT);
+        canvas.text(scene::LEFT, y, line, Colour::FAINT);
     }
     if scene.slots.is_empty() {
         canvas.text(
             scene::LEFT,
             scene::TOP - 12.0,
             "nothing has happened yet",
-            Ink::FAINT,
+            Colour::FAINT,
         );
     }
     canvas.finish()
@@ -83,17 +80,17 @@ fn description(trace: &Trace) -> String {
     )
 }
 
-/// Where the part begins that repeats for ever.
+/// Brackets the cycle of a lasso.
 fn draw_loop(scene: &Scene<'_>, canvas: &mut Canvas) {
     let Some(from) = scene.loop_from else { return };
     let y = scene::TOP - 14.0;
-    canvas.line((from, y), (scene.right, y), Ink::VIOLATION, 2.0);
-    canvas.line((from, y), (from, y + 8.0), Ink::VIOLATION, 2.0);
+    canvas.line((from, y), (scene.right, y), Colour::VIOLATION, 2.0);
+    canvas.line((from, y), (from, y + 8.0), Colour::VIOLATION, 2.0);
     canvas.line(
         (scene.right, y),
         (scene.right, y + 8.0),
-        Ink::VIOLATION,
+        Colour::VIOLATION,
         2.0,
     );
-    canvas.text(from, y - 5.0, "repeats for ever", Ink::VIOLATION);
+    canvas.text(from, y - 5.0, "repeats for ever", Colour::VIOLATION);
 }

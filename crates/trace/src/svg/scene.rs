@@ -1,4 +1,5 @@
-//! Where everything lies: a slot for every row of the timeline, a lane for every actor.
+//! SVG layout: one slot of the time axis per timeline row, and one lane per client, server group
+//! and service. Lengths are in pixels.
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, LockId, ServerId, ServiceId};
@@ -6,49 +7,45 @@ use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 
 use super::paint::{CHARACTER, LINE, text_width};
-use crate::timeline::cell::{Cell, Look};
+use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
 use crate::timeline::rows::{Line, rows, unmarked};
 use crate::{LeaseInterval, Step, Trace, clocks, crash, partition, phrase};
 
-/// Where the first slot begins.
 pub(super) const LEFT: f64 = 16.0;
-/// Where the first lane begins.
 pub(super) const TOP: f64 = 34.0;
-/// The height of a server's lane.
+/// Height of a server lane with one row of leases.
 pub(super) const SERVER_LANE: f64 = 44.0;
-/// The height of one more row in it.
+/// Height of each further row.
 pub(super) const SERVER_ROW: f64 = 30.0;
-/// The height of a client's lane above its labels: its name and the bar with the marks.
+/// Height of a lane's name and marks, above its labels.
 pub(super) const HEAD: f64 = 34.0;
 
 const NARROWEST_SLOT: f64 = 40.0;
-/// Between the labels of one lane and the next lane.
 const LANE_GAP: f64 = 16.0;
-/// The most characters in a line of a label, unless a word is longer.
+/// Label wrap width in characters.
 const LABEL: usize = 15;
-/// Room at the right end for what goes on beyond the picture.
+/// Right margin, for leases that outlast the trace.
 const RIGHT: f64 = 40.0;
 
-/// A stretch of the horizontal axis, for one row of the timeline.
 #[derive(Debug)]
 pub(super) struct Slot {
     pub row: Row,
     pub left: f64,
     pub right: f64,
-    /// For each client with a lane, what it does.
-    pub labels: Vec<Vec<(String, Look)>>,
-    /// For each service with a lane, what it does.
-    pub services: Vec<Vec<(String, Look)>>,
-    /// The violation in a service whose lane is that of its leases, if there is one here.
+    /// The label in each client lane.
+    pub labels: Vec<Vec<(String, TextStyle)>>,
+    /// The label in each service lane.
+    pub services: Vec<Vec<(String, TextStyle)>>,
+    /// A violation at a service that has only lease lanes.
     pub lock_mark: Option<String>,
     pub is_violation: bool,
-    /// Where a tick begins, what the clocks show that differ from true time.
+    /// Readings of skewed clocks, in a tick's first slot.
     pub clocks: Vec<String>,
 }
 
 impl Slot {
-    /// Where marks stand: above the beginning of their labels.
+    /// The x of the slot's marks.
     pub(super) fn mark(&self) -> f64 {
         self.left + 10.0
     }
@@ -57,12 +54,11 @@ impl Slot {
         f64::midpoint(self.left, self.right)
     }
 
-    /// The last tick in it.
     pub(super) fn last_tick(&self) -> u64 {
         self.row.tick + self.row.folded.unwrap_or(1) - 1
     }
 
-    /// Notes what these clocks show, and makes room for that.
+    /// Adds clock readings and widens the slot to fit.
     fn show_clocks(&mut self, trace: &Trace, differing: &[usize]) {
         if self.row.folded.is_some() {
             return;
@@ -79,7 +75,6 @@ impl Slot {
     }
 }
 
-/// Whether a tick begins with the second of two slots that follow one another.
 fn begins_tick(last: &Slot, next: &Slot) -> bool {
     last.last_tick() != next.row.tick
 }
@@ -90,29 +85,26 @@ pub(super) struct ServerLane<'a> {
     pub lock: LockId,
     pub servers: Vec<ServerId>,
     pub top: f64,
-    /// Its leases, each with the position of the step that granted it and the row it lies in: leases
-    /// that overlap lie below one another.
+    /// `(granting step, lease, row)`. Overlapping leases get different rows.
     pub leases: Vec<(usize, &'a LeaseInterval, u32)>,
 }
 
-/// The whole picture before it is painted.
 #[derive(Debug)]
 pub(super) struct Scene<'a> {
     pub trace: &'a Trace,
     pub slots: Vec<Slot>,
     pub clients: Vec<(ClientId, f64)>,
     pub servers: Vec<ServerLane<'a>>,
-    /// Where marks of the lock service stand.
+    /// The y of [`Slot::lock_mark`] labels.
     pub lock_mark: f64,
-    /// The services that have a lane, and where it begins: those that do something else than to grant
-    /// leases.
+    /// The services with a lane of their own, and its top.
     pub services: Vec<(ServiceId, f64)>,
     pub axis: f64,
     pub legend: f64,
     pub right: f64,
     pub width: f64,
     pub height: f64,
-    /// Where the part begins that repeats for ever.
+    /// The x at which the cycle starts.
     pub loop_from: Option<f64>,
 }
 
@@ -120,7 +112,7 @@ impl<'a> Scene<'a> {
     pub(super) fn new(trace: &'a Trace) -> Scene<'a> {
         let clients = trace.active_clients();
         let services = services(trace);
-        let differing = clocks::that_differ(trace);
+        let differing = clocks::skewed(trace);
         let mut slots: Vec<Slot> = Vec::new();
         let mut loop_from = None;
         let mut left = LEFT;
@@ -194,7 +186,7 @@ impl<'a> Scene<'a> {
         self.height = self.legend + lines_height(self.legend_text().len()) + 2.0;
     }
 
-    /// Where the tick begins; `None` if that is beyond the picture.
+    /// The x at which a tick starts; `None` beyond the picture.
     pub(super) fn begin_of(&self, tick: u64) -> Option<f64> {
         let slot = self
             .slots
@@ -210,7 +202,6 @@ impl<'a> Scene<'a> {
         Some(slot.left + share * (slot.right - slot.left))
     }
 
-    /// What the symbols mean, in lines that fit.
     pub(super) fn legend_text(&self) -> Vec<String> {
         const ENTRIES: &str = "● takes a step;  × is refused;  hatched zzz: paused, without noticing;  \
             ●──○ a lease, from its first instant to the one at which it is over;  ■ write applied;  \
@@ -246,13 +237,12 @@ impl<'a> Scene<'a> {
         lines.into_iter().map(String::from).collect()
     }
 
-    /// Where the lines of the legend stand.
+    /// The y of each legend line.
     pub(super) fn legend_lines(&self) -> impl Iterator<Item = f64> {
         let first = self.legend;
         (0..).map(move |line| first + f64::from(line) * LINE)
     }
 
-    /// The slot of the step at this position.
     pub(super) fn slot_of(&self, position: usize) -> Option<&Slot> {
         self.slots
             .iter()
@@ -264,9 +254,8 @@ fn lines_height(lines: usize) -> f64 {
     f64::from(u32::try_from(lines).unwrap_or(u32::MAX)) * LINE
 }
 
-/// The services that have a lane of their own beside those of their leases: all that keep a protected
-/// value, those that promise no lock, and those to which something happens besides calls: a server acts by itself,
-/// crashes, is cut off, or its clock jumps.
+/// The services that need a lane besides their leases: those with data, without locks, or with an
+/// internal action or fault in the trace.
 fn services(trace: &Trace) -> Vec<ServiceId> {
     let program = trace.program();
     let has_lane = |service: &ServiceId| {
@@ -285,7 +274,6 @@ fn services(trace: &Trace) -> Vec<ServiceId> {
         .collect()
 }
 
-/// Whether a server of this service does something by itself in a step.
 fn acts_at(step: &Step, service: ServiceId) -> bool {
     match step.event {
         Event::Serve { service: at, .. } | Event::Fault { service: at, .. } => at == service,
@@ -295,7 +283,7 @@ fn acts_at(step: &Step, service: ServiceId) -> bool {
 
 fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, left: f64) -> Slot {
     let labels: Vec<_> = clients.iter().map(|client| label(&row, *client)).collect();
-    let is_mark = |look: Look| look == Look::Violation;
+    let is_mark = |style: TextStyle| style == TextStyle::Violation;
     let has_lane = |service: usize| services.iter().any(|lane| usize::from(*lane) == service);
     let without_lane = row
         .services
@@ -304,18 +292,18 @@ fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, l
         .filter(|(service, _)| !has_lane(*service));
     let lock_mark = without_lane
         .flat_map(|(_, cell)| &cell.0)
-        .find(|(_, look)| is_mark(*look))
+        .find(|(_, style)| is_mark(*style))
         .map(|(text, _)| unmarked(text));
     let lanes = services.iter().map(|service| {
         let cell = &row.services[usize::from(*service)];
         cell.0
             .iter()
-            .flat_map(|(text, look)| wrapped(&unmarked(text), *look))
+            .flat_map(|(text, style)| wrapped(&unmarked(text), *style))
             .collect::<Vec<_>>()
     });
     let lanes: Vec<_> = lanes.collect();
     let is_violation =
-        lock_mark.is_some() || lanes.iter().flatten().any(|(_, look)| is_mark(*look));
+        lock_mark.is_some() || lanes.iter().flatten().any(|(_, style)| is_mark(*style));
     let texts = labels.iter().flatten().chain(lanes.iter().flatten());
     let widest = texts.map(|(text, _)| text_width(text)).fold(0.0, f64::max);
     let lock = lock_mark.as_deref().map_or(0.0, text_width);
@@ -336,12 +324,10 @@ fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, l
     }
 }
 
-/// What stands below a stretch of ticks.
 pub(super) fn fold_label(ticks: u64) -> String {
     format!("⋮ {}", counted(ticks, "tick"))
 }
 
-/// What stands above a lease.
 pub(super) fn lease_label(trace: &Trace, lease: &LeaseInterval) -> String {
     let token = lease
         .token
@@ -353,7 +339,7 @@ pub(super) fn lease_label(trace: &Trace, lease: &LeaseInterval) -> String {
     )
 }
 
-/// How wide the widest label of the leases is that are granted in this row.
+/// Width of the widest label among the leases granted in this row.
 fn lease_labels(trace: &Trace, row: &Row) -> f64 {
     trace
         .leases_with_steps()
@@ -362,15 +348,15 @@ fn lease_labels(trace: &Trace, row: &Row) -> f64 {
         .fold(0.0, f64::max)
 }
 
-fn label(row: &Row, client: ClientId) -> Vec<(String, Look)> {
-    let deeds = row.deeds.iter().filter(|(actor, ..)| *actor == client);
-    deeds
-        .flat_map(|(_, text, look)| wrapped(text, *look))
+fn label(row: &Row, client: ClientId) -> Vec<(String, TextStyle)> {
+    let actions = row.actions.iter().filter(|(actor, ..)| *actor == client);
+    actions
+        .flat_map(|(_, text, style)| wrapped(text, *style))
         .collect()
 }
 
-fn wrapped(text: &str, look: Look) -> Vec<(String, Look)> {
-    Cell::new(text, look).lines(LABEL.max(longest_word(text)))
+fn wrapped(text: &str, style: TextStyle) -> Vec<(String, TextStyle)> {
+    Cell::new(text, style).lines(LABEL.max(longest_word(text)))
 }
 
 fn longest_word(text: &str) -> usize {
@@ -380,7 +366,7 @@ fn longest_word(text: &str) -> usize {
         .unwrap_or(0)
 }
 
-/// The leases of a server, those that overlap in different rows.
+/// Assigns each of a server's leases the first row where it overlaps no other.
 fn stacked(trace: &Trace, lock: LockId, server: ServerId) -> Vec<(usize, &LeaseInterval, u32)> {
     let mut stacked: Vec<(usize, &LeaseInterval, u32)> = Vec::new();
     for (granted, lease) in trace.leases_with_steps() {
@@ -397,7 +383,7 @@ fn stacked(trace: &Trace, lock: LockId, server: ServerId) -> Vec<(usize, &LeaseI
     stacked
 }
 
-/// For each lock its servers, in groups with the same history.
+/// Groups each lock's servers by lease history.
 fn alike(trace: &Trace) -> Vec<(LockId, Vec<ServerId>)> {
     let locks = (0..).take(trace.program().locks.len());
     locks

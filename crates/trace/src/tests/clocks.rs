@@ -1,4 +1,4 @@
-//! What clocks that differ from true time do to a lock that is right with perfect ones.
+//! Tests that clock drift and jumps break a lease lock that is correct with perfect clocks.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::Trace;
 
-/// A lease of four ticks, of which the client needs three: it releases at the beginning of the fourth.
+/// A four-tick lease that the client releases after three.
 const LOCK: &str = r"
 [service.lock]
 code = '''
@@ -45,10 +45,10 @@ fn model(clock: &str) -> Model {
     let text = format!("name = \"clocks\"\n{clock}\n{LOCK}");
     let file =
         ModelFile::parse("clocks.toml", &text).unwrap_or_else(|found| panic!("{}", found[0]));
-    file.model(None, &[]).expect("it has no mistake")
+    file.model(None, &[]).expect("a valid model")
 }
 
-/// The properties that are violated, with the faults that each takes.
+/// The violated properties and their fault counts.
 fn violated(clock: &str) -> Vec<(Property, u64)> {
     let model = model(clock);
     let asked: PropertySet = [
@@ -60,8 +60,8 @@ fn violated(clock: &str) -> Vec<(Property, u64)> {
     .collect();
     let program: &Arc<Program> = &model.program;
     lockstep(program, asked, whole(), 100_000).unwrap_or_else(|wrong| panic!("{clock}: {wrong}"));
-    let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default())
-        .expect("no mistake");
+    let found =
+        fencepost_search::explore(&Reference, &model, asked, &Limits::default()).expect("no error");
     let checked = Product::new(program, asked);
     let faults = |choices: &[usize]| Trace::of_choices(&checked, choices, None).faults().total();
     let violations = found.violations.iter();
@@ -84,7 +84,7 @@ fn a_server_that_frees_its_lock_too_early_breaks_its_promise() {
         violated("[clock.lock]\njump = { ahead = 1, times = 1 }"),
         both(1)
     );
-    // A lock that is kept for longer than it is promised is no less safe.
+    // Keeping a lock longer than promised is safe.
     assert_eq!(violated("[clock.lock]\nrate = \"1/2\""), []);
     assert_eq!(violated("[clock.lock]\njump = { back = 3, times = 1 }"), []);
 }
@@ -101,7 +101,7 @@ fn a_client_waits_on_its_own_clock() {
 }
 
 #[test]
-fn clocks_on_which_nothing_depends_are_none() {
+fn irrelevant_clocks_are_not_modelled() {
     for clock in [
         "offset = \"any\"",
         "offset = 7",

@@ -1,4 +1,4 @@
-//! Sentences that small models of their own bring about.
+//! Tests of rendered timelines, explanations and event descriptions on small inline models.
 
 mod clocks;
 
@@ -11,14 +11,14 @@ use super::explanation::explain;
 use super::timeline::{Style, draw};
 use super::{Trace, describe_event};
 
-/// The cheapest violation of a property.
+/// The cheapest counterexample of a property.
 fn violation(text: &str, property: Property) -> Trace {
     let file = ModelFile::parse("told.toml", text);
     let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
-    let model = file.model(None, &[]).expect("it has no mistake");
+    let model = file.model(None, &[]).expect("a valid model");
     let asked = [property].into_iter().collect();
-    let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default())
-        .expect("no mistake");
+    let found =
+        fencepost_search::explore(&Reference, &model, asked, &Limits::default()).expect("no error");
     let example = &found.violations[&property];
     Trace::of_choices(
         &Product::new(&model.program, asked),
@@ -38,7 +38,7 @@ fn events(trace: &Trace) -> Vec<String> {
 }
 
 #[test]
-fn it_is_told_what_variables_begin_with() {
+fn initial_values_are_described() {
     let text = "name = \"door\"\n[service.house]\ncode = '''\nstate\n  door: 0..2 = any\n  owner: grant\n\
                 operation enter\n  refuse unless owner is nobody or door is 2\n  owner = caller for 3\n'''\n\
                 [client.guest]\ncopies = 2\ncode = '''\nloop\n  wait any\n  enter: house.enter\n'''\n";
@@ -56,9 +56,9 @@ fn it_is_told_what_variables_begin_with() {
     );
 }
 
-/// Who does not hear that it has paid pays once more.
+/// The client retries a payment whose reply was lost.
 #[test]
-fn an_answer_that_is_lost_on_the_instant_network_is_told() {
+fn a_reply_lost_on_the_instant_network_is_described() {
     let text = "name = \"deaf\"\n[service.shop]\ncode = '''\noperation pay(job: id)\n  effect pay for job\n'''\n\
                 [client.buyer]\ncopies = 1\ncode = '''\nloop\n  wait any\n  order: job = fresh id\n\
                 \x20 pay:   retry shop.pay(job)\n'''\n[network]\nlost-answers = 1\n";
@@ -66,13 +66,13 @@ fn an_answer_that_is_lost_on_the_instant_network_is_told() {
     let timeline = timeline(&trace, Property::DuplicateEffect);
     assert!(timeline.contains("the answer is lost"), "{timeline}");
     let events = events(&trace);
-    let told = events
+    let expected = events
         .iter()
         .filter(|event| event.ends_with("; the answer is lost"));
-    assert_eq!(told.count(), 1, "{events:?}");
+    assert_eq!(expected.count(), 1, "{events:?}");
 }
 
-/// A lock that its holder can take several times, and has to give back as often.
+/// A reentrant lock.
 #[test]
 fn a_release_that_only_counts_down_leaves_the_lease_out() {
     let text = "name = \"again\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  holds: 0..2\n\
@@ -85,13 +85,13 @@ fn a_release_that_only_counts_down_leaves_the_lease_out() {
     assert!(timeline.contains("keeps its lease, holds 1"), "{timeline}");
     assert!(!timeline.contains("no lease of"), "{timeline}");
     let events = events(&trace);
-    let told = |event: &String| event.ends_with("releases: it keeps its lease, holds 1");
-    assert!(events.iter().any(told), "{events:?}");
+    let expected = |event: &String| event.ends_with("releases: it keeps its lease, holds 1");
+    assert!(events.iter().any(expected), "{events:?}");
 }
 
-/// An answer is there after two ticks: who waits for one has none, and who waits longer may hear that it was refused.
+/// A round trip takes two ticks, so a timeout of one never sees the refusal.
 #[test]
-fn a_call_that_is_given_up_and_one_that_is_refused_are_told_apart() {
+fn a_timeout_is_distinguished_from_a_refusal() {
     for (within, how) in [(1, "no answer"), (4, "refused")] {
         let text = format!(
             "name = \"late\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
@@ -104,15 +104,15 @@ fn a_call_that_is_given_up_and_one_that_is_refused_are_told_apart() {
         let timeline = timeline(&trace, Property::BeliefOverlap);
         assert!(timeline.contains(&format!("acquire: {how}")), "{timeline}");
         let events = events(&trace);
-        let told = format!("goes on after acquire: {how}");
+        let expected = format!("goes on after acquire: {how}");
         assert!(
-            events.iter().any(|event| event.ends_with(&told)),
+            events.iter().any(|event| event.ends_with(&expected)),
             "{events:?}"
         );
     }
 }
 
-/// A quorum is there before the message to the last server arrives, in the same tick.
+/// The quorum forms before the last request arrives, in the same tick.
 #[test]
 fn the_story_names_the_servers_that_the_table_names() {
     let text = "name = \"three\"\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\nstate\n  owner: grant\n\
@@ -127,7 +127,7 @@ fn the_story_names_the_servers_that_the_table_names() {
 }
 
 #[test]
-fn who_acquires_a_lock_once_more_does_so_again() {
+fn a_second_acquisition_says_again() {
     let text = "name = \"twice\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
                 operation take\n  refuse unless owner is nobody\n  owner = caller\n\
                 operation free\n  if owner is caller\n    owner = nobody\n'''\n\
@@ -137,15 +137,15 @@ fn who_acquires_a_lock_once_more_does_so_again() {
                 free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
     let trace = violation(text, Property::LostUpdate);
     let story = explain(&trace, Property::LostUpdate);
-    for told in [
+    for expected in [
         " acquired the lock again at tick",
         ", before it acquired the lock again.",
     ] {
-        assert!(story.contains(told), "{story}");
+        assert!(story.contains(expected), "{story}");
     }
 }
 
-/// Its lease is over too early by the clock of a lock service that has no lane but that of its leases.
+/// The lock service would otherwise have only a lease lane.
 #[test]
 fn a_clock_that_jumps_is_drawn() {
     let text = "name = \"jump\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\

@@ -1,4 +1,5 @@
-//! Every lease of the lock service as an interval, and whether any two of one server overlap.
+//! The lease table below a timeline, with a statement on whether any two leases of a server
+//! overlap.
 
 use super::cell::{padded, width};
 use crate::phrase::{self, interval};
@@ -8,7 +9,6 @@ use crate::{LeaseEnd, Trace};
 const INDENT: &str = "  ";
 const GAP: &str = "  ";
 
-/// The leases, one a line, servers that promised the same on one line; then the verdict.
 pub(super) fn draw(trace: &Trace, columns: usize) -> String {
     if trace.leases.is_empty() {
         return format!("{}\n", verdict(trace));
@@ -24,7 +24,7 @@ pub(super) fn draw(trace: &Trace, columns: usize) -> String {
     text
 }
 
-/// For each lease the client, the interval, the token, how it ended, and the servers that granted it.
+/// For each group of identical leases: client, interval, token, ending and servers.
 pub fn rows(trace: &Trace) -> Vec<[String; 5]> {
     let groups = trace.lease_groups();
     groups.iter().map(|group| row(trace, group)).collect()
@@ -42,7 +42,6 @@ fn row(trace: &Trace, group: &LeaseGroup) -> [String; 5] {
     ]
 }
 
-/// Which servers, and of which lock where there are several.
 fn servers(trace: &Trace, group: &LeaseGroup) -> String {
     let servers = phrase::servers(trace.program(), group.lock, &group.servers);
     let copy = if group.is_copy { "copy on " } else { "" };
@@ -70,7 +69,7 @@ fn ending(trace: &Trace, group: &LeaseGroup) -> String {
     }
 }
 
-/// Whether a lease that was released had still been running.
+/// Whether a lease was released before it expired.
 fn is_in_time(group: &LeaseGroup) -> bool {
     group.promised.is_none() || group.end < group.promised
 }
@@ -82,12 +81,12 @@ fn lines(rows: &[[String; 5]], columns: usize) -> Vec<String> {
             .max()
             .unwrap_or(0)
     };
-    // A name can be as long as its owner likes; the rest has to fit beside it.
+    // Names can be arbitrarily long, so cap their columns.
     let widths = [widest(0).min(16), widest(1), widest(2), widest(3).min(24)];
     rows.iter()
         .flat_map(|row| {
             let mut begin = INDENT.to_string();
-            // Where no lease has a token, there is no column for one.
+            // Skip empty columns, such as tokens.
             for (text, width) in row.iter().zip(widths).filter(|(_, width)| *width > 0) {
                 begin.push_str(&padded(text, width));
                 begin.push_str(GAP);
@@ -102,7 +101,7 @@ fn lines(rows: &[[String; 5]], columns: usize) -> Vec<String> {
         .collect()
 }
 
-/// What the leases amount to.
+/// A sentence on whether any leases overlap.
 pub fn verdict(trace: &Trace) -> &'static str {
     match (trace.leases.len(), trace.leases_are_disjoint()) {
         (0, _) => "No lease was granted.",

@@ -1,98 +1,91 @@
-//! What stands in one place of the table.
+//! Timeline cells: styled paragraphs, wrapped by display width.
 
 use anstyle::{AnsiColor, Style as Ansi};
 
-/// A space at which no line is broken. It is printed as an ordinary one.
-pub(crate) const TIE: char = '\u{a0}';
+/// Printed as an ordinary space.
+pub(crate) const NBSP: char = '\u{a0}';
 
-/// How a piece of text looks where colours are wanted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Look {
+pub(crate) enum TextStyle {
     #[default]
     Plain,
     /// Column titles.
     Title,
-    /// A client that is paused, and ticks in which nothing happens.
+    /// Paused clients and idle ticks.
     Idle,
-    /// The resource or the lock service said no.
+    /// Refusals and faults.
     Refused,
-    /// The violation.
     Violation,
-    /// Something worth knowing that is no failure in itself.
+    /// A note, which is not a failure.
     Note,
 }
 
-impl Look {
+impl TextStyle {
     pub(crate) fn ansi(self) -> Ansi {
         match self {
-            Look::Plain => Ansi::new(),
-            Look::Title => Ansi::new().bold(),
-            Look::Idle => Ansi::new().dimmed(),
-            Look::Refused => AnsiColor::Yellow.on_default(),
-            Look::Note => AnsiColor::Cyan.on_default().bold(),
-            Look::Violation => AnsiColor::Red.on_default().bold(),
+            TextStyle::Plain => Ansi::new(),
+            TextStyle::Title => Ansi::new().bold(),
+            TextStyle::Idle => Ansi::new().dimmed(),
+            TextStyle::Refused => AnsiColor::Yellow.on_default(),
+            TextStyle::Note => AnsiColor::Cyan.on_default().bold(),
+            TextStyle::Violation => AnsiColor::Red.on_default().bold(),
         }
     }
 }
 
-/// Paragraphs, each of which begins on a line of its own.
+/// A list of paragraphs.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Cell(pub Vec<(String, Look)>);
+pub(crate) struct Cell(pub Vec<(String, TextStyle)>);
 
 impl Cell {
-    pub(crate) fn new(text: impl Into<String>, look: Look) -> Cell {
+    pub(crate) fn new(text: impl Into<String>, style: TextStyle) -> Cell {
         let text = text.into();
         if text.is_empty() {
             return Cell::default();
         }
-        Cell(vec![(text, look)])
+        Cell(vec![(text, style)])
     }
 
     pub(crate) fn plain(text: impl Into<String>) -> Cell {
-        Cell::new(text, Look::Plain)
+        Cell::new(text, TextStyle::Plain)
     }
 
-    /// Adds a paragraph.
-    pub(crate) fn push(&mut self, text: impl Into<String>, look: Look) {
-        self.0.push((text.into(), look));
+    pub(crate) fn push(&mut self, text: impl Into<String>, style: TextStyle) {
+        self.0.push((text.into(), style));
     }
 
-    /// How wide it is if no line is broken.
+    /// The width without wrapping.
     pub(crate) fn natural_width(&self) -> usize {
         let widths = self.0.iter().map(|(text, _)| width(text));
         widths.max().unwrap_or(0)
     }
 
-    /// How narrow it can be without a word being broken.
     pub(crate) fn longest_word(&self) -> usize {
         let words = self.0.iter().flat_map(|(text, _)| text.split(' '));
         words.map(width).max().unwrap_or(0)
     }
 
-    /// The lines of the cell, none of them wider than `width`.
-    pub(crate) fn lines(&self, width: usize) -> Vec<(String, Look)> {
-        let wrap = |(text, look): &(String, Look)| {
-            let look = *look;
+    pub(crate) fn lines(&self, width: usize) -> Vec<(String, TextStyle)> {
+        let wrap = |(text, style): &(String, TextStyle)| {
+            let style = *style;
             textwrap::wrap(text, width)
                 .into_iter()
-                .map(move |line| (line.replace(TIE, " "), look))
+                .map(move |line| (line.replace(NBSP, " "), style))
                 .collect::<Vec<_>>()
         };
         self.0.iter().flat_map(wrap).collect()
     }
 }
 
-/// How many columns of the screen the text takes.
+/// Display width in terminal columns.
 pub(crate) fn width(text: &str) -> usize {
     textwrap::core::display_width(text)
 }
 
-/// The text with its spaces tied, so that it stays on one line if it fits on one.
-pub(crate) fn tied(text: &str) -> String {
+pub(crate) fn non_breaking(text: &str) -> String {
     text.replace(' ', "\u{a0}")
 }
 
-/// The text, and as many spaces as it takes to fill `columns`.
 pub(crate) fn padded(text: &str, columns: usize) -> String {
     let missing = columns.saturating_sub(width(text));
     format!("{text}{}", " ".repeat(missing))

@@ -1,4 +1,5 @@
-//! Which ticks are drawn step by step, and which are folded into one row.
+//! Decides which ticks the timeline shows in full and which it folds into one row. A marked
+//! violation is never folded.
 
 use std::collections::BTreeSet;
 
@@ -7,13 +8,13 @@ use fencepost_semantics::property::PropertySet;
 
 use crate::{Step, Trace};
 
-/// The ticks in which something happens besides waiting and polling in vain.
+/// The ticks with more than waiting and unsuccessful polling.
 pub(super) fn eventful_ticks(trace: &Trace, marked: PropertySet) -> BTreeSet<u64> {
     trace
         .steps
         .iter()
         .filter(|step| {
-            let quiet = is_mere_waiting(step);
+            let quiet = is_idle_step(step);
             !quiet
                 || step
                     .violated
@@ -24,8 +25,7 @@ pub(super) fn eventful_ticks(trace: &Trace, marked: PropertySet) -> BTreeSet<u64
         .collect()
 }
 
-/// Whether nothing is seen but that time passes, or that a client asks and gets nothing.
-fn is_mere_waiting(step: &Step) -> bool {
+fn is_idle_step(step: &Step) -> bool {
     match &step.event {
         Event::Tick => step.seen == [Observation::Ticked],
         Event::Deliver { .. } => step.seen.is_empty(),

@@ -1,29 +1,25 @@
-//! The columns of the table, and how wide they are.
+//! Lays out timeline rows in columns that fit the terminal.
 //!
-//! A few clients get a lane each that is wide enough for what they do. More of them get narrow lanes
-//! that show only who acts and who is paused, and one column that says what happens.
+//! With few clients, each lane holds text. With more, lanes show only markers and one shared column
+//! has the text.
 
 use fencepost_language::program::ClientId;
 
-use super::cell::{Cell, Look, padded, width};
+use super::cell::{Cell, TextStyle, padded, width};
 use super::row::Row;
 use super::rows::Line;
 use crate::{Trace, clocks, phrase};
 
-/// The most clients whose lanes have room for words.
-const FEW: usize = 3;
-/// The width of a lane without words.
+const MAX_TEXT_LANES: usize = 3;
 const NARROW_LANE: usize = 3;
 const NARROWEST_COLUMN: usize = 4;
 
 pub(super) struct Layout {
     width: usize,
     color: bool,
-    /// The clients that have a lane.
     clients: Vec<ClientId>,
-    /// The clocks that differ from true time, and are shown beside it.
+    /// The skewed clocks, shown beside the tick.
     clocks: Vec<usize>,
-    /// The services that have a column.
     services: Vec<usize>,
     has_words: bool,
 }
@@ -34,9 +30,9 @@ impl Layout {
         Layout {
             width,
             color,
-            has_words: clients.len() <= FEW,
+            has_words: clients.len() <= MAX_TEXT_LANES,
             clients,
-            clocks: clocks::that_differ(trace),
+            clocks: clocks::skewed(trace),
             services: (0..trace.program().services.len()).collect(),
         }
     }
@@ -80,7 +76,7 @@ impl Layout {
     }
 
     fn titles(&self, trace: &Trace) -> Vec<Cell> {
-        let title = |text: &str| Cell::new(text, Look::Title);
+        let title = |text: &str| Cell::new(text, TextStyle::Title);
         let names = self
             .clients
             .iter()
@@ -127,22 +123,21 @@ impl Layout {
     }
 
     fn lane(&self, row: &Row, client: ClientId) -> Cell {
-        let deed = row.deeds.iter().find(|(actor, ..)| *actor == client);
-        let asleep = row.asleep.contains(&client);
-        match deed {
-            Some((_, text, look)) if self.has_words && asleep => {
-                Cell::new(format!("zzz {text}"), *look)
+        let summary = row.actions.iter().find(|(actor, ..)| *actor == client);
+        let paused = row.paused.contains(&client);
+        match summary {
+            Some((_, text, style)) if self.has_words && paused => {
+                Cell::new(format!("zzz {text}"), *style)
             }
-            Some((_, text, look)) if self.has_words => Cell::new(text.clone(), *look),
-            Some((_, _, look)) if !asleep => Cell::new("●", *look),
-            _ if asleep => Cell::new("zzz", Look::Idle),
-            _ if row.down.contains(&client) => Cell::new("down", Look::Idle),
+            Some((_, text, style)) if self.has_words => Cell::new(text.clone(), *style),
+            Some((_, _, style)) if !paused => Cell::new("●", *style),
+            _ if paused => Cell::new("zzz", TextStyle::Idle),
+            _ if row.down.contains(&client) => Cell::new("down", TextStyle::Idle),
             _ => Cell::default(),
         }
     }
 
-    /// Takes room from the widest columns until the table fits: first without breaking words, and if
-    /// that is not enough, wherever there is room.
+    /// Shrinks the widest columns until the table fits, breaking words only as a last resort.
     fn fit(&self, mut widths: Vec<usize>, longest_words: &[usize]) -> Vec<usize> {
         if !self.has_words {
             let first = 1 + self.clocks.len();
@@ -150,10 +145,10 @@ impl Layout {
                 *lane = NARROW_LANE;
             }
         }
-        let room = self.width - self.gap() * (widths.len() - 1);
-        shrink(&mut widths, longest_words, room);
+        let available = self.width - self.gap() * (widths.len() - 1);
+        shrink(&mut widths, longest_words, available);
         let narrowest = vec![NARROWEST_COLUMN; widths.len()];
-        shrink(&mut widths, &narrowest, room);
+        shrink(&mut widths, &narrowest, available);
         widths
     }
 
@@ -171,12 +166,13 @@ impl Layout {
                 .map(|column| column.get(line).cloned().unwrap_or_default())
                 .collect();
             let last = pieces.iter().rposition(|(text, _)| !text.is_empty());
-            for (column, (piece, look)) in pieces.iter().enumerate().take(last.map_or(0, |l| l + 1))
+            for (column, (piece, style)) in
+                pieces.iter().enumerate().take(last.map_or(0, |l| l + 1))
             {
                 if column > 0 {
                     text.push_str(&gap);
                 }
-                text.push_str(&self.colored(piece, *look));
+                text.push_str(&self.colored(piece, *style));
                 if Some(column) != last {
                     text.push_str(&padded("", widths[column].saturating_sub(width(piece))));
                 }
@@ -185,9 +181,9 @@ impl Layout {
         }
     }
 
-    fn colored(&self, text: &str, look: Look) -> String {
-        if self.color && look != Look::Plain && !text.is_empty() {
-            let ansi = look.ansi();
+    fn colored(&self, text: &str, style: TextStyle) -> String {
+        if self.color && style != TextStyle::Plain && !text.is_empty() {
+            let ansi = style.ansi();
             format!("{ansi}{text}{ansi:#}")
         } else {
             text.to_string()
@@ -197,25 +193,24 @@ impl Layout {
     fn remark(&self, text: &mut String, remark: &str) {
         let line = format!("~~~~ {remark} ");
         let rest = "~".repeat(self.width.saturating_sub(width(&line)).min(20));
-        text.push_str(&self.colored(&format!("{line}{rest}"), Look::Violation));
+        text.push_str(&self.colored(&format!("{line}{rest}"), TextStyle::Violation));
         text.push('\n');
     }
 }
 
-/// "A acquires", for the column that says what happens.
+/// The shared text column: "A acquires".
 fn words(trace: &Trace, row: &Row) -> Cell {
     let mut cell = Cell::default();
-    for (client, text, look) in &row.deeds {
+    for (client, text, style) in &row.actions {
         let name = phrase::name(trace.program(), *client);
-        cell.push(format!("{name} {text}"), *look);
+        cell.push(format!("{name} {text}"), *style);
     }
     cell
 }
 
-/// Takes from the widest column that is wider than it has to be, until all fit into the room or none
-/// is left.
-fn shrink(widths: &mut [usize], narrowest: &[usize], room: usize) {
-    while widths.iter().sum::<usize>() > room {
+/// Narrows the widest columns, down to their minimum, until the total fits.
+fn shrink(widths: &mut [usize], narrowest: &[usize], available: usize) {
+    while widths.iter().sum::<usize>() > available {
         let can_give = widths.iter_mut().zip(narrowest);
         let widest = can_give
             .filter(|(width, narrowest)| **width > **narrowest)

@@ -1,4 +1,4 @@
-//! What the symbols mean, for a first-time reader. Only what occurs is explained.
+//! The timeline's legend, limited to the symbols that occur.
 
 use fencepost_language::document::wording::counted;
 use fencepost_semantics::interpreter::Observation;

@@ -1,5 +1,5 @@
-//! A trace as a table in text: time runs down, every client has a lane, and the lock service and the
-//! resource stand beside them.
+//! Renders a trace as a text table: time runs down, with a column per client and service. The SVG
+//! and Mermaid renderers reuse its rows.
 
 pub mod audit;
 pub(super) mod cell;
@@ -14,32 +14,32 @@ use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::Trace;
-use cell::TIE;
+use cell::NBSP;
 use layout::Layout;
-use thread_steps::Scribe;
+use thread_steps::RowBuilder;
 
-/// The narrowest that a timeline is drawn; a smaller width counts as this one.
+/// Smaller widths are raised to this.
 const NARROWEST: usize = 60;
 
-/// What would stand in its client's lane if this event followed on these; nothing if it is no step of a client.
+/// The lane text of `next` after `events`; `None` unless it is a thread step.
 pub fn in_lane(model: &Product, events: &[Event], next: &Event) -> Option<String> {
     let events: Vec<Event> = events.iter().chain([next]).cloned().collect();
     let trace = Trace::replay(model, &events, None).ok()?;
     let position = events.len() - 1;
     let thread = trace.steps[position].thread()?;
-    let row = Scribe { trace: &trace }.act(position, thread);
-    let (_, does, _) = row.deeds.first()?;
-    Some(does.replace(TIE, " "))
+    let row = RowBuilder { trace: &trace }.act(position, thread);
+    let (_, does, _) = row.actions.first()?;
+    Some(does.replace(NBSP, " "))
 }
 
-/// How a timeline is drawn.
+/// Timeline rendering options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
-    /// The most columns of the screen that a line may take, at least 60.
+    /// Maximum line width, at least 60.
     pub width: usize,
-    /// Whether to colour with ANSI escapes. Nothing is said by colour alone.
+    /// Whether to use ANSI colours. They never carry information alone.
     pub color: bool,
-    /// Whether to end with a legend. Of several timelines below one another the first is enough.
+    /// Whether to append a legend.
     pub legend: bool,
 }
 
@@ -53,14 +53,14 @@ impl Default for Style {
     }
 }
 
-/// Draws the trace, with a mark where it violates the property. Below the table stand the leases, so
-/// that a reader can check whether any two overlap, and, if wanted, a legend.
+/// Renders the timeline with the violation marked, followed by the lease table and optionally a
+/// legend.
 #[must_use]
 pub fn draw(trace: &Trace, property: Property, style: Style) -> String {
     draw_marked(trace, [property].into_iter().collect(), style)
 }
 
-/// As [`draw`], with a mark wherever the trace violates one of these properties.
+/// Like [`draw`], marking the violations of several properties.
 #[must_use]
 pub fn draw_marked(trace: &Trace, marked: PropertySet, style: Style) -> String {
     let width = style.width.max(NARROWEST);

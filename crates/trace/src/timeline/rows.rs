@@ -1,4 +1,5 @@
-//! From the steps of a trace to the rows of its table.
+//! Builds timeline rows from steps: folds idle ticks, merges identical deliveries, and marks
+//! violations and the cycle.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,63 +8,59 @@ use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{Level, Property, PropertySet};
 
-use super::cell::{Cell, Look, tied};
+use super::cell::{Cell, TextStyle, non_breaking};
 use super::fold::eventful_ticks;
 use super::row::Row;
-use super::thread_steps::Scribe;
-use crate::describe::{add_passings, happening};
+use super::thread_steps::RowBuilder;
+use crate::describe::{add_time_effects, other_row};
 use crate::{Frame, Step, Trace, clocks, crash, initial_state, phrase};
 
-/// A line of the table.
 #[derive(Clone, Debug)]
 pub(crate) enum Line {
-    /// A row with its columns.
     Row(Row),
-    /// A remark across all columns.
+    /// Spans all columns; marks the start or end of the cycle.
     Remark(String),
 }
 
-/// All rows of a trace, with a mark where it violates one of these properties.
 pub(crate) fn rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
     let mut table = Table {
         trace,
-        scribe: Scribe { trace },
+        builder: RowBuilder { trace },
         marked,
         eventful: eventful_ticks(trace, marked),
-        stretch: None,
+        span: None,
         lines: Vec::new(),
     };
     for position in 0..trace.steps.len() {
         table.add(position);
     }
-    table.unfold();
+    table.flush_span();
     table.close_loop();
     table.lines
 }
 
 struct Table<'a> {
     trace: &'a Trace,
-    scribe: Scribe<'a>,
+    builder: RowBuilder<'a>,
     marked: PropertySet,
     eventful: BTreeSet<u64>,
-    /// The stretch of ticks that will be folded into one row.
-    stretch: Option<Stretch>,
+    span: Option<IdleSpan>,
     lines: Vec<Line>,
 }
 
-/// Ticks in which clients only wait or poll in vain.
-struct Stretch {
+/// Consecutive idle ticks, to be folded into one row.
+struct IdleSpan {
     first: u64,
     last: u64,
     polls: BTreeMap<ClientId, u64>,
-    /// A position among them: nothing but time moves, so any will do to see who is paused.
+    /// Any step in the span; only time changes within it.
     position: usize,
 }
 
 impl Table<'_> {
     fn add(&mut self, position: usize) {
         if self.trace.loop_from == Some(position) {
-            self.unfold();
+            self.flush_span();
             let remark = "what follows repeats for ever".to_string();
             self.lines.push(Line::Remark(remark));
         }
@@ -78,14 +75,14 @@ impl Table<'_> {
             if !self.eventful.contains(&step.tick) {
                 self.extend(position, None);
             }
-            self.unfold_before(step.seen_at());
-            self.passing(position);
+            self.flush_span_before(step.seen_at());
+            self.add_tick(position);
         } else if is_silent(step) {
-            // An answer arrives: what its thread does then shows it.
+            // A delivered reply shows in its thread's next step.
         } else if self.eventful.contains(&step.tick) {
-            self.unfold();
+            self.flush_span();
             let row = self.row(position);
-            if !self.arrives_as_well(&row) {
+            if !self.merge_delivery(&row) {
                 self.lines.push(Line::Row(row));
             }
         } else {
@@ -93,89 +90,93 @@ impl Table<'_> {
         }
     }
 
-    /// Whether the row only says that the message before has arrived at one more server: then that says so.
-    fn arrives_as_well(&mut self, row: &Row) -> bool {
-        let (Some(Line::Row(last)), Some(arrival)) = (self.lines.last_mut(), &row.arrival) else {
+    /// Merges a delivery into the previous row if only the server differs. Returns whether it did.
+    fn merge_delivery(&mut self, row: &Row) -> bool {
+        let (Some(Line::Row(last)), Some(delivery)) = (self.lines.last_mut(), &row.delivery) else {
             return false;
         };
         let is_marked = |row: &Row| {
             let mut looks = row.services.iter().flat_map(|cell| &cell.0);
-            looks.any(|(_, look)| matches!(look, Look::Violation | Look::Note))
+            looks.any(|(_, style)| matches!(style, TextStyle::Violation | TextStyle::Note))
         };
         let (tick, has_mark) = (last.tick, is_marked(last) || is_marked(row));
-        let Some(known) = last.arrival.as_mut().filter(|known| known.is_like(arrival)) else {
+        let Some(known) = last
+            .delivery
+            .as_mut()
+            .filter(|known| known.is_like(delivery))
+        else {
             return false;
         };
         if tick != row.tick || has_mark {
             return false;
         }
-        known.servers.extend(&arrival.servers);
+        known.servers.extend(&delivery.servers);
         known.servers.sort_unstable();
-        let look = if known.is_fault {
-            Look::Refused
+        let style = if known.is_fault {
+            TextStyle::Refused
         } else {
-            Look::Plain
+            TextStyle::Plain
         };
         let text = known.text(self.trace.program());
-        last.services[usize::from(arrival.service)] = Cell::new(text, look);
+        last.services[usize::from(delivery.service)] = Cell::new(text, style);
         true
     }
 
-    /// A tick of the stretch, in which this client may have polled.
+    /// Adds a step to the idle span.
     fn extend(&mut self, position: usize, polled: Option<ClientId>) {
         let tick = self.trace.steps[position].tick;
-        let stretch = self.stretch.get_or_insert_with(|| Stretch {
+        let span = self.span.get_or_insert_with(|| IdleSpan {
             first: tick,
             last: tick,
             polls: BTreeMap::new(),
             position,
         });
-        stretch.last = tick;
+        span.last = tick;
         if let Some(client) = polled {
-            *stretch.polls.entry(client).or_default() += 1;
+            *span.polls.entry(client).or_default() += 1;
         }
     }
 
-    fn unfold_before(&mut self, tick: u64) {
+    fn flush_span_before(&mut self, tick: u64) {
         if self.eventful.contains(&tick) {
-            self.unfold();
+            self.flush_span();
         }
     }
 
-    fn unfold(&mut self) {
-        let Some(stretch) = self.stretch.take() else {
+    fn flush_span(&mut self) {
+        let Some(span) = self.span.take() else {
             return;
         };
-        let ticks = stretch.last - stretch.first + 1;
-        let now = self.trace.before(stretch.position);
-        let deeds = stretch.polls.iter().map(|(client, polls)| {
+        let ticks = span.last - span.first + 1;
+        let now = self.trace.before(span.position);
+        let actions = span.polls.iter().map(|(client, polls)| {
             let text = match polls {
                 1 => "asks, denied".to_string(),
                 _ => format!("asks, denied ×{polls}"),
             };
-            (*client, text, Look::Refused)
+            (*client, text, TextStyle::Refused)
         });
-        let folded = (ticks > 1 || stretch.polls.is_empty()).then_some(ticks);
+        let folded = (ticks > 1 || span.polls.is_empty()).then_some(ticks);
         let mut row = Row {
-            position: stretch.position,
-            tick: stretch.first,
+            position: span.position,
+            tick: span.first,
             folded,
-            deeds: deeds.collect(),
-            asleep: asleep(self.trace.program(), now),
+            actions: actions.collect(),
+            paused: paused(self.trace.program(), now),
             down: crash::down(self.trace.program(), now),
             ..Row::of(self.trace.program())
         };
-        self.fill_stretch(&mut row, now);
+        self.fill_span(&mut row, now);
         self.lines.push(Line::Row(row));
     }
 
-    /// Who holds the locks in the meantime, and how long it is.
-    fn fill_stretch(&self, row: &mut Row, now: &Frame) {
+    /// Shows the span's length and the lock holders.
+    fn fill_span(&self, row: &mut Row, now: &Frame) {
         let program = self.trace.program();
         let mut has_said_how_long = false;
         for service in 0..program.services.len() {
             let held = self
-                .scribe
+                .builder
                 .held_at(u8::try_from(service).unwrap_or(u8::MAX), now);
             let held = held.0.into_iter().map(|(text, _)| text).collect::<Vec<_>>();
             if held.is_empty() {
@@ -183,10 +184,11 @@ impl Table<'_> {
             }
             let held = held.join(", ");
             row.services[service] = match row.folded {
-                Some(ticks) if !has_said_how_long => {
-                    Cell::new(format!("{}, {held}", counted(ticks, "tick")), Look::Idle)
-                }
-                Some(_) => Cell::new(held, Look::Idle),
+                Some(ticks) if !has_said_how_long => Cell::new(
+                    format!("{}, {held}", counted(ticks, "tick")),
+                    TextStyle::Idle,
+                ),
+                Some(_) => Cell::new(held, TextStyle::Idle),
                 None => Cell::plain(held),
             };
             has_said_how_long = true;
@@ -194,7 +196,7 @@ impl Table<'_> {
         if let (Some(ticks), false, Some(first)) =
             (row.folded, has_said_how_long, row.services.first_mut())
         {
-            *first = Cell::new(counted(ticks, "tick"), Look::Idle);
+            *first = Cell::new(counted(ticks, "tick"), TextStyle::Idle);
         }
     }
 
@@ -212,19 +214,19 @@ impl Table<'_> {
         self.lines.push(Line::Remark(remark));
     }
 
-    /// What happens by itself when a tick begins.
-    fn passing(&mut self, position: usize) {
+    /// Adds a row for the effects of a tick, if it has any.
+    fn add_tick(&mut self, position: usize) {
         let step = &self.trace.steps[position];
         let program = self.trace.program();
         let mut row = Row {
             position,
             tick: step.seen_at(),
-            asleep: asleep(program, &step.after),
+            paused: paused(program, &step.after),
             down: crash::down(program, &step.after),
             ..Row::of(program)
         };
-        add_passings(&mut row, program, &step.seen);
-        if !row.deeds.is_empty() || row.services.iter().any(|cell| !cell.0.is_empty()) {
+        add_time_effects(&mut row, program, &step.seen);
+        if !row.actions.is_empty() || row.services.iter().any(|cell| !cell.0.is_empty()) {
             self.lines.push(Line::Row(row));
         }
     }
@@ -233,16 +235,16 @@ impl Table<'_> {
         let step = &self.trace.steps[position];
         let program = self.trace.program();
         let mut row = match &step.event {
-            Event::Pause(of) => deed_row(program, *of, "pauses"),
-            Event::Resume(of) => deed_row(program, *of, "resumes"),
-            Event::Act { thread, .. } => self.scribe.act(position, *thread),
+            Event::Pause(of) => action_row(program, *of, "pauses"),
+            Event::Resume(of) => action_row(program, *of, "resumes"),
+            Event::Act { thread, .. } => self.builder.act(position, *thread),
             Event::Tick => Row::of(program),
-            _ => happening(self.trace, position),
+            _ => other_row(self.trace, position),
         };
-        self.scribe.grants_to_others(position, &mut row);
+        self.builder.grants_to_others(position, &mut row);
         row.position = position;
         row.tick = step.tick;
-        row.asleep = asleep(program, &step.after);
+        row.paused = paused(program, &step.after);
         row.down = crash::down(program, &step.after);
         for property in step.violated.iter() {
             if self.marked.contains(property) {
@@ -253,26 +255,25 @@ impl Table<'_> {
     }
 }
 
-/// Whether an answer arrives, and nothing else happens.
+/// Whether the step only delivers a reply.
 fn is_silent(step: &Step) -> bool {
     matches!(step.event, Event::Deliver { .. }) && step.seen.is_empty()
 }
 
-fn deed_row(program: &Program, of: fencepost_language::program::PauseTarget, text: &str) -> Row {
+fn action_row(program: &Program, of: fencepost_language::program::PauseTarget, text: &str) -> Row {
     let clients = crate::describe::clients_of(program, of).into_iter();
     let text = match phrase::part_of(program, of) {
         Some(thread) => format!("{thread} {text}"),
         None => text.to_string(),
     };
     Row {
-        deeds: clients
-            .map(|client| (client, text.clone(), Look::Plain))
+        actions: clients
+            .map(|client| (client, text.clone(), TextStyle::Plain))
             .collect(),
         ..Row::of(program)
     }
 }
 
-/// Marks the row as the one that violates the property.
 fn mark(row: &mut Row, program: &Program, property: Property) {
     let text = format!("<-- {}", property.name().replace('-', " "));
     let first = |place: Option<u8>| usize::from(place.unwrap_or(0));
@@ -284,21 +285,21 @@ fn mark(row: &mut Row, program: &Program, property: Property) {
         return;
     };
     if property.is_note() {
-        cell.push(tied(&text), Look::Note);
+        cell.push(non_breaking(&text), TextStyle::Note);
         return;
     }
-    cell.push(tied(&text), Look::Violation);
-    for (_, _, look) in &mut row.deeds {
-        *look = Look::Violation;
+    cell.push(non_breaking(&text), TextStyle::Violation);
+    for (_, _, style) in &mut row.actions {
+        *style = TextStyle::Violation;
     }
 }
 
-/// A mark without its arrow.
+/// Strips the arrow from a violation mark.
 pub(crate) fn unmarked(text: &str) -> String {
     text.trim_start_matches("<--").trim_start().to_string()
 }
 
-fn asleep(program: &Program, now: &Frame) -> Vec<ClientId> {
+fn paused(program: &Program, now: &Frame) -> Vec<ClientId> {
     (0..)
         .take(program.clients.len())
         .filter(|client| now.is_paused(program, *client))

@@ -1,86 +1,84 @@
-//! What stands in the row of a thread's step: in its client's lane, and in those of the services.
+//! Builds the timeline row of a thread step: the client's action and each service's response.
 
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, DataId, LockId, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
-use super::cell::{Cell, Look, TIE, tied};
+use super::cell::{Cell, NBSP, TextStyle, non_breaking};
 use super::row::Row;
-use crate::describe::{aftermath, ends_round, kept};
+use crate::describe::{ends_round, kept, reaction};
 use crate::phrase::{self, interval, on_some, third_person};
 use crate::queries::{holders, locks_of};
-use crate::step_summary::Deed;
+use crate::step_summary::StepSummary;
 use crate::{Frame, Grant, Step, Trace, lost_replies, lost_requests, refusal, replies, variables};
 
-/// Fills rows from the steps of a trace.
-pub(super) struct Scribe<'a> {
+pub(super) struct RowBuilder<'a> {
     pub trace: &'a Trace,
 }
 
-impl Scribe<'_> {
-    /// The row of a step of the thread.
+impl RowBuilder<'_> {
     pub(super) fn act(&self, position: usize, thread: ThreadId) -> Row {
         let step = &self.trace.steps[position];
         let program = self.trace.program();
         let client = self.trace.client_of(thread);
-        let deed = Deed::of(self.trace, position, thread);
+        let summary = StepSummary::of(self.trace, position, thread);
         let does = format!(
             "{}{}",
-            self.does(position, thread, &deed),
-            aftermath(self.trace, position, thread, &deed)
+            self.does(position, thread, &summary),
+            reaction(self.trace, position, thread, &summary)
         );
         let mut row = Row::of(program);
-        let hears_no =
-            deed == Deed::WentOn && replies::refusal(self.trace, position, thread).is_some();
-        let look = if deed.is_refusal() || hears_no {
-            Look::Refused
+        let hears_no = summary == StepSummary::Continued
+            && replies::refusal(self.trace, position, thread).is_some();
+        let style = if summary.is_refusal() || hears_no {
+            TextStyle::Refused
         } else {
-            Look::Plain
+            TextStyle::Plain
         };
-        row.deeds.push((client, does, look));
-        self.at_services(position, thread, &deed, &mut row);
-        let requests = lost_requests::in_words(program, step, thread).into_iter();
+        row.actions.push((client, does, style));
+        self.at_services(position, thread, &summary, &mut row);
+        let requests = lost_requests::describe(program, step, thread).into_iter();
         for (service, lost) in requests.chain(lost_replies::answers(program, &step.seen)) {
-            row.services[usize::from(service)].push(lost, Look::Refused);
+            row.services[usize::from(service)].push(lost, TextStyle::Refused);
         }
         row
     }
 
-    fn at_services(&self, position: usize, thread: ThreadId, deed: &Deed, row: &mut Row) {
+    fn at_services(&self, position: usize, thread: ThreadId, summary: &StepSummary, row: &mut Row) {
         let program = self.trace.program();
         let step = &self.trace.steps[position];
         let before = self.trace.before(position);
         let of_lock = |lock: LockId| usize::from(program.locks[usize::from(lock)].service);
-        match deed {
-            Deed::Acquired { lock, .. } => {
+        match summary {
+            StepSummary::Acquired { lock, .. } => {
                 row.services[of_lock(*lock)] = self.grants(step, *lock);
             }
-            Deed::Denied { lock, granted } => {
+            StepSummary::Denied { lock, granted } => {
                 row.services[of_lock(*lock)] = self.denial(position, thread, *lock, granted);
             }
-            Deed::Waits { lock } => {
+            StepSummary::Waits { lock } => {
                 row.services[of_lock(*lock)] = self.denial(position, thread, *lock, &[]);
             }
-            Deed::Unanswered(lock) => {
+            StepSummary::Unanswered(lock) => {
                 let service = program.locks[usize::from(*lock)].service;
                 row.services[usize::from(service)] = silence(step, service);
             }
-            Deed::Promised { lock, servers } => {
+            StepSummary::Promised { lock, servers } => {
                 row.services[of_lock(*lock)] = self.promise(step, thread, *lock, servers);
             }
-            Deed::Renewed { lock } => {
+            StepSummary::Renewed { lock } => {
                 row.services[of_lock(*lock)] = self.renewal(step, thread, *lock);
             }
-            Deed::Read {
+            StepSummary::Read {
                 data,
                 accepted: true,
             } => self.shows_value(step, *data, row),
-            Deed::Read { data, .. } => {
+            StepSummary::Read { data, .. } => {
                 let cell = refusal(&refusal::of_data(self.trace, position, *data));
                 row.services[self.service_of(*data)] = cell;
             }
-            Deed::Write { data, accepted } => {
+            StepSummary::Write { data, accepted } => {
                 self.shows_held(before, *data, row);
                 if *accepted {
                     self.applied(position, *data, row);
@@ -88,17 +86,17 @@ impl Scribe<'_> {
                 } else {
                     let mut cell = refusal(&refusal::of_data(self.trace, position, *data));
                     let value = &step.after.values[usize::from(*data)];
-                    cell.push(format!("stays {}", self.shown(value)), Look::Plain);
+                    cell.push(format!("stays {}", self.shown(value)), TextStyle::Plain);
                     append(&mut row.services[self.service_of(*data)], cell);
                 }
             }
-            Deed::Released { lock, servers } => {
+            StepSummary::Released { lock, servers } => {
                 row.services[of_lock(*lock)] = self.release(position, thread, *lock, servers);
             }
-            Deed::Checked { service, .. } => {
+            StepSummary::Checked { service, .. } => {
                 row.services[usize::from(*service)] = self.held_at(*service, before);
             }
-            Deed::Called {
+            StepSummary::Called {
                 service,
                 operation,
                 answer,
@@ -107,14 +105,14 @@ impl Scribe<'_> {
                 row.services[usize::from(*service)] =
                     self.answer(position, *service, *operation, *answer, values);
             }
-            Deed::Sent { .. }
-            | Deed::LookedAtTimer { .. }
-            | Deed::Effect { .. }
-            | Deed::Served { .. }
-            | Deed::Held(_)
-            | Deed::Dropped(_)
-            | Deed::Wants(_)
-            | Deed::WentOn => {}
+            StepSummary::Sent { .. }
+            | StepSummary::LookedAtTimer { .. }
+            | StepSummary::Effect { .. }
+            | StepSummary::Served { .. }
+            | StepSummary::Held(_)
+            | StepSummary::Dropped(_)
+            | StepSummary::Wants(_)
+            | StepSummary::Continued => {}
         }
     }
 
@@ -122,15 +120,15 @@ impl Scribe<'_> {
         usize::from(self.trace.program().data[usize::from(data)].service)
     }
 
-    /// What the thread does, in its lane.
-    fn does(&self, position: usize, thread: ThreadId, deed: &Deed) -> String {
+    /// The text for the client's lane.
+    fn does(&self, position: usize, thread: ThreadId, summary: &StepSummary) -> String {
         let written = |data: DataId| self.shown(&self.trace.written(position, thread, data));
         let program = self.trace.program();
-        match deed {
-            Deed::Acquired { lock, .. } => format!("acquires{}", self.which(*lock)),
-            Deed::Denied { lock, .. } => format!("asks{}, denied", self.which(*lock)),
-            Deed::Unanswered(lock) => format!("asks{}, nobody answers", self.which(*lock)),
-            Deed::Promised { lock, servers } => {
+        match summary {
+            StepSummary::Acquired { lock, .. } => format!("acquires{}", self.which(*lock)),
+            StepSummary::Denied { lock, .. } => format!("asks{}, denied", self.which(*lock)),
+            StepSummary::Unanswered(lock) => format!("asks{}, nobody answers", self.which(*lock)),
+            StepSummary::Promised { lock, servers } => {
                 let all = phrase::servers_of(program, *lock);
                 format!(
                     "is promised{} {} of {all}",
@@ -138,28 +136,28 @@ impl Scribe<'_> {
                     servers.len()
                 )
             }
-            Deed::Waits { lock } => format!("asks{}, waits", self.which(*lock)),
-            Deed::Renewed { lock } => format!("renews{}", self.which(*lock)),
-            Deed::Read {
+            StepSummary::Waits { lock } => format!("asks{}, waits", self.which(*lock)),
+            StepSummary::Renewed { lock } => format!("renews{}", self.which(*lock)),
+            StepSummary::Read {
                 data,
                 accepted: true,
             } => {
                 let value = &self.trace.steps[position].after.values[usize::from(*data)];
                 format!("reads{} {}", self.what(*data), self.shown(value))
             }
-            Deed::Read { data, .. } => format!("reads{}: refused", self.what(*data)),
-            Deed::Write {
+            StepSummary::Read { data, .. } => format!("reads{}: refused", self.what(*data)),
+            StepSummary::Write {
                 data,
                 accepted: true,
             } => {
                 let value = &self.trace.steps[position].after.values[usize::from(*data)];
                 format!("writes{} {}", self.what(*data), self.shown(value))
             }
-            Deed::Write { data, .. } => {
+            StepSummary::Write { data, .. } => {
                 format!("writes{} {}: refused", self.what(*data), written(*data))
             }
-            Deed::Released { lock, .. } => format!("releases{}", self.which(*lock)),
-            Deed::Checked {
+            StepSummary::Released { lock, .. } => format!("releases{}", self.which(*lock)),
+            StepSummary::Checked {
                 service,
                 operation,
                 yes,
@@ -173,7 +171,7 @@ impl Scribe<'_> {
                     (false, false) => format!("{verb}: no"),
                 }
             }
-            Deed::Called {
+            StepSummary::Called {
                 service,
                 operation,
                 answer,
@@ -186,7 +184,7 @@ impl Scribe<'_> {
                     Response::Silence => format!("{verb}: no answer"),
                 }
             }
-            Deed::Sent {
+            StepSummary::Sent {
                 service,
                 operation,
                 servers,
@@ -197,16 +195,16 @@ impl Scribe<'_> {
                     phrase::to_some(program, *service, servers)
                 )
             }
-            Deed::LookedAtTimer { runs: true } => "looks at clock: in time".to_string(),
-            Deed::LookedAtTimer { runs: false } => "looks at clock: too late".to_string(),
-            Deed::Effect { effect } => {
+            StepSummary::LookedAtTimer { runs: true } => "looks at clock: in time".to_string(),
+            StepSummary::LookedAtTimer { runs: false } => "looks at clock: too late".to_string(),
+            StepSummary::Effect { effect } => {
                 third_person(&phrase::plain(&program.effects[usize::from(*effect)]))
             }
-            Deed::Served { data } => format!("serves{} what it read", self.what(*data)),
-            Deed::Held(lock) => format!("acts as holder{}", phrase::of_lock(program, *lock)),
-            Deed::Dropped(_) => "stops acting as holder".to_string(),
-            Deed::Wants(lock) => format!("wants {}", phrase::lock(program, *lock)),
-            Deed::WentOn => match replies::refusal(self.trace, position, thread) {
+            StepSummary::Served { data } => format!("serves{} what it read", self.what(*data)),
+            StepSummary::Held(lock) => format!("acts as holder{}", phrase::of_lock(program, *lock)),
+            StepSummary::Dropped(_) => "stops acting as holder".to_string(),
+            StepSummary::Wants(lock) => format!("wants {}", phrase::lock(program, *lock)),
+            StepSummary::Continued => match replies::refusal(self.trace, position, thread) {
                 Some((operation, how)) => format!("{operation}: {how}"),
                 None if ends_round(self.trace, position, thread) => "ends its round".to_string(),
                 None => self.label(position, thread),
@@ -243,15 +241,13 @@ impl Scribe<'_> {
         ))
     }
 
-    /// The label of the step that the thread took.
     fn label(&self, position: usize, thread: ThreadId) -> String {
         let before = self.trace.before(position);
         let label = variables::label(self.trace.program(), before, thread);
         label.map_or("goes on".to_string(), |label| label.replace('-', " "))
     }
 
-    /// Grants that began with this event, although it is no step of those who were granted the lock: a queue
-    /// has moved on, a call has waited.
+    /// Adds grants that start outside their client's own step, as when a queue advances.
     pub(super) fn grants_to_others(&self, position: usize, row: &mut Row) {
         let step = &self.trace.steps[position];
         let actor = match step.event {
@@ -265,25 +261,25 @@ impl Scribe<'_> {
         {
             let service = self.trace.program().locks[usize::from(grant.lock)].service;
             let cell = self.grant(grant);
-            if !self.arrival_tells(row, service, &cell) {
+            if !self.merge_grant_into_delivery(row, service, &cell) {
                 append(&mut row.services[usize::from(service)], cell);
             }
         }
     }
 
-    /// Whether the message that arrives says of a grant all that there is to say. Of the only server it does.
-    fn arrival_tells(&self, row: &mut Row, service: ServiceId, grant: &Cell) -> bool {
+    /// For a single server, merges the grant into the delivery's text. Returns whether it did.
+    fn merge_grant_into_delivery(&self, row: &mut Row, service: ServiceId, grant: &Cell) -> bool {
         let program = self.trace.program();
-        let (Some(arrival), [(text, _)]) = (&mut row.arrival, &grant.0[..]) else {
+        let (Some(delivery), [(text, _)]) = (&mut row.delivery, &grant.0[..]) else {
             return false;
         };
         let is_only = program.services[usize::from(service)].servers == 1;
-        let is_said = text.replace(TIE, " ").starts_with(&arrival.outcome);
-        if !is_only || arrival.service != service || !is_said {
+        let is_said = text.replace(NBSP, " ").starts_with(&delivery.outcome);
+        if !is_only || delivery.service != service || !is_said {
             return false;
         }
-        arrival.outcome.clone_from(text);
-        row.services[usize::from(service)] = Cell::plain(arrival.text(program));
+        delivery.outcome.clone_from(text);
+        row.services[usize::from(service)] = Cell::plain(delivery.text(program));
         true
     }
 
@@ -299,7 +295,7 @@ impl Scribe<'_> {
         let program = self.trace.program();
         let leases = self.trace.leases_of(grant);
         let end = leases.first().and_then(|lease| lease.at_first);
-        let lease = tied(&interval(grant.tick, end));
+        let lease = non_breaking(&interval(grant.tick, end));
         let mut servers: Vec<_> = grant.servers.iter().map(|(server, _)| *server).collect();
         servers.sort_unstable();
         let on = on_some(program, grant.lock, &servers);
@@ -309,7 +305,7 @@ impl Scribe<'_> {
         };
         let mut cell = Cell::plain(format!(
             "{name} {lease}{on}, {}",
-            tied(&format!("token {token}"))
+            non_breaking(&format!("token {token}"))
         ));
         let lower = grant.servers.iter().filter_map(|(server, own)| {
             let own = own.filter(|own| *own != token)?;
@@ -317,7 +313,7 @@ impl Scribe<'_> {
         });
         let lower: Vec<_> = lower.collect();
         if !lower.is_empty() {
-            cell.push(lower.join(", "), Look::Plain);
+            cell.push(lower.join(", "), TextStyle::Plain);
         }
         cell
     }
@@ -330,11 +326,11 @@ impl Scribe<'_> {
         }
     }
 
-    /// What some of the servers have promised: not enough of them yet.
+    /// Leases short of a quorum.
     fn promise(&self, step: &Step, thread: ThreadId, lock: LockId, servers: &[ServerId]) -> Cell {
         let program = self.trace.program();
         let client = self.trace.client_of(thread);
-        let lease = tied(&interval(step.tick, promised_until(step, client, lock)));
+        let lease = non_breaking(&interval(step.tick, promised_until(step, client, lock)));
         let on = on_some(program, lock, servers);
         Cell::plain(format!("{} {lease}{on}", self.name(client)))
     }
@@ -367,23 +363,23 @@ impl Scribe<'_> {
             let reached = phrase::servers(program, lock, &reached);
             cell.push(
                 format!("{} reaches only {reached}", self.name(client)),
-                Look::Plain,
+                TextStyle::Plain,
             );
         }
         if !granted.is_empty() {
             let on = on_some(program, lock, granted);
             let handed_back = freed(step, lock).contains_key(&client);
             let text = if handed_back {
-                let lease = tied(&interval(step.tick, Some(step.tick)));
+                let lease = non_breaking(&interval(step.tick, Some(step.tick)));
                 format!("{} {lease}{on}: too few, handed back", self.name(client))
             } else {
                 format!("{}{on}: too few", self.name(client))
             };
-            cell.push(text, Look::Plain);
+            cell.push(text, TextStyle::Plain);
         }
         for (holder, servers) in freed(step, lock) {
             if holder != client {
-                cell.push(self.freed(lock, holder, &servers), Look::Plain);
+                cell.push(self.freed(lock, holder, &servers), TextStyle::Plain);
             }
         }
         cell
@@ -409,10 +405,10 @@ impl Scribe<'_> {
                 let on = on_some(self.trace.program(), lock, &servers);
                 cell.push(
                     format!("{}'s lease ends{on}", self.name(client)),
-                    Look::Plain,
+                    TextStyle::Plain,
                 );
             } else {
-                cell.push(self.freed(lock, holder, &servers), Look::Plain);
+                cell.push(self.freed(lock, holder, &servers), TextStyle::Plain);
             }
         }
         if cell.0.is_empty() {
@@ -421,7 +417,7 @@ impl Scribe<'_> {
                 Some(kept) => format!("{name} {kept}"),
                 None => format!("no lease of {name} is out"),
             };
-            cell.push(text, Look::Plain);
+            cell.push(text, TextStyle::Plain);
         }
         cell
     }
@@ -442,7 +438,7 @@ impl Scribe<'_> {
         match answer {
             Response::No => refusal(&refusal::of(self.trace, position, service, operation)),
             Response::Silence => silence(&self.trace.steps[position], service),
-            Response::Later => Cell::new("under way", Look::Idle),
+            Response::Later => Cell::new("under way", TextStyle::Idle),
             Response::Yes => {
                 let program = self.trace.program();
                 let step = &self.trace.steps[position];
@@ -466,7 +462,7 @@ impl Scribe<'_> {
         );
     }
 
-    /// Who holds the lock that guards the value, where it is another service that says so.
+    /// Shows the holder of the lock that guards the value.
     fn shows_held(&self, before: &Frame, data: DataId, row: &mut Row) {
         let it = &self.trace.program().data[usize::from(data)];
         if let Some(lock) = it.guard {
@@ -475,37 +471,37 @@ impl Scribe<'_> {
         }
     }
 
-    /// The value that a write put in place of another.
+    /// Shows an accepted write and what it replaced.
     fn applied(&self, position: usize, data: DataId, row: &mut Row) {
         let step = &self.trace.steps[position];
         let before = self.trace.value_before(position, data);
         let mut cell = Cell::plain(self.value_and_more(step, data));
         if !step.after.values[usize::from(data)].starts_with(before) {
             let old = self.shown(before);
-            cell.push(format!("replaces {old}"), Look::Plain);
+            cell.push(format!("replaces {old}"), TextStyle::Plain);
         }
         append(&mut row.services[self.service_of(data)], cell);
     }
 
-    /// "'AB', bar 2": the value, and what else its service compares.
+    /// The value and its fencing counters: "'AB', bar 2".
     fn value_and_more(&self, step: &Step, data: DataId) -> String {
         let it = &self.trace.program().data[usize::from(data)];
         let value = self.shown(&step.after.values[usize::from(data)]);
         let more = variables::compared(self.trace.program(), &step.after, it.service, it.server);
         std::iter::once(value)
-            .chain(more.iter().map(|text| tied(text)))
+            .chain(more.iter().map(|text| non_breaking(text)))
             .collect::<Vec<_>>()
             .join(", ")
     }
 
-    /// A value, its length on one line if it is abridged.
+    /// A value, with the length suffix kept on one line.
     fn shown(&self, value: &[ClientId]) -> String {
         self.trace
             .show(value)
-            .replace(" appended", &tied(" appended"))
+            .replace(" appended", &non_breaking(" appended"))
     }
 
-    /// Who holds the lock, by what the servers say.
+    /// The lock's holders according to the servers.
     pub(super) fn held(&self, now: &Frame, lock: LockId) -> String {
         let of = self.which(lock);
         match holders(self.trace.program(), now, lock).as_slice() {
@@ -517,11 +513,11 @@ impl Scribe<'_> {
         }
     }
 
-    /// The same of all locks of a service.
+    /// The holders of each of a service's locks.
     pub(super) fn held_at(&self, service: ServiceId, now: &Frame) -> Cell {
         let mut cell = Cell::default();
         for lock in locks_of(self.trace.program(), service) {
-            cell.push(self.held(now, lock), Look::Plain);
+            cell.push(self.held(now, lock), TextStyle::Plain);
         }
         cell
     }
@@ -531,7 +527,7 @@ impl Scribe<'_> {
     }
 }
 
-/// " jobs" as "jobs ".
+/// Turns " jobs" into "jobs ".
 fn lead(of: &str) -> String {
     match of.trim() {
         "" => String::new(),
@@ -539,7 +535,7 @@ fn lead(of: &str) -> String {
     }
 }
 
-/// When the lease is over that a client was promised in a step; `None` if it has no end.
+/// The end of the lease granted in this step, if it expires.
 fn promised_until(step: &Step, client: ClientId, lock: LockId) -> Option<u64> {
     let lease = step.seen.iter().find_map(|seen| match seen {
         Observation::Granted {
@@ -553,11 +549,11 @@ fn promised_until(step: &Step, client: ClientId, lock: LockId) -> Option<u64> {
     lease.flatten().map(|ticks| step.tick + u64::from(ticks))
 }
 
-/// That a service did not answer; nothing if the row says already that it was not reached.
+/// "no answer", unless the request was lost, which the row shows already.
 fn silence(step: &Step, service: ServiceId) -> Cell {
     let answers = |seen: &Observation| matches!(seen, Observation::Called { service: of, .. } if *of == service);
     match step.seen.iter().any(answers) {
-        true => Cell::new("no answer", Look::Refused),
+        true => Cell::new("no answer", TextStyle::Refused),
         false => Cell::default(),
     }
 }
@@ -568,12 +564,15 @@ fn append(cell: &mut Cell, more: Cell) {
 
 fn refusal(why: &str) -> Cell {
     if why.is_empty() {
-        return Cell::new("refused", Look::Refused);
+        return Cell::new("refused", TextStyle::Refused);
     }
-    Cell::new(format!("refused: {}", tied(why)), Look::Refused)
+    Cell::new(
+        format!("refused: {}", non_breaking(why)),
+        TextStyle::Refused,
+    )
 }
 
-/// The servers that were freed in a step, by the client they had a lease out to.
+/// The servers released in a step, by former holder.
 fn freed(step: &Step, lock: LockId) -> BTreeMap<ClientId, Vec<ServerId>> {
     let mut by_holder: BTreeMap<ClientId, Vec<ServerId>> = BTreeMap::new();
     for seen in &step.seen {

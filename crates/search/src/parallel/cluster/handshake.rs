@@ -1,5 +1,5 @@
-//! What the processes of a cluster say to one another when they connect: one line from each side, in
-//! words that a person can read.
+//! The cluster handshake. Every connection starts with one line of text from each side, and both
+//! must agree on version, cluster size, thread count and model.
 //!
 //! ```text
 //! fencepost 0.1.0 process 1 of 2 threads 4 meets
@@ -16,46 +16,35 @@ use super::Cluster;
 use crate::parallel::Reductions;
 use crate::{Cause, Failure};
 
-/// The line that a process says of itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Line {
+pub(super) struct Handshake {
     version: String,
-    /// Which process it is.
     pub(super) process: usize,
     processes: usize,
     threads: usize,
-    /// What the connection is for.
     pub(super) purpose: Purpose,
 }
 
-/// What a connection is for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Purpose {
-    /// To hear whether the other is still there.
-    Meet,
-    /// For the data of one search.
+    Heartbeat,
     Search(Subject),
 }
 
-/// What is searched. It has to be the same for all processes.
+/// Identifies a search; must be equal on all processes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Subject {
-    /// The model, the properties and the layout, in one number.
+    /// Hash of the model, properties and state layout.
     pub(super) digest: u64,
-    /// The reductions, in a word.
     pub(super) reductions: String,
 }
 
-/// How long somebody may take to answer.
-pub(super) const MANNERS: Duration = Duration::from_secs(5);
+pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How long it may take to connect.
-const REACH: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// No line is longer, in bytes.
-pub(super) const LONGEST: usize = 256;
+pub(super) const MAX_LINE_BYTES: usize = 256;
 
-/// The word for these reductions.
 pub(super) fn word(reductions: Reductions) -> String {
     let word = match reductions {
         Reductions::ALL => "all",
@@ -66,10 +55,9 @@ pub(super) fn word(reductions: Reductions) -> String {
     word.to_string()
 }
 
-impl Line {
-    /// What this process says.
-    pub(super) fn own(cluster: &Cluster, threads: usize, purpose: Purpose) -> Line {
-        Line {
+impl Handshake {
+    pub(super) fn own(cluster: &Cluster, threads: usize, purpose: Purpose) -> Handshake {
+        Handshake {
             version: env!("CARGO_PKG_VERSION").to_string(),
             process: cluster.process,
             processes: cluster.hosts.len(),
@@ -79,7 +67,7 @@ impl Line {
     }
 
     fn text(&self) -> String {
-        let Line {
+        let Handshake {
             version,
             process,
             processes,
@@ -87,7 +75,7 @@ impl Line {
             ..
         } = self;
         let purpose = match &self.purpose {
-            Purpose::Meet => "meets".to_string(),
+            Purpose::Heartbeat => "meets".to_string(),
             Purpose::Search(Subject { digest, reductions }) => {
                 format!("searches {digest:016x} reductions {reductions}")
             }
@@ -97,8 +85,7 @@ impl Line {
         )
     }
 
-    /// The line that this is, if it is one.
-    pub(super) fn parse(text: &str) -> Option<Line> {
+    pub(super) fn parse(text: &str) -> Option<Handshake> {
         let words: Vec<_> = text.split_whitespace().collect();
         let [
             "fencepost",
@@ -114,13 +101,13 @@ impl Line {
         else {
             return None;
         };
-        Some(Line {
+        Some(Handshake {
             version: version.to_string(),
             process: process.parse().ok()?,
             processes: processes.parse().ok()?,
             threads: threads.parse().ok()?,
             purpose: match purpose {
-                ["meets"] => Purpose::Meet,
+                ["meets"] => Purpose::Heartbeat,
                 ["searches", digest, "reductions", reductions] => Purpose::Search(Subject {
                     digest: u64::from_str_radix(digest, 16).ok()?,
                     reductions: (*reductions).to_string(),
@@ -130,11 +117,8 @@ impl Line {
         })
     }
 
-    /// Whether a process that says `theirs` can search together with this one.
-    ///
-    /// # Errors
-    /// If it cannot, with what differs.
-    pub(super) fn agrees_with(&self, theirs: &Line, cluster: &Cluster) -> Result<(), Failure> {
+    /// Fails with the first difference between the two handshakes.
+    pub(super) fn agrees_with(&self, theirs: &Handshake, cluster: &Cluster) -> Result<(), Failure> {
         let differs = match (&theirs.purpose, &self.purpose) {
             _ if theirs.version != self.version => {
                 format!("is fencepost {}, this is {}", theirs.version, self.version)
@@ -170,46 +154,37 @@ fn differs(theirs: &Subject, ours: &Subject) -> Option<String> {
     is_other.then(|| "searches another model, or asks other properties".to_string())
 }
 
-/// Connects to a host. A machine that does not answer at all is not waited for.
-///
-/// # Errors
-/// If its name is unknown, or nobody answers there.
-pub(super) fn reach(host: &str) -> io::Result<TcpStream> {
-    let mut nobody = io::Error::new(ErrorKind::NotFound, "its name has no address");
+pub(super) fn dial(host: &str) -> io::Result<TcpStream> {
+    let mut last_error = io::Error::new(ErrorKind::NotFound, "its name has no address");
     for address in host.to_socket_addrs()? {
-        match TcpStream::connect_timeout(&address, REACH) {
+        match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
             Ok(stream) => return Ok(stream),
-            Err(error) => nobody = error,
+            Err(error) => last_error = error,
         }
     }
-    Err(nobody)
+    Err(last_error)
 }
 
-/// Says a line.
-pub(super) fn say(mut stream: &TcpStream, line: &Line) -> io::Result<()> {
+pub(super) fn send(mut stream: &TcpStream, line: &Handshake) -> io::Result<()> {
     stream.set_nodelay(true)?;
-    stream.set_write_timeout(Some(MANNERS))?;
+    stream.set_write_timeout(Some(HANDSHAKE_TIMEOUT))?;
     stream.write_all(line.text().as_bytes())?;
     stream.set_write_timeout(None)
 }
 
-/// The line that the other side says. It is read byte by byte, so that nothing behind it is lost.
-/// While nothing comes, `goes_on` is asked every now and then whether to wait on.
-///
-/// # Errors
-/// If the connection breaks, or it shall not be waited on.
-pub(super) fn hear(
+/// Reads a line byte by byte, so as not to consume what follows. Polls `keep_waiting` while idle.
+pub(super) fn receive(
     mut stream: &TcpStream,
-    mut goes_on: impl FnMut() -> bool,
+    mut keep_waiting: impl FnMut() -> bool,
 ) -> io::Result<String> {
     stream.set_read_timeout(Some(Duration::from_millis(50)))?;
     let mut line = Vec::new();
     let mut byte = [0];
-    while line.last() != Some(&b'\n') && line.len() < LONGEST {
+    while line.last() != Some(&b'\n') && line.len() < MAX_LINE_BYTES {
         match stream.read_exact(&mut byte) {
             Ok(()) => line.extend(byte),
-            Err(error) if is_nothing_yet(error.kind()) => {
-                if !goes_on() {
+            Err(error) if is_retryable(error.kind()) => {
+                if !keep_waiting() {
                     let silent = "somebody is there, and says nothing";
                     return Err(io::Error::new(ErrorKind::TimedOut, silent));
                 }
@@ -221,15 +196,14 @@ pub(super) fn hear(
     Ok(String::from_utf8_lossy(&line).into_owned())
 }
 
-/// Why something went wrong, without the number that the system has for it.
-pub(super) fn why(error: &io::Error) -> String {
+/// The error's text without its OS error number.
+pub(super) fn error_text(error: &io::Error) -> String {
     let text = error.to_string();
     let words = text.split_once(" (os error").map(|(words, _)| words);
     words.unwrap_or(&text).to_string()
 }
 
-/// Whether an attempt to read or to accept has only found that nothing is there.
-pub(super) fn is_nothing_yet(kind: ErrorKind) -> bool {
+pub(super) fn is_retryable(kind: ErrorKind) -> bool {
     matches!(
         kind,
         ErrorKind::WouldBlock | ErrorKind::TimedOut | ErrorKind::Interrupted
@@ -240,8 +214,8 @@ pub(super) fn is_nothing_yet(kind: ErrorKind) -> bool {
 mod tests {
     use super::*;
 
-    fn line(purpose: Purpose) -> Line {
-        Line {
+    fn line(purpose: Purpose) -> Handshake {
+        Handshake {
             version: "0.1.0".to_string(),
             process: 3,
             processes: 4,
@@ -251,22 +225,25 @@ mod tests {
     }
 
     #[test]
-    fn a_line_is_understood() {
+    fn a_handshake_round_trips() {
         let subject = Subject {
             digest: 0xf3a9,
             reductions: word(Reductions::ALL),
         };
-        for line in [line(Purpose::Meet), line(Purpose::Search(subject))] {
-            assert_eq!(Line::parse(&line.text()), Some(line));
+        for line in [line(Purpose::Heartbeat), line(Purpose::Search(subject))] {
+            assert_eq!(Handshake::parse(&line.text()), Some(line));
         }
-        assert_eq!(Line::parse("GET / HTTP/1.1\r\n"), None);
+        assert_eq!(Handshake::parse("GET / HTTP/1.1\r\n"), None);
     }
 
     #[test]
-    fn a_reason_is_words() {
+    fn error_text_omits_the_os_error_number() {
         let refused = io::Error::from_raw_os_error(111);
         assert!(refused.to_string().contains("os error"));
-        assert!(!why(&refused).contains("os error"), "{refused}");
-        assert_eq!(why(&io::Error::other("it is closed")), "it is closed");
+        assert!(!error_text(&refused).contains("os error"), "{refused}");
+        assert_eq!(
+            error_text(&io::Error::other("it is closed")),
+            "it is closed"
+        );
     }
 }

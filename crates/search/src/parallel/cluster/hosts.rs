@@ -1,4 +1,4 @@
-//! The processes that search together, and where they are.
+//! Cluster configuration and the parser for host lists.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -7,23 +7,23 @@ use fencepost_language::document::wording::counted;
 
 use crate::{Cause, Failure};
 
-/// The processes that search together, and which of them this one is.
+/// The processes of a distributed search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cluster {
     /// Where each process listens, as `host:port`.
     pub hosts: Vec<String>,
-    /// The number of this process: its place among the hosts, from 0.
+    /// This process's index in `hosts`.
     pub process: usize,
-    /// How long to wait for the other processes to appear.
+    /// Timeout for all peers to connect.
     pub patience: Duration,
 }
 
 impl Cluster {
-    /// The cluster that a list of hosts describes: one `host:port` a line; empty lines, and what
-    /// follows a `#`, do not count.
+    /// Parses a host list: one `host:port` per line, ignoring blank lines and `#` comments.
     ///
     /// # Errors
-    /// If a line is not a host and a port, a line is there twice, or there is no line for `process`.
+    ///
+    /// If a line is malformed or repeated, or `process` is out of range.
     pub fn from_list(text: &str, process: usize) -> Result<Cluster, Failure> {
         let wrong = |message: String| Err(Failure::new(Cause::Hosts, message));
         let mut hosts: Vec<String> = Vec::new();

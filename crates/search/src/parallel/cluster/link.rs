@@ -1,9 +1,8 @@
-//! A connection for timely's data that does not panic when the peer is lost.
+//! A TCP stream for timely that does not panic when the peer is lost.
 //!
-//! Timely ends a stream with an empty message, and panics if the stream ends without one. Here the
-//! loss is written down, and the thread that reads stays where it is: its worker notices the loss,
-//! gives up, and the process reports it. To tell the end of the search from a loss, the link follows
-//! where messages begin.
+//! Timely ends a stream with an empty message and panics on any other end. This wrapper tracks
+//! message boundaries to tell the two apart. On a loss it records the error and parks the reader
+//! thread; the workers then abort and report it.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -12,25 +11,24 @@ use std::sync::Arc;
 use timely::communication::allocator::zero_copy::stream::Stream;
 use timely::communication::networking::MessageHeader;
 
-use super::heartbeat::Others;
+use super::heartbeat::Peers;
 
-/// A connection to one peer.
 pub(super) struct Link {
     stream: TcpStream,
-    others: Arc<Others>,
+    peers: Arc<Peers>,
     lost: String,
     header: Vec<u8>,
-    /// What is still to come of the message that is being read.
+    /// Unread bytes of the current message.
     rest: usize,
     is_over: bool,
 }
 
 impl Link {
-    /// A link over this connection; if it breaks, `lost` is what there is to say.
-    pub(super) fn new(stream: TcpStream, others: Arc<Others>, lost: String) -> Link {
+    /// `lost` is the error to report if the connection breaks.
+    pub(super) fn new(stream: TcpStream, peers: Arc<Peers>, lost: String) -> Link {
         Link {
             stream,
-            others,
+            peers,
             lost,
             header: Vec::new(),
             rest: 0,
@@ -38,7 +36,7 @@ impl Link {
         }
     }
 
-    /// Follows the messages. An empty one is the last.
+    /// Tracks message boundaries. An empty message is the last.
     fn follow(&mut self, mut bytes: &[u8]) {
         while !bytes.is_empty() {
             let skipped = self.rest.min(bytes.len());
@@ -57,14 +55,14 @@ impl Link {
     }
 
     fn lose(&self) {
-        self.others.lose(self.lost.clone());
+        self.peers.lose(self.lost.clone());
     }
 }
 
-/// The length of the header of a message: six numbers of eight bytes.
+/// Size of timely's message header.
 const HEADER: usize = 6 * size_of::<u64>();
 
-/// The length of the message behind a header: the fifth of the numbers.
+/// The payload length: the header's fifth field.
 fn length(header: &[u8]) -> usize {
     debug_assert_eq!(
         HEADER,
@@ -127,7 +125,7 @@ impl Stream for Link {
         let stream = self.stream.try_clone()?;
         Ok(Link::new(
             stream,
-            Arc::clone(&self.others),
+            Arc::clone(&self.peers),
             self.lost.clone(),
         ))
     }

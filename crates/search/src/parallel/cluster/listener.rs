@@ -1,48 +1,42 @@
-//! Where others connect to this process, and who has done so.
+//! Non-blocking TCP listener for cluster peers.
 //!
-//! Whoever knows the port can connect, and need not say a line that makes sense, or anything at all.
-//! Nobody else waits for such a guest.
+//! Anyone can connect to the port. A connection without a valid, timely handshake is dropped and
+//! never delays the others.
 
 use std::io::{ErrorKind, Read};
 use std::net::{TcpListener, TcpStream};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use super::Cluster;
-use super::handshake::{LONGEST, Line, Purpose, is_nothing_yet, why};
+use super::handshake::{
+    HANDSHAKE_TIMEOUT, Handshake, MAX_LINE_BYTES, Purpose, error_text, is_retryable,
+};
 use crate::{Cause, Failure};
 
-/// The door of one process.
 #[derive(Debug)]
-pub(super) struct Door {
+pub(super) struct Listener {
     listener: TcpListener,
-    /// Who has not said its line yet.
-    guests: Vec<Guest>,
-    /// Who has, and waits until it is wanted.
-    arrived: Vec<Visitor>,
+    /// Connections whose handshake is incomplete.
+    pending: Vec<PendingConnection>,
+    /// Connections with a handshake that have not been claimed yet.
+    arrived: Vec<Incoming>,
 }
 
-/// Somebody who has said its line.
 #[derive(Debug)]
-pub(super) struct Visitor {
-    /// What it has said.
-    pub(super) line: Line,
-    /// The connection, to be answered on.
+pub(super) struct Incoming {
+    pub(super) line: Handshake,
     pub(super) stream: TcpStream,
 }
 
 #[derive(Debug)]
-struct Guest {
+struct PendingConnection {
     stream: TcpStream,
-    said: Vec<u8>,
+    received: Vec<u8>,
     since: Instant,
 }
 
-/// How long somebody who has connected may take to say a line.
-const MANNERS: Duration = Duration::from_secs(5);
-
-impl Door {
-    /// Opens the door where the list of hosts says.
-    pub(super) fn open(cluster: &Cluster) -> Result<Door, Failure> {
+impl Listener {
+    pub(super) fn open(cluster: &Cluster) -> Result<Listener, Failure> {
         let own = &cluster.hosts[cluster.process];
         let listener = TcpListener::bind(own.as_str()).and_then(|listener| {
             listener.set_nonblocking(true)?;
@@ -50,73 +44,80 @@ impl Door {
         });
         let listener = listener.map_err(|error| {
             let name = cluster.name(cluster.process);
-            let why = why(&error);
-            Failure::new(Cause::Hosts, format!("{name} cannot listen there: {why}"))
+            let error_text = error_text(&error);
+            Failure::new(
+                Cause::Hosts,
+                format!("{name} cannot listen there: {error_text}"),
+            )
         })?;
-        Ok(Door {
+        Ok(Listener {
             listener,
-            guests: Vec::new(),
+            pending: Vec::new(),
             arrived: Vec::new(),
         })
     }
 
-    /// Somebody who is wanted, if one is there. Who has come for a search may be wanted later; who
-    /// wants to meet and is not wanted is sent away.
-    pub(super) fn visitor(&mut self, is_wanted: impl Fn(&Line) -> bool) -> Option<Visitor> {
+    /// Returns a matching connection, if any. Other search connections are kept for later; unwanted
+    /// heartbeat connections are dropped.
+    pub(super) fn incoming(&mut self, is_wanted: impl Fn(&Handshake) -> bool) -> Option<Incoming> {
         while let Ok((stream, _)) = self.listener.accept() {
             let is_set = stream.set_nonblocking(true);
-            self.guests.extend(is_set.ok().map(|()| Guest::new(stream)));
+            self.pending
+                .extend(is_set.ok().map(|()| PendingConnection::new(stream)));
         }
-        for guest in std::mem::take(&mut self.guests) {
-            match guest.listen() {
-                Listened::Nothing(guest) => self.guests.push(guest),
-                Listened::Line(visitor) => self.arrived.push(visitor),
-                Listened::Stranger => {}
+        for connection in std::mem::take(&mut self.pending) {
+            match connection.listen() {
+                ReadResult::Incomplete(connection) => self.pending.push(connection),
+                ReadResult::Handshake(incoming) => self.arrived.push(incoming),
+                ReadResult::Invalid => {}
             }
         }
         let wanted = self.arrived.iter().position(|one| is_wanted(&one.line));
         if wanted.is_none() {
-            self.arrived.retain(|one| one.line.purpose != Purpose::Meet);
+            self.arrived
+                .retain(|one| one.line.purpose != Purpose::Heartbeat);
         }
         wanted.map(|place| self.arrived.remove(place))
     }
 }
 
-enum Listened {
-    Nothing(Guest),
-    Line(Visitor),
-    Stranger,
+enum ReadResult {
+    Incomplete(PendingConnection),
+    Handshake(Incoming),
+    Invalid,
 }
 
-impl Guest {
-    fn new(stream: TcpStream) -> Guest {
-        Guest {
+impl PendingConnection {
+    fn new(stream: TcpStream) -> PendingConnection {
+        PendingConnection {
             stream,
-            said: Vec::new(),
+            received: Vec::new(),
             since: Instant::now(),
         }
     }
 
-    /// What it has said by now. It is read byte by byte, so that nothing behind the line is lost.
-    fn listen(mut self) -> Listened {
+    /// Reads byte by byte, so as not to consume what follows the handshake.
+    fn listen(mut self) -> ReadResult {
         let mut byte = [0];
-        while self.said.last() != Some(&b'\n') && self.said.len() < LONGEST {
+        while self.received.last() != Some(&b'\n') && self.received.len() < MAX_LINE_BYTES {
             match self.stream.read(&mut byte) {
-                Ok(read) if read > 0 => self.said.extend(byte),
+                Ok(read) if read > 0 => self.received.extend(byte),
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(error) if is_nothing_yet(error.kind()) && self.since.elapsed() < MANNERS => {
-                    return Listened::Nothing(self);
+                Err(error)
+                    if is_retryable(error.kind()) && self.since.elapsed() < HANDSHAKE_TIMEOUT =>
+                {
+                    return ReadResult::Incomplete(self);
                 }
-                _ => return Listened::Stranger,
+                _ => return ReadResult::Invalid,
             }
         }
-        let line = Line::parse(&String::from_utf8_lossy(&self.said));
+        let line = Handshake::parse(&String::from_utf8_lossy(&self.received));
         match (line, self.stream.set_nonblocking(false)) {
-            (Some(line), Ok(())) => Listened::Line(Visitor {
+            (Some(line), Ok(())) => ReadResult::Handshake(Incoming {
                 line,
                 stream: self.stream,
             }),
-            _ => Listened::Stranger,
+            _ => ReadResult::Invalid,
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Processes that have met, and search together as often as there is something to search.
+//! A connected cluster: opens the data connections of each search and shares the final exit code.
+//! All processes must run the same sequence of searches.
 
 use std::cmp::Ordering::{Equal, Greater, Less};
 use std::net::TcpStream;
@@ -8,53 +9,52 @@ use std::time::Duration;
 
 use super::Cluster;
 use super::connect::meet;
-use super::handshake::{Line, Purpose, Subject, hear, reach, say};
-use super::heartbeat::{self, Others};
-use super::listener::{Door, Visitor};
+use super::handshake::{Handshake, Purpose, Subject, dial, receive, send};
+use super::heartbeat::{self, Peers};
+use super::listener::{Incoming, Listener};
 use crate::{Cause, Failure, Limits};
 
-/// The processes of a cluster after they have met. If it is dropped before all was searched, the
-/// others hear that this process was lost.
+/// A connected cluster. If it is dropped before [`finish`](Self::finish), the peers consider this
+/// process lost.
 #[derive(Debug)]
 pub struct ClusterSession {
     pub(super) cluster: Cluster,
     pub(super) threads: usize,
-    pub(super) others: Arc<Others>,
-    door: Mutex<Door>,
-    pulses: Vec<JoinHandle<()>>,
+    pub(super) peers: Arc<Peers>,
+    listener: Mutex<Listener>,
+    heartbeats: Vec<JoinHandle<()>>,
 }
 
-/// How long to wait before looking again whether something has happened.
-const NAP: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 impl Cluster {
-    /// Meets the other processes, which have as many threads. Who is waited for is said to `notice`
-    /// once, if it takes more than a second. The interruption of `limits` stays that of all searches:
-    /// whichever process is interrupted, all hear of it.
+    /// Connects to all peers, which must use the same thread count. After a second of waiting,
+    /// calls `notice` once. The interrupt flag of `limits` becomes cluster-wide for the session.
     ///
     /// # Errors
-    /// If somebody does not appear in time, or is no part of this cluster.
+    ///
+    /// If a peer does not connect in time or its handshake differs.
     pub fn meet(
         &self,
         threads: usize,
         limits: &Limits,
         notice: &dyn Fn(&str),
     ) -> Result<ClusterSession, Failure> {
-        let met = meet(self, threads, limits, notice)?;
+        let mesh = meet(self, threads, limits, notice)?;
         let interrupt = limits.interrupt.clone().unwrap_or_default();
-        let others = Others::new(self.hosts.len(), interrupt);
+        let peers = Peers::new(self.hosts.len(), interrupt);
         Ok(ClusterSession {
-            pulses: heartbeat::listen(self, met.pulses, &others),
+            heartbeats: heartbeat::listen(self, mesh.heartbeats, &peers),
             cluster: self.clone(),
             threads,
-            others,
-            door: Mutex::new(met.door),
+            peers,
+            listener: Mutex::new(mesh.listener),
         })
     }
 }
 
 impl ClusterSession {
-    /// Whether this is the process that reports.
+    /// Whether this is process 0, which reports the results.
     #[must_use]
     pub fn reports(&self) -> bool {
         self.cluster.process == 0
@@ -70,31 +70,31 @@ impl ClusterSession {
         )
     }
 
-    /// Ends the work of this process after all was searched. The process that reports has an exit code,
-    /// of one digit, and tells it to the others; they wait for it.
+    /// Ends the session. The reporting process passes a one-digit exit code; the others wait for
+    /// it.
     ///
     /// # Errors
-    /// If another process was lost before that.
+    ///
+    /// If a peer is lost first.
     pub fn finish(mut self, exit_code: Option<u8>) -> Result<u8, Failure> {
-        self.others.finish();
+        self.peers.finish();
         let code = loop {
-            if let Some(code) = exit_code.or_else(|| self.others.exit_code(0)) {
+            if let Some(code) = exit_code.or_else(|| self.peers.exit_code(0)) {
                 break code;
             }
             self.check_nobody_is_lost()?;
-            std::thread::sleep(NAP);
+            std::thread::sleep(POLL_INTERVAL);
         };
-        self.others.part(code);
-        for pulse in self.pulses.drain(..) {
-            let _ = pulse.join(); // What else may be wrong with it, all is done.
+        self.peers.send_exit_code(code);
+        for heartbeat in self.heartbeats.drain(..) {
+            let _ = heartbeat.join(); // The result is final, so errors no longer matter.
         }
         Ok(code)
     }
 
-    /// Connects to all others for one search. Who is not there yet has something to do still: it is
-    /// waited for as long as it is alive.
+    /// Opens the data connections of one search. A busy peer is awaited as long as it is alive.
     pub(super) fn connect(&self, subject: &Subject) -> Result<Vec<Option<TcpStream>>, Failure> {
-        let own = Line::own(
+        let own = Handshake::own(
             &self.cluster,
             self.threads,
             Purpose::Search(subject.clone()),
@@ -104,51 +104,53 @@ impl ClusterSession {
         let stream = |process: usize| match process.cmp(&me) {
             Less => self.call(process, &own).map(Some),
             Equal => Ok(None),
-            Greater => self.welcome(process, &own).map(Some),
+            Greater => self.accept(process, &own).map(Some),
         };
         processes.map(stream).collect()
     }
 
-    fn call(&self, process: usize, own: &Line) -> Result<TcpStream, Failure> {
+    fn call(&self, process: usize, own: &Handshake) -> Result<TcpStream, Failure> {
         loop {
             let host = self.cluster.hosts[process].as_str();
-            let spoken = reach(host).and_then(|stream| {
-                say(&stream, own)?;
-                let text = hear(&stream, || self.check_is_coming(process).is_ok())?;
+            let exchanged = dial(host).and_then(|stream| {
+                send(&stream, own)?;
+                let text = receive(&stream, || self.check_is_coming(process).is_ok())?;
                 Ok((stream, text))
             });
-            let understood = spoken
+            let understood = exchanged
                 .ok()
-                .and_then(|(stream, text)| Some((stream, Line::parse(&text)?)));
+                .and_then(|(stream, text)| Some((stream, Handshake::parse(&text)?)));
             if let Some((stream, line)) = understood {
                 own.agrees_with(&line, &self.cluster)?;
                 return Ok(stream);
             }
             self.check_is_coming(process)?;
-            std::thread::sleep(NAP);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
-    fn welcome(&self, process: usize, own: &Line) -> Result<TcpStream, Failure> {
-        let is_it = |line: &Line| line.process == process && line.purpose != Purpose::Meet;
+    fn accept(&self, process: usize, own: &Handshake) -> Result<TcpStream, Failure> {
+        let is_it =
+            |line: &Handshake| line.process == process && line.purpose != Purpose::Heartbeat;
         loop {
-            let door = self.door.lock();
-            if let Some(Visitor { line, stream }) =
-                door.ok().and_then(|mut door| door.visitor(is_it))
+            let listener = self.listener.lock();
+            if let Some(Incoming { line, stream }) = listener
+                .ok()
+                .and_then(|mut listener| listener.incoming(is_it))
             {
-                let _ = say(&stream, own); // Whether it is still there shows soon enough.
+                let _ = send(&stream, own); // The heartbeat detects a lost peer.
                 own.agrees_with(&line, &self.cluster)?;
                 return Ok(stream);
             }
             self.check_is_coming(process)?;
-            std::thread::sleep(NAP);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
-    /// Whether it makes sense to wait for a process.
+    /// Fails if `process` will never join this search.
     fn check_is_coming(&self, process: usize) -> Result<(), Failure> {
         self.check_nobody_is_lost()?;
-        if !self.others.is_done(process) {
+        if !self.peers.is_done(process) {
             return Ok(());
         }
         let name = self.cluster.name(process);
@@ -160,7 +162,7 @@ impl ClusterSession {
     }
 
     fn check_nobody_is_lost(&self) -> Result<(), Failure> {
-        match self.others.loss() {
+        match self.peers.loss() {
             Some(message) => Err(Failure::new(Cause::Lost, message)),
             None => Ok(()),
         }
@@ -169,8 +171,8 @@ impl ClusterSession {
 
 impl Drop for ClusterSession {
     fn drop(&mut self) {
-        if !self.pulses.is_empty() {
-            self.others.leave();
+        if !self.heartbeats.is_empty() {
+            self.peers.leave();
         }
     }
 }

@@ -1,56 +1,54 @@
-//! A search that one worker begins, and several go on with.
+//! Handover from one worker to many.
 //!
-//! Between two levels the workers wait for one another. Where levels are small they would do little else,
-//! however many of them there are. So one worker begins alone, and hands over what it has found at the
-//! first level that is worth sharing out.
+//! Workers synchronise after every level, which dominates when levels are small. So one worker
+//! starts alone and hands over its store and frontier at the first large level.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::parallel::budget::Budget;
-use crate::parallel::queue::Line;
+use crate::parallel::queue::Queue;
 use crate::parallel::store::Store;
-use crate::parallel::timestamp::Moment;
+use crate::parallel::timestamp::CostTime;
 
-/// How a worker begins.
 #[derive(Clone, Debug, Default)]
-pub(in crate::parallel) enum Begin {
-    /// With the initial state, together with all others.
+pub(in crate::parallel) enum Start {
+    /// From the initial state, with all workers.
     #[default]
     Together,
-    /// With the initial state, alone up to a level that is worth sharing out.
+    /// From the initial state, alone until the first large level.
     Alone,
-    /// With its part of what one worker has found.
-    With(Arc<Baton>),
+    /// From this worker's partition of a handover.
+    With(Arc<Handover>),
 }
 
-/// From so many states on a level is shared out. Debug builds, and so all tests, do that early, so that
-/// small models try it too.
-pub(super) const MANY: usize = if cfg!(debug_assertions) { 16 } else { 1 << 12 };
+/// Level size that triggers the handover. Small in debug builds, so that tests exercise it.
+pub(super) const LARGE_LEVEL: usize = if cfg!(debug_assertions) { 16 } else { 1 << 12 };
 
-/// What one worker hands over to several.
 #[derive(Debug)]
-pub(in crate::parallel) struct Baton {
-    /// All states that it has found.
+pub(in crate::parallel) struct Handover {
     pub(super) store: Store,
-    pub(super) waiting: Waiting,
+    pub(super) waiting: Frontier,
     budget: Arc<Budget>,
 }
 
-/// The states that were found and not expanded.
+/// States found but not yet expanded.
 #[derive(Debug)]
-pub(in crate::parallel) struct Waiting {
-    /// The moment of the level that is next, and its states.
-    pub(super) next: (Moment, Line),
-    /// Those of later levels, by their faults and steps.
-    pub(super) later: BTreeMap<u32, BTreeMap<u32, Line>>,
-    /// Whether there are transitions of several faults.
-    pub(super) leaps: bool,
+pub(in crate::parallel) struct Frontier {
+    pub(super) next: (CostTime, Queue),
+    /// Later levels, by faults and steps.
+    pub(super) later: BTreeMap<u32, BTreeMap<u32, Queue>>,
+    /// Whether some transition costs several faults.
+    pub(super) has_multi_faults: bool,
 }
 
-impl Baton {
-    pub(in crate::parallel) fn new(store: Store, waiting: Waiting, budget: &Arc<Budget>) -> Baton {
-        Baton {
+impl Handover {
+    pub(in crate::parallel) fn new(
+        store: Store,
+        waiting: Frontier,
+        budget: &Arc<Budget>,
+    ) -> Handover {
+        Handover {
             store,
             waiting,
             budget: Arc::clone(budget),
@@ -58,12 +56,12 @@ impl Baton {
     }
 }
 
-impl Drop for Baton {
+impl Drop for Handover {
     fn drop(&mut self) {
-        let Waiting { next, later, .. } = &mut self.waiting;
+        let Frontier { next, later, .. } = &mut self.waiting;
         let later = later.values_mut().flat_map(BTreeMap::values_mut);
-        for line in later.chain([&mut next.1]) {
-            line.clear(&self.budget);
+        for queue in later.chain([&mut next.1]) {
+            queue.clear(&self.budget);
         }
     }
 }

@@ -1,31 +1,30 @@
-//! The states of one cost while they are expanded.
+//! The level being expanded: one worker's states of equal cost, dequeued in chunks.
 
 use timely::dataflow::operators::Capability;
 
-use crate::parallel::queue::Line;
+use crate::parallel::queue::Queue;
 use crate::parallel::store::Root;
-use crate::parallel::timestamp::Moment;
+use crate::parallel::timestamp::CostTime;
 
-/// The level that is being expanded.
 pub(super) struct Level {
-    pub(super) capability: Capability<Moment>,
-    pub(super) line: Line,
+    pub(super) capability: Capability<CostTime>,
+    pub(super) queue: Queue,
     pub(super) part: Vec<Root>,
-    /// How many of the part have been expanded.
+    /// Number of states of `part` already expanded.
     pub(super) cursor: usize,
 }
 
 impl Level {
-    pub(super) fn new(capability: Capability<Moment>, line: Line) -> Level {
+    pub(super) fn new(capability: Capability<CostTime>, queue: Queue) -> Level {
         Level {
             capability,
-            line,
+            queue,
             part: Vec::new(),
             cursor: 0,
         }
     }
 
     pub(super) fn left(&self) -> usize {
-        self.line.len() + self.part.len() - self.cursor
+        self.queue.len() + self.part.len() - self.cursor
     }
 }

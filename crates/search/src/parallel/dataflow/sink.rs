@@ -1,4 +1,8 @@
-//! Where the successors of a state go: into the store, into a line, or to another worker.
+//! A worker's frontier: deduplicates and queues the successors it owns, and sends the rest to their
+//! owners.
+//!
+//! Every queued level is covered by a timely capability at or before its cost, so no worker can
+//! open a later one first.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,91 +10,87 @@ use std::sync::Arc;
 use fencepost_semantics::next_state::TransitionLabel;
 use timely::dataflow::operators::Capability;
 
-use super::handover::{Baton, Waiting};
+use super::handover::{Frontier, Handover};
 use super::level::Level;
-use super::message::{LETTER, Letter, Output, Stop};
+use super::message::{MESSAGE_BYTES, Message, Output, Stop};
 use crate::Limit;
 use crate::parallel::Job;
-use crate::parallel::compact_set::News;
-use crate::parallel::locality::Likeness;
-use crate::parallel::queue::Line;
+use crate::parallel::compact_set::Insertion;
+use crate::parallel::locality::Locality;
+use crate::parallel::queue::Queue;
 use crate::parallel::store::{BATCH, Root, Store};
-use crate::parallel::timestamp::Moment;
+use crate::parallel::timestamp::CostTime;
 use crate::sequential::Cost;
 
-/// Where states go.
 pub(super) struct Sink {
     pub(super) worker: usize,
     pub(super) job: Arc<Job>,
     pub(super) store: Store,
-    likeness: Likeness,
-    /// The level after the one that is open: its moment, and its states that cost no fault more.
-    next: Moment,
-    next_line: Line,
-    next_capability: Option<Capability<Moment>>,
-    /// What others have sent for later levels.
-    early: BTreeMap<Moment, Early>,
-    /// What waits for levels with more faults, by their faults.
+    locality: Locality,
+    /// The level of the open level's fault-free successors.
+    next: CostTime,
+    next_queue: Queue,
+    next_capability: Option<Capability<CostTime>>,
+    /// Messages received for later levels.
+    early: BTreeMap<CostTime, Early>,
+    /// Pending states, by fault count.
     layers: BTreeMap<u32, Layer>,
-    /// Whether there are transitions of several faults. Then the first moment at which a state is
-    /// pending need not be the lowest.
-    leaps: bool,
-    /// What this worker keeps, and has not looked up yet.
+    /// Whether some transition costs several faults. A pending state may then be found again more
+    /// cheaply.
+    has_multi_faults: bool,
     batch: Batch,
-    /// For each worker the states to be sent, by the faults that they cost.
+    /// Outgoing states, by worker and by the faults of their transition.
     outbox: Vec<Vec<Vec<u8>>>,
     pub(super) is_full: bool,
-    /// How many states each worker has found, as far as is known here.
+    /// The last known state count of each worker.
     pub(super) found: Vec<u64>,
-    /// How many stand in lines.
+    /// Number of queued states.
     pub(super) waiting: usize,
     pub(super) depth: u32,
     pub(super) limit: Option<Limit>,
     words: Vec<u64>,
 }
 
-/// Successors that this worker keeps and that are put away together, so that the memory can fetch what
-/// is needed for one while another is looked at.
+/// Local successors, inserted together so that their cache misses overlap.
 #[derive(Default)]
 struct Batch {
-    /// How many faults each of the states costs whose roots are wanted.
+    /// The faults of each state's transition.
     faults: Vec<u8>,
-    /// Their roots, by the faults that they cost, and which of the states each is.
+    /// Roots and their batch indices, grouped by faults.
     roots: Vec<Vec<Root>>,
     places: Vec<Vec<usize>>,
-    /// Their numbers, while they have some.
+    /// State ids, while the graph is recorded.
     numbers: Vec<u32>,
 }
 
-/// States of levels that are not open yet, all of them with as many faults.
+/// Future levels with the same fault count.
 struct Layer {
-    /// For the first of the levels, or an earlier moment.
-    capability: Capability<Moment>,
-    /// By their steps.
-    lines: BTreeMap<u32, Line>,
+    /// At or before the first level.
+    capability: Capability<CostTime>,
+    /// Keyed by steps.
+    queues: BTreeMap<u32, Queue>,
 }
 
-/// Letters for a level, each with how many faults its states cost.
+/// Buffered messages for one level, each with its fault count.
 struct Early {
-    capability: Capability<Moment>,
-    letters: Vec<(u8, Vec<u8>)>,
+    capability: Capability<CostTime>,
+    messages: Vec<(u8, Vec<u8>)>,
 }
 
 impl Sink {
-    /// The sink of one worker of so many.
     pub(super) fn new(job: &Arc<Job>, store: Store, worker: usize, workers: usize) -> Sink {
         Sink {
             worker,
             store,
-            likeness: job.likeness.clone(),
+            locality: job.locality.clone(),
             words: vec![0; job.packing.words()],
             job: Arc::clone(job),
-            next: Moment::default(),
-            next_line: Line::default(),
+            next: CostTime::default(),
+            next_queue: Queue::default(),
             next_capability: None,
             early: BTreeMap::new(),
             layers: BTreeMap::new(),
-            leaps: false,
+            has_multi_faults: false,
             batch: Batch::default(),
             outbox: vec![Vec::new(); workers],
             is_full: false,
@@ -101,84 +101,88 @@ impl Sink {
         }
     }
 
-    /// The initial state is the first level, if this worker keeps it.
-    pub(super) fn begin(&mut self, begin: Capability<Moment>) {
+    /// Queues the initial state if this worker owns it.
+    pub(super) fn begin(&mut self, begin: Capability<CostTime>) {
         let initial = self.job.initial.clone();
-        if self.likeness.keeper(&initial, self.outbox.len()) == self.worker {
+        if self.locality.owner_of(&initial, self.outbox.len()) == self.worker {
             self.add(0, &initial);
-            self.put_away(&begin, Cost::default());
+            self.flush_batch(&begin, Cost::default());
         }
     }
 
-    /// Notes no more where states lead: the space is not deep, but wide.
-    pub(super) fn forget_graph(&mut self) {
-        if let Err(limit) = self.store.forget_graph() {
+    /// Stops recording the graph, which does not pay off in a wide space.
+    pub(super) fn drop_graph(&mut self) {
+        if let Err(limit) = self.store.drop_graph() {
             self.limit = Some(limit);
         }
     }
 
-    /// Gives away all that waits, a level that was opened first.
-    pub(super) fn hand_over(&mut self, level: Level) -> Waiting {
+    /// Gives up the frontier, starting with the level just opened.
+    pub(super) fn hand_over(&mut self, level: Level) -> Frontier {
         let layers = std::mem::take(&mut self.layers).into_iter();
-        Waiting {
-            next: (*level.capability.time(), level.line),
-            later: layers.map(|(faults, it)| (faults, it.lines)).collect(),
-            leaps: self.leaps,
+        Frontier {
+            next: (*level.capability.time(), level.queue),
+            later: layers.map(|(faults, it)| (faults, it.queues)).collect(),
+            has_multi_faults: self.has_multi_faults,
         }
     }
 
-    /// Goes on with what one worker has found: takes those states that this one keeps.
-    pub(super) fn take_over(&mut self, begin: &Capability<Moment>, baton: &Baton) {
-        if let Err(limit) = self.take_part(begin, baton) {
+    /// Takes this worker's partition of a handover.
+    pub(super) fn take_over(&mut self, begin: &Capability<CostTime>, handover: &Handover) {
+        if let Err(limit) = self.take_part(begin, handover) {
             self.limit = Some(limit);
         }
     }
 
-    fn take_part(&mut self, begin: &Capability<Moment>, baton: &Baton) -> Result<(), Limit> {
+    fn take_part(
+        &mut self,
+        begin: &Capability<CostTime>,
+        handover: &Handover,
+    ) -> Result<(), Limit> {
         let workers = self.outbox.len();
         let mut state = vec![0; self.words.len()];
-        for (root, is_pending) in baton.store.entries() {
-            baton.store.state(root, &mut state);
-            let keeper = self.likeness.keeper(&state, workers);
-            self.found[keeper] += u64::from(!is_pending);
-            if keeper == self.worker {
+        for (root, is_pending) in handover.store.entries() {
+            handover.store.state(root, &mut state);
+            let owner = self.locality.owner_of(&state, workers);
+            self.found[owner] += u64::from(!is_pending);
+            if owner == self.worker {
                 self.store.add(&state, is_pending)?;
             }
         }
-        let (moment, line) = &baton.waiting.next;
-        self.leaps = baton.waiting.leaps;
-        self.next = *moment;
-        self.next_line = self.own(line, &baton.store)?;
-        if self.next_line.len() > 0 {
-            self.next_capability = Some(begin.delayed(moment));
+        let (timestamp, queue) = &handover.waiting.next;
+        self.has_multi_faults = handover.waiting.has_multi_faults;
+        self.next = *timestamp;
+        self.next_queue = self.own(queue, &handover.store)?;
+        if self.next_queue.len() > 0 {
+            self.next_capability = Some(begin.delayed(timestamp));
         }
-        for (faults, lines) in &baton.waiting.later {
+        for (faults, queues) in &handover.waiting.later {
             let mut own = BTreeMap::new();
-            for (steps, line) in lines {
-                let line = self.own(line, &baton.store)?;
-                if line.len() > 0 {
-                    own.insert(*steps, line);
+            for (steps, queue) in queues {
+                let queue = self.own(queue, &handover.store)?;
+                if queue.len() > 0 {
+                    own.insert(*steps, queue);
                 }
             }
             if let Some((steps, _)) = own.first_key_value() {
                 let (faults, steps) = (*faults, *steps);
-                let first = Moment::of(Cost { faults, steps });
+                let first = CostTime::of(Cost { faults, steps });
                 let capability = begin.delayed(&first);
-                let lines = own;
-                self.layers.insert(faults, Layer { capability, lines });
+                let queues = own;
+                self.layers.insert(faults, Layer { capability, queues });
             }
         }
         Ok(())
     }
 
-    /// Those of a line that this worker keeps, by their roots in its own store, where they are already.
-    fn own(&mut self, line: &Line, store: &Store) -> Result<Line, Limit> {
+    /// Translates the owned states of `queue` to local roots. They must be stored already.
+    fn own(&mut self, queue: &Queue, store: &Store) -> Result<Queue, Limit> {
         let job = Arc::clone(&self.job);
-        let mut own = Line::default();
+        let mut own = Queue::default();
         let mut state = vec![0; self.words.len()];
-        for root in line.iter() {
+        for root in queue.iter() {
             store.state(root, &mut state);
-            if self.likeness.keeper(&state, self.outbox.len()) == self.worker {
+            if self.locality.owner_of(&state, self.outbox.len()) == self.worker {
                 own.push(self.store.root(&state)?, &job.budget)?;
                 self.waiting += 1;
             }
@@ -186,40 +190,38 @@ impl Sink {
         Ok(own)
     }
 
-    /// A number that is the same for states that are alike.
     #[inline]
-    pub(super) fn likeness(&mut self, root: Root) -> u64 {
+    pub(super) fn locality(&mut self, root: Root) -> u64 {
         self.store.state(root, &mut self.words);
-        self.likeness.of(&self.words)
+        self.locality.of(&self.words)
     }
 
-    /// Takes the successor of a state: into the batch, or into the outbox if another worker keeps it.
+    /// Routes a successor to the local batch or its owner's outbox.
     #[inline]
     pub(super) fn take(&mut self, kind: TransitionLabel, next: &[u64]) {
-        let keeper = self.likeness.keeper(next, self.outbox.len());
-        if keeper == self.worker {
+        let owner = self.locality.owner_of(next, self.outbox.len());
+        if owner == self.worker {
             return self.add(kind.faults, next);
         }
-        let states = of_faults(&mut self.outbox[keeper], kind.faults);
+        let states = of_faults(&mut self.outbox[owner], kind.faults);
         states.extend(next.iter().flat_map(|word| word.to_le_bytes()));
-        self.is_full |= states.len() >= LETTER;
+        self.is_full |= states.len() >= MESSAGE_BYTES;
     }
 
     #[inline]
     fn add(&mut self, faults: u8, state: &[u64]) {
-        self.store.want(state);
+        self.store.enqueue(state);
         self.batch.faults.push(faults);
     }
 
-    /// Whether there is enough in the batch.
     #[inline]
     pub(super) fn is_batch_full(&self) -> bool {
         self.batch.faults.len() >= BATCH
     }
 
-    /// Stores what is in the batch. The states follow one of this cost, and become known at its moment.
-    /// At the very beginning there is none that they follow.
-    pub(super) fn put_away(&mut self, from: &Capability<Moment>, cost: Cost) {
+    /// Stores and queues the batch. `cost` is that of the predecessors, or zero for the initial
+    /// state.
+    pub(super) fn flush_batch(&mut self, from: &Capability<CostTime>, cost: Cost) {
         let mut batch = std::mem::take(&mut self.batch);
         let is_noted = self.store.graph().is_some();
         batch.numbers.clear();
@@ -251,7 +253,7 @@ impl Sink {
             }
             roots.clear();
         }
-        found = found.and(self.store.lead(&batch.numbers));
+        found = found.and(self.store.set_targets(&batch.numbers));
         if let Err(limit) = found {
             self.limit = Some(limit);
         }
@@ -260,7 +262,7 @@ impl Sink {
 
     fn put(
         &mut self,
-        from: &Capability<Moment>,
+        from: &Capability<CostTime>,
         cost: Cost,
         faults: u32,
         roots: &[Root],
@@ -269,41 +271,40 @@ impl Sink {
         let (budget, waiting) = (&self.job.budget, &mut self.waiting);
         if faults == 0 {
             let (capability, next) = (&mut self.next_capability, &self.next);
-            let line = &mut self.next_line;
-            return self.store.insert(roots, false, |root, news, number| {
+            let queue = &mut self.next_queue;
+            return self.store.insert(roots, false, |root, insertion, number| {
                 note(number);
-                if is_news(news) {
+                if is_newly_settled(insertion) {
                     capability.get_or_insert_with(|| from.delayed(next));
-                    line.push(root, budget)?;
+                    queue.push(root, budget)?;
                     *waiting += 1;
                 }
                 Ok(())
             });
         }
-        self.leaps |= faults > 1;
+        self.has_multi_faults |= faults > 1;
         let (faults, steps) = (cost.faults + faults, cost.steps + 1);
-        let moment = Moment::of(Cost { faults, steps });
+        let timestamp = CostTime::of(Cost { faults, steps });
         let layer = self.layers.entry(faults).or_insert_with(|| Layer {
-            capability: from.delayed(&moment),
-            lines: BTreeMap::new(),
+            capability: from.delayed(&timestamp),
+            queues: BTreeMap::new(),
         });
-        if *layer.capability.time() > moment {
-            layer.capability = from.delayed(&moment);
+        if *layer.capability.time() > timestamp {
+            layer.capability = from.delayed(&timestamp);
         }
-        let line = layer.lines.entry(steps).or_default();
-        let leaps = self.leaps;
-        self.store.insert(roots, true, |root, news, number| {
+        let queue = layer.queues.entry(steps).or_default();
+        let has_multi_faults = self.has_multi_faults;
+        self.store.insert(roots, true, |root, insertion, number| {
             note(number);
-            if news == News::New || news == News::Pending && leaps {
-                line.push(root, budget)?;
+            if insertion == Insertion::New || insertion == Insertion::Pending && has_multi_faults {
+                queue.push(root, budget)?;
                 *waiting += 1;
             }
             Ok(())
         })
     }
 
-    /// Takes states that other workers have found.
-    pub(super) fn receive(&mut self, at: &Capability<Moment>, faults: u8, states: Vec<u8>) {
+    pub(super) fn receive(&mut self, at: &Capability<CostTime>, faults: u8, states: Vec<u8>) {
         if *at.time() == self.next {
             return self.store_all(at, faults, &states);
         }
@@ -312,12 +313,12 @@ impl Sink {
         }
         let early = self.early.entry(*at.time()).or_insert_with(|| Early {
             capability: at.clone(),
-            letters: Vec::new(),
+            messages: Vec::new(),
         });
-        early.letters.push((faults, states));
+        early.messages.push((faults, states));
     }
 
-    fn store_all(&mut self, at: &Capability<Moment>, faults: u8, states: &[u8]) {
+    fn store_all(&mut self, at: &Capability<CostTime>, faults: u8, states: &[u8]) {
         let width = size_of::<u64>() * self.words.len();
         let arrived = at.time().cost();
         let cost = Cost {
@@ -333,77 +334,82 @@ impl Sink {
             }
             self.add(faults, &words);
             if self.is_batch_full() {
-                self.put_away(at, cost);
+                self.flush_batch(at, cost);
             }
         }
         self.words = words;
-        self.put_away(at, cost);
+        self.flush_batch(at, cost);
     }
 
-    /// The moment of the first level that waits.
-    pub(super) fn first(&self) -> Option<Moment> {
-        let next = (self.next_line.len() > 0).then_some(self.next);
+    /// The timestamp of the earliest queued level.
+    pub(super) fn first(&self) -> Option<CostTime> {
+        let next = (self.next_queue.len() > 0).then_some(self.next);
         let layer = self.layers.iter().find_map(|(faults, layer)| {
-            let steps = *layer.lines.first_key_value()?.0;
+            let steps = *layer.queues.first_key_value()?.0;
             let faults = *faults;
-            Some(Moment::of(Cost { faults, steps }))
+            Some(CostTime::of(Cost { faults, steps }))
         });
-        let early = self.early.first_key_value().map(|(moment, _)| *moment);
+        let early = self
+            .early
+            .first_key_value()
+            .map(|(timestamp, _)| *timestamp);
         next.into_iter().chain(layer).chain(early).min()
     }
 
-    /// A capability for some moment that is not over, if there is one.
-    pub(super) fn any_capability(&self) -> Option<Capability<Moment>> {
+    pub(super) fn any_capability(&self) -> Option<Capability<CostTime>> {
         let early = self.early.values().next().map(|early| &early.capability);
         let layer = self.layers.values().next().map(|layer| &layer.capability);
         self.next_capability.as_ref().or(early).or(layer).cloned()
     }
 
-    /// Opens the first level that waits, if any of its states are new.
+    /// Opens the earliest level; `None` if it has no new state.
     pub(super) fn open(&mut self) -> Option<Level> {
-        let moment = self.first()?;
-        let cost = moment.cost();
-        if let Some(early) = self.early.remove(&moment) {
-            if self.next != moment {
-                self.next = moment; // Nothing waits for the level that was next.
+        let timestamp = self.first()?;
+        let cost = timestamp.cost();
+        if let Some(early) = self.early.remove(&timestamp) {
+            if self.next != timestamp {
+                self.next = timestamp; // The former next level is empty.
                 self.next_capability = None;
             }
-            for (faults, states) in early.letters {
+            for (faults, states) in early.messages {
                 self.store_all(&early.capability, faults, &states);
                 self.job.budget.release(states.len());
             }
         }
-        let mut line = Line::default();
+        let mut queue = Queue::default();
         let mut capability = None;
         let next_capability = self.next_capability.take();
-        if self.next == moment {
-            line = std::mem::take(&mut self.next_line);
+        if self.next == timestamp {
+            queue = std::mem::take(&mut self.next_queue);
             capability = next_capability;
         }
         if let Some(pending) = self.pending(cost, &mut capability)
-            && let Err(limit) = self.settle(pending, &mut line)
+            && let Err(limit) = self.settle(pending, &mut queue)
         {
             self.limit = Some(limit);
         }
-        self.next = Moment::of(cost.after(false));
-        if line.len() == 0 {
+        self.next = CostTime::of(cost.after(false));
+        if queue.len() == 0 {
             return None;
         }
         self.depth = self.depth.max(cost.steps);
-        Some(Level::new(capability?, line))
+        Some(Level::new(capability?, queue))
     }
 
-    /// The line of a level in its layer, which is taken out. If there is no capability for it yet, this
-    /// finds one.
-    fn pending(&mut self, cost: Cost, capability: &mut Option<Capability<Moment>>) -> Option<Line> {
+    /// Removes a level's pending states, and sets `capability` if it is missing.
+    fn pending(
+        &mut self,
+        cost: Cost,
+        capability: &mut Option<Capability<CostTime>>,
+    ) -> Option<Queue> {
         let layer = self.layers.get_mut(&cost.faults)?;
-        let line = layer.lines.remove(&cost.steps)?;
+        let queue = layer.queues.remove(&cost.steps)?;
         if capability.is_none() {
-            *capability = Some(layer.capability.delayed(&Moment::of(cost)));
+            *capability = Some(layer.capability.delayed(&CostTime::of(cost)));
         }
-        match layer.lines.first_key_value() {
+        match layer.queues.first_key_value() {
             Some((steps, _)) => {
-                let next = Moment::of(Cost {
+                let next = CostTime::of(Cost {
                     steps: *steps,
                     ..cost
                 });
@@ -413,11 +419,11 @@ impl Sink {
                 self.layers.remove(&cost.faults);
             }
         }
-        Some(line)
+        Some(queue)
     }
 
-    /// Settles those that are pending still, and puts them into the line of their level.
-    fn settle(&mut self, mut pending: Line, line: &mut Line) -> Result<(), Limit> {
+    /// Settles and queues the states that are still pending.
+    fn settle(&mut self, mut pending: Queue, queue: &mut Queue) -> Result<(), Limit> {
         let job = Arc::clone(&self.job);
         let mut roots = Vec::new();
         self.waiting -= pending.len();
@@ -425,9 +431,9 @@ impl Sink {
             pending.take(BATCH, &mut roots, &job.budget);
             let waiting = &mut self.waiting;
             for roots in roots.chunks(BATCH) {
-                self.store.insert(roots, false, |root, news, _| {
-                    if is_news(news) {
-                        line.push(root, &job.budget)?;
+                self.store.insert(roots, false, |root, insertion, _| {
+                    if is_newly_settled(insertion) {
+                        queue.push(root, &job.budget)?;
                         *waiting += 1;
                     }
                     Ok(())
@@ -437,39 +443,38 @@ impl Sink {
         Ok(())
     }
 
-    /// Nothing waits any more.
     pub(super) fn clear(&mut self) {
         self.early.clear();
         self.layers.clear();
-        self.next_line.clear(&self.job.budget);
+        self.next_queue.clear(&self.job.budget);
         self.next_capability = None;
         self.waiting = 0;
     }
 
-    /// The states of the level that would have been opened next, and its cost.
+    /// The cost and states of the next level.
     pub(super) fn rest(&self) -> (Cost, impl Iterator<Item = Root> + '_) {
-        (self.next.cost(), self.next_line.iter())
+        (self.next.cost(), self.next_queue.iter())
     }
 
-    /// Sends what there is for other workers, if it is so many bytes.
+    /// Sends every outbox of at least `min` bytes.
     pub(super) fn send(
         &mut self,
-        from: &Capability<Moment>,
-        least: usize,
+        from: &Capability<CostTime>,
+        min: usize,
         stop: Option<Stop>,
         output: Output<'_, '_>,
     ) {
         self.is_full = false;
         let mut session = output.session(from);
         for (to, boxes) in self.outbox.iter_mut().enumerate() {
-            let mut news = stop.filter(|_| to != self.worker);
-            if news.is_some() && boxes.is_empty() {
+            let mut insertion = stop.filter(|_| to != self.worker);
+            if insertion.is_some() && boxes.is_empty() {
                 boxes.push(Vec::new());
             }
             for (faults, states) in (0_u8..).zip(boxes) {
-                let stop = news.take();
-                if states.len() >= least || stop.is_some() {
-                    session.give(Letter {
+                let stop = insertion.take();
+                if states.len() >= min || stop.is_some() {
+                    session.give(Message {
                         to: to as u64,
                         from: self.worker as u64,
                         found: self.store.len(),
@@ -483,13 +488,12 @@ impl Sink {
     }
 }
 
-/// Whether a state belongs to its level now, and did not before.
+/// Whether the insertion fixed the state's cost.
 #[inline]
-fn is_news(news: News) -> bool {
-    matches!(news, News::New | News::Settled)
+fn is_newly_settled(insertion: Insertion) -> bool {
+    matches!(insertion, Insertion::New | Insertion::Settled)
 }
 
-/// The list for so many faults.
 #[inline]
 fn of_faults<T: Default>(lists: &mut Vec<T>, faults: u8) -> &mut T {
     let faults = usize::from(faults);

@@ -1,57 +1,56 @@
-//! One worker: it expands its states, level by level.
+//! One search worker: expands its states level by level, records violations and errors, and
+//! enforces limits.
 
 use std::sync::Arc;
 
 use timely::dataflow::operators::Capability;
 
-use super::handover::{Begin, MANY, Waiting};
+use super::handover::{Frontier, LARGE_LEVEL, Start};
 use super::level::Level;
-use super::message::{LETTER, Letter, Output, Stop};
+use super::message::{MESSAGE_BYTES, Message, Output, Stop};
 use super::sink::Sink;
-use super::worker_result::{Share, Summary, Trouble};
+use super::worker_result::{FailedState, Summary, WorkerResult};
 use crate::parallel::Job;
 use crate::parallel::expand::Expander;
 use crate::parallel::order::{Order, PART};
-use crate::parallel::pack::Misfit;
+use crate::parallel::pack::ExpandError;
 use crate::parallel::store::{Root, Store};
-use crate::parallel::timestamp::Moment;
+use crate::parallel::timestamp::CostTime;
 use crate::parallel::zeno::TimeCheck;
 use crate::sequential::{Cost, guarded};
 use crate::{Progress, cancel};
 
-/// One worker of the search.
-pub(super) struct Explorer {
+pub(super) struct SearchWorker {
     expander: Expander,
     time_check: Option<TimeCheck>,
     sink: Sink,
     level: Option<Level>,
     order: Order,
-    /// The state that is being expanded.
     state: Vec<u64>,
     unpacked: Vec<u16>,
     transitions: u64,
-    /// The cost of the first violation of each property.
+    /// Cost of the cheapest violation of each safety property.
     first: Vec<Option<Cost>>,
-    troubles: Vec<Trouble>,
-    stop_after: Option<Moment>,
+    failed_states: Vec<FailedState>,
+    stop_after: Option<CostTime>,
     stopped: bool,
-    has_told: bool,
-    /// Whether it hands over when there is enough to do for several.
+    has_sent_stop: bool,
+    /// Whether it runs alone and hands over at the first large level.
     is_first: bool,
-    /// What it hands over.
-    waiting: Option<Waiting>,
+    /// The frontier to hand over, if any.
+    waiting: Option<Frontier>,
 }
 
-/// How many states are expanded before a worker looks up.
+/// States to expand before yielding to timely.
 const SLICE: usize = 1024;
 
-/// In parts of fewer states it makes no difference in which order they are expanded.
-const FEW: usize = 64;
+/// Smaller chunks are not worth sorting by locality.
+const MIN_SORTED: usize = 64;
 
-impl Explorer {
-    pub(super) fn new(job: &Arc<Job>, store: Store, worker: usize, workers: usize) -> Explorer {
+impl SearchWorker {
+    pub(super) fn new(job: &Arc<Job>, store: Store, worker: usize, workers: usize) -> SearchWorker {
         let properties = job.violable.len();
-        Explorer {
+        SearchWorker {
             expander: job.expander(),
             time_check: TimeCheck::new(job),
             sink: Sink::new(job, store, worker, workers),
@@ -61,44 +60,47 @@ impl Explorer {
             unpacked: Vec::new(),
             transitions: 0,
             first: vec![None; properties],
-            troubles: Vec::new(),
+            failed_states: Vec::new(),
             stop_after: None,
             stopped: false,
-            has_told: false,
+            has_sent_stop: false,
             is_first: false,
             waiting: None,
         }
     }
 
-    /// Begins with what there is to begin with.
-    pub(super) fn begin(&mut self, begin: Capability<Moment>, how: &Begin) {
+    pub(super) fn begin(&mut self, begin: Capability<CostTime>, how: &Start) {
         match how {
-            Begin::With(baton) => return self.sink.take_over(&begin, baton),
-            Begin::Alone => self.is_first = true,
-            Begin::Together => {}
+            Start::With(handover) => return self.sink.take_over(&begin, handover),
+            Start::Alone => self.is_first = true,
+            Start::Together => {}
         }
         self.sink.begin(begin);
     }
 
-    pub(super) fn receive(&mut self, capability: &Capability<Moment>, letter: Letter) {
-        let found = &mut self.sink.found[usize::try_from(letter.from).unwrap_or(0)];
-        *found = letter.found.max(*found);
-        match letter.stop {
+    pub(super) fn receive(&mut self, capability: &Capability<CostTime>, message: Message) {
+        let found = &mut self.sink.found[usize::try_from(message.from).unwrap_or(0)];
+        *found = message.found.max(*found);
+        match message.stop {
             Some(Stop::Now) => self.stopped = true,
-            Some(Stop::After(moment)) => {
-                self.stop_after = Some(self.stop_after.map_or(moment, |other| other.min(moment)));
+            Some(Stop::After(timestamp)) => {
+                self.stop_after = Some(
+                    self.stop_after
+                        .map_or(timestamp, |other| other.min(timestamp)),
+                );
             }
             None => {}
         }
-        if !self.stopped && !letter.states.is_empty() {
-            self.sink.receive(capability, letter.faults, letter.states);
+        if !self.stopped && !message.states.is_empty() {
+            self.sink
+                .receive(capability, message.faults, message.states);
         }
     }
 
-    /// Does a part of the work that there is. The answer is whether there is more at once.
+    /// Does one slice of work. Returns whether more is ready.
     pub(super) fn work(
         &mut self,
-        is_complete: impl Fn(&Moment) -> bool,
+        is_complete: impl Fn(&CostTime) -> bool,
         output: Output<'_, '_>,
     ) -> bool {
         let mut left = SLICE;
@@ -110,26 +112,30 @@ impl Explorer {
             left = self.expand(left, output);
         }
         if self.stopped {
-            self.look_at_the_rest();
+            self.scan_frontier();
             self.level = None;
             self.sink.clear();
         }
         self.level.is_some()
     }
 
-    /// Opens the next level if it is complete. The answer is whether it is open.
-    fn open(&mut self, is_complete: impl Fn(&Moment) -> bool) -> bool {
-        while let Some(moment) = self.sink.first() {
-            if self.stop_after.is_some_and(|last| moment > last) {
+    /// Opens the next level if it is complete. Returns whether it did.
+    fn open(&mut self, is_complete: impl Fn(&CostTime) -> bool) -> bool {
+        while let Some(timestamp) = self.sink.first() {
+            if self.stop_after.is_some_and(|last| timestamp > last) {
                 self.stopped = true;
                 return false;
             }
-            if self.stopped || !is_complete(&moment) {
+            if self.stopped || !is_complete(&timestamp) {
                 return false;
             }
             self.level = self.sink.open();
-            if self.level.as_ref().is_some_and(|it| it.left() >= MANY) {
-                self.sink.forget_graph();
+            if self
+                .level
+                .as_ref()
+                .is_some_and(|it| it.left() >= LARGE_LEVEL)
+            {
+                self.sink.drop_graph();
                 if self.is_first && self.sink.limit.is_none() {
                     let level = self.level.take();
                     self.waiting = level.map(|level| self.sink.hand_over(level));
@@ -143,29 +149,29 @@ impl Explorer {
         false
     }
 
-    /// Expands states of the open level, and closes it after the last. The answer is how many states
-    /// may still be expanded.
-    fn expand(&mut self, most: usize, output: Output<'_, '_>) -> usize {
+    /// Expands up to `max` states, closing the level after its last. Returns the unused quota.
+    fn expand(&mut self, max: usize, output: Output<'_, '_>) -> usize {
         let Some(mut level) = self.level.take() else {
-            return most;
+            return max;
         };
         let cost = level.capability.time().cost();
-        let mut left = most;
+        let mut left = max;
         while left > 0 && level.left() > 0 {
             let root = self.choose(&mut level);
             left -= 1;
             self.expand_one(root, cost);
             if self.sink.is_batch_full() {
-                self.sink.put_away(&level.capability, cost);
+                self.sink.flush_batch(&level.capability, cost);
             }
             if self.sink.is_full {
-                self.sink.send(&level.capability, LETTER, None, output);
+                self.sink
+                    .send(&level.capability, MESSAGE_BYTES, None, output);
             }
             if self.sink.limit.is_some() {
                 break;
             }
         }
-        self.sink.put_away(&level.capability, cost);
+        self.sink.flush_batch(&level.capability, cost);
         if level.left() == 0 {
             self.close(&level, output);
         } else {
@@ -174,7 +180,6 @@ impl Explorer {
         left
     }
 
-    /// Which state of a level is next.
     #[inline]
     fn choose(&mut self, level: &mut Level) -> Root {
         if level.cursor == level.part.len() {
@@ -191,22 +196,23 @@ impl Explorer {
 
     fn prepare(&mut self, level: &mut Level) {
         let job = Arc::clone(&self.sink.job);
-        level.line.take(PART as usize, &mut level.part, &job.budget);
+        level
+            .queue
+            .take(PART as usize, &mut level.part, &job.budget);
         level.cursor = 0;
-        if level.part.len() >= FEW {
+        if level.part.len() >= MIN_SORTED {
             let count = u32::try_from(level.part.len()).unwrap_or(u32::MAX);
-            let likeness = |number: u32| self.sink.likeness(level.part[number as usize]);
-            self.order.prepare(0..count, likeness);
+            let locality = |number: u32| self.sink.locality(level.part[number as usize]);
+            self.order.prepare(0..count, locality);
         } else {
             self.order.clear();
         }
     }
 
-    /// Gives the successors of a state to the sink.
     #[inline]
     fn expand_one(&mut self, root: Root, cost: Cost) {
-        self.sink.store.stand_at(root, &mut self.state);
-        self.note_violations(cost);
+        self.sink.store.load_base(root, &mut self.state);
+        self.record_violations(cost);
         let opened = match cancel::catch(|| guarded(|| self.open_state(), Vec::new)) {
             Ok(opened) => opened,
             Err(limit) => {
@@ -217,27 +223,27 @@ impl Explorer {
         let message = match opened {
             Ok(Ok(())) => {
                 self.transitions += self.expander.kinds().len() as u64;
-                self.note_steps(root);
+                self.record_edges(root);
                 for (kind, next) in self.expander.steps() {
                     self.sink.take(kind, next);
                 }
                 return;
             }
-            Ok(Err(misfit)) => (matches!(misfit, Misfit::Model(_)), misfit.to_string()),
+            Ok(Err(error)) => (matches!(error, ExpandError::Model(_)), error.to_string()),
             Err(panicked) => (false, panicked.message),
         };
-        self.stop_after = Some(Moment::of(cost));
-        self.troubles.push(Trouble {
+        self.stop_after = Some(CostTime::of(cost));
+        self.failed_states.push(FailedState {
             cost,
             state: self.state.clone(),
-            is_of_model: message.0,
+            is_model_error: message.0,
             message: message.1,
         });
     }
 
     /// Computes the successors of the current state and checks it for stopped time.
     #[inline]
-    fn open_state(&mut self) -> Result<(), Misfit> {
+    fn open_state(&mut self) -> Result<(), ExpandError> {
         self.expander.open(&self.state)?;
         match &mut self.time_check {
             Some(time) => time.check(&self.sink.job, &self.state, &self.expander),
@@ -245,18 +251,17 @@ impl Explorer {
         }
     }
 
-    /// Notes where the state leads that was expanded, if somebody will want to know.
     #[inline]
-    fn note_steps(&mut self, root: Root) {
+    fn record_edges(&mut self, root: Root) {
         let (job, state, unpacked) = (&self.sink.job, &self.state, &mut self.unpacked);
-        let traits = || job.traits(state, unpacked);
+        let state_label = || job.state_label(state, unpacked);
         self.sink
             .store
-            .note_steps(root, self.expander.kinds(), traits);
+            .record_edges(root, self.expander.kinds(), state_label);
     }
 
     #[inline]
-    fn note_violations(&mut self, cost: Cost) {
+    fn record_violations(&mut self, cost: Cost) {
         let Some(field) = self.sink.job.violated else {
             return;
         };
@@ -270,65 +275,65 @@ impl Explorer {
         }
     }
 
-    /// When the search is cut off, states that were found may be violations although they were not
-    /// expanded.
-    fn look_at_the_rest(&mut self) {
+    /// After a cutoff, unexpanded states may still hold violations.
+    fn scan_frontier(&mut self) {
         if self.sink.limit.is_none() && self.stop_after.is_some() {
-            return; // What comes after the last level does not count.
+            return; // Ignore levels after an error.
         }
         let (next, roots) = self.sink.rest();
         let roots: Vec<(Cost, Root)> = roots.map(|root| (next, root)).collect();
         let level = self.level.take().map(|level| {
             let cost = level.capability.time().cost();
-            let rest = level.part.iter().copied().chain(level.line.iter());
+            let rest = level.part.iter().copied().chain(level.queue.iter());
             rest.map(|root| (cost, root)).collect::<Vec<_>>()
         });
         for (cost, root) in roots.into_iter().chain(level.unwrap_or_default()) {
             self.sink.store.state(root, &mut self.state);
-            self.note_violations(cost);
+            self.record_violations(cost);
         }
     }
 
-    /// Sends what is left of a level, and if something was wrong with it that it is the last.
+    /// Flushes the outboxes and, after an error, announces that this level is the last.
     fn close(&mut self, level: &Level, output: Output<'_, '_>) {
-        let tells = self.stop_after.is_some() && !self.has_told && !self.troubles.is_empty();
-        self.has_told |= tells;
-        let stop = tells.then(|| Stop::After(*level.capability.time()));
+        let sends_stop =
+            self.stop_after.is_some() && !self.has_sent_stop && !self.failed_states.is_empty();
+        self.has_sent_stop |= sends_stop;
+        let stop = sends_stop.then(|| Stop::After(*level.capability.time()));
         self.sink.send(&level.capability, 1, stop, output);
     }
 
-    /// How far the search is: the states of all workers, and what waits for this one.
-    fn extent(&self) -> Progress {
+    /// Counts the states of all workers, but only the local frontier.
+    fn progress(&self) -> Progress {
         let found: u64 = self.sink.found.iter().sum();
         let level = self.level.as_ref().map(|level| *level.capability.time());
-        let moment = level.or_else(|| self.sink.first());
+        let timestamp = level.or_else(|| self.sink.first());
         Progress {
             states: usize::try_from(found).unwrap_or(usize::MAX),
-            depth: moment.map_or(0, |moment| moment.cost().steps as usize),
+            depth: timestamp.map_or(0, |timestamp| timestamp.cost().steps as usize),
             waiting: self.sink.waiting,
         }
     }
 
     fn check_limits(&mut self, output: Output<'_, '_>) {
         self.sink.found[self.sink.worker] = self.sink.store.len();
-        let extent = self.extent();
+        let progress = self.progress();
         let limit = self
             .sink
             .limit
-            .or_else(|| self.sink.job.budget.exceeded(extent));
+            .or_else(|| self.sink.job.budget.exceeded(progress));
         if limit.is_none() {
             return;
         }
         let level = self.level.as_ref().map(|level| level.capability.clone());
         let Some(capability) = level.or_else(|| self.sink.any_capability()) else {
-            return; // Nobody could be told now; it is noticed again when there is work.
+            return; // Sending needs a capability; retry when there is work.
         };
         self.sink.limit = limit;
         self.stopped = true;
         self.sink.send(&capability, 1, Some(Stop::Now), output);
     }
 
-    pub(super) fn finish(self) -> Share {
+    pub(super) fn finish(self) -> WorkerResult {
         let Sink {
             store,
             limit,
@@ -342,12 +347,12 @@ impl Explorer {
             transitions: self.transitions,
             depth,
             first: self.first,
-            troubles: self.troubles,
+            failed_states: self.failed_states,
             doubts: 0,
             executed: Vec::new(),
             cut_off: limit,
         };
-        Share {
+        WorkerResult {
             store,
             summary,
             waiting: self.waiting,
