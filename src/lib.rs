@@ -87,7 +87,7 @@ pub use report::TraceFormat;
 #[doc(hidden)]
 pub use resolve::resolve;
 
-/// Runs the README's Rust samples as doctests.
+/// Runs the manual's Rust samples as doctests.
 #[cfg(doctest)]
-#[doc = include_str!("../README.md")]
-struct Readme;
+#[doc = include_str!("../docs/rust-api.md")]
+struct Manual;

@@ -8,7 +8,7 @@ mod common;
 mod process;
 
 mod fmt;
-mod language_page;
+mod manual;
 mod model_files;
 mod schema;
 mod size_limits;

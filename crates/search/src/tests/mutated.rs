@@ -12,11 +12,15 @@ use crate::{Cause, Fast, Limits, explore};
 
 /// The corpus: catalogue models, their expansions, and documentation samples.
 fn texts() -> Vec<String> {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/language.md");
-    let page = std::fs::read_to_string(page).expect("it is in the repository");
+    let docs = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
+    let read = |path| std::fs::read_to_string(path).expect("a readable file");
+    let page = read(docs.join("tutorial.md")) + &read(docs.join("language.md"));
     let samples = page.split("```toml").skip(1);
     let samples = samples.filter_map(|after| after.split_once('\n')?.1.split("```").next());
     let mut texts: Vec<String> = samples.map(str::to_owned).collect();
+    let examples = std::fs::read_dir(docs.join("examples")).expect("a directory");
+    texts.extend(examples.map(|entry| read(entry.expect("an entry").path())));
+    texts.sort();
     for (name, text) in sample(catalogue::entries()) {
         let file = ModelFile::parse(name, catalogue::text(name)).expect("it is in the catalogue");
         texts.push((*text).to_owned());
