@@ -1,9 +1,9 @@
-//! What stands in a cell of a table.
+//! Formatting of Markdown table cells.
 
 use fencepost_loader::{ModelFile, Variant};
 use fencepost_semantics::property::Property;
 
-/// What is violated stands out, and leads to the command that shows it.
+/// A bold "violated" whose tooltip is the command that prints the counterexample.
 pub(super) fn violated(model: &ModelFile, variant: &Variant, property: Property) -> String {
     format!(
         "[**violated**](#{0} \"fencepost check {0} --variant {1} --property {2}\")",
@@ -13,12 +13,12 @@ pub(super) fn violated(model: &ModelFile, variant: &Variant, property: Property)
     )
 }
 
-/// Text that stays in its cell.
+/// Escapes text for a table cell.
 pub(super) fn cell(text: &str) -> String {
     line(text).replace('|', "\\|")
 }
 
-/// Text in one line.
+/// Replaces line breaks with spaces.
 pub(super) fn line(text: &str) -> String {
     text.replace(['\n', '\r'], " ")
 }

@@ -1,4 +1,4 @@
-//! Every system in one table: what can go wrong, what that does to it, and what helps.
+//! Summary table of one model: its worst verdicts under each set of faults, with known fixes.
 
 use std::fmt::Write as _;
 
@@ -9,92 +9,76 @@ use super::cell::{cell, violated};
 use crate::check::VariantVerdicts;
 use crate::report::remedies::{in_words, price};
 
-/// The columns: what people ask first.
-const ASKED: [(Property, &str); 4] = [
-    (Property::DoubleGrant, "granted twice"),
-    (Property::BeliefOverlap, "two believe that they hold it"),
-    (Property::StaleOverwrite, "stale overwrite"),
-    (Property::LostUpdate, "lost update"),
+/// The properties in the summary, with their column headings.
+const COLUMNS: [(Property, &str); 4] = [
+    (Property::DoubleGrant, "Double grant"),
+    (Property::BeliefOverlap, "Two act as holder"),
+    (Property::StaleOverwrite, "Stale overwrite"),
+    (Property::LostUpdate, "Lost update"),
 ];
 
-/// A variant, what it sets, and what is expected of it.
-struct Tried<'a> {
+/// A variant with its resolved settings.
+struct Configuration<'a> {
     variant: &'a Variant,
     settings: Settings,
 }
 
-impl Tried<'_> {
+impl Configuration<'_> {
     fn known(&self) -> VariantVerdicts<'_> {
         VariantVerdicts::expected(self.variant, &self.settings)
     }
 }
 
-/// A row for each system and each set of faults that it was tried with.
-pub(super) fn table(models: &[&ModelFile]) -> String {
-    let mut text = String::from(
-        "\nEach verdict is the worst that a variant shows with these faults, and leads to it. Where one setting \
-         closes that violation, and a variant shows it, the setting stands beside it.\n\n\
-         | system | what can go wrong |",
-    );
-    ASKED
-        .iter()
-        .for_each(|(_, heading)| text.push_str(&format!(" {heading} |")));
-    let _ = writeln!(text, "\n|---|---|{}", "---|".repeat(ASKED.len()));
-    models.iter().for_each(|model| text.push_str(&rows(model)));
-    text
-}
-
-fn rows(model: &ModelFile) -> String {
-    let tried = model.variants.iter().filter_map(|variant| {
+/// Renders one row for each set of faults among the variants.
+pub(super) fn table(model: &ModelFile) -> String {
+    let configurations = model.variants.iter().filter_map(|variant| {
         let settings = model.settings(Some(&variant.name), &[]).ok()?;
-        Some(Tried { variant, settings })
+        Some(Configuration { variant, settings })
     });
-    let mut by_faults: Vec<(String, Vec<Tried>)> = Vec::new();
-    for tried in tried {
-        let faults = faults(&tried.settings);
+    let mut by_faults: Vec<(String, Vec<Configuration>)> = Vec::new();
+    for configuration in configurations {
+        let faults = faults(&configuration.settings);
         match by_faults.iter_mut().find(|(known, _)| *known == faults) {
-            Some((_, others)) => others.push(tried),
-            None => by_faults.push((faults, vec![tried])),
+            Some((_, others)) => others.push(configuration),
+            None => by_faults.push((faults, vec![configuration])),
         }
     }
-    let mut text = String::new();
-    for (faults, tried) in by_faults {
-        let verdicts: Vec<_> = ASKED
+    let headings = COLUMNS.map(|(_, heading)| heading).join(" | ");
+    let mut text = format!(
+        "| Faults | {headings} |\n|---|{}\n",
+        "---|".repeat(COLUMNS.len())
+    );
+    for (faults, group) in by_faults {
+        let verdicts: Vec<_> = COLUMNS
             .iter()
-            .map(|(it, _)| verdict(model, &tried, *it))
+            .map(|(it, _)| verdict(model, &group, *it))
             .collect();
-        let _ = writeln!(
-            text,
-            "| [{0}](#{0}) | {1} | {2} |",
-            model.name,
-            cell(&faults),
-            verdicts.join(" | ")
-        );
+        let _ = writeln!(text, "| {} | {} |", cell(&faults), verdicts.join(" | "));
     }
     text
 }
 
-/// Values that allow nothing: no fault, or a clock that runs true.
-const HARMLESS: [&str; 4] = ["0", "false", "\"none\"", "[\"1\"]"];
+/// Values that turn a fault off.
+const DISABLED: [&str; 4] = ["0", "false", "\"none\"", "[\"1\"]"];
 
-/// `pauses = "any"`, `loss = "any"`: the settings that allow something.
+/// Lists the settings that enable faults, such as `pauses = "any"`.
 fn faults(settings: &Settings) -> String {
     let allowed = settings.faults();
-    let allowed = allowed.filter(|(_, value)| !HARMLESS.contains(value));
+    let allowed = allowed.filter(|(_, value)| !DISABLED.contains(value));
     let named = allowed.map(|(key, value)| {
         let key = key.trim_start_matches("adversary.");
         format!("`{key} = {value}`")
     });
     let named: Vec<_> = named.collect();
     match named.is_empty() {
-        true => "nothing".to_string(),
+        true => "none".to_string(),
         false => named.join(", "),
     }
 }
 
-/// The worst of the verdicts with these faults, and what helps.
-fn verdict(model: &ModelFile, tried: &[Tried], property: Property) -> String {
-    let known: Vec<_> = tried.iter().map(Tried::known).collect();
+/// The worst verdict among these variants, and the settings that prevent it.
+fn verdict(model: &ModelFile, group: &[Configuration], property: Property) -> String {
+    let known: Vec<_> = group.iter().map(Configuration::known).collect();
     let broken = known.iter().position(|it| it.violated.contains(property));
     let Some(broken) = broken else {
         return match known.iter().any(|it| it.holds.contains(property)) {
@@ -102,14 +86,14 @@ fn verdict(model: &ModelFile, tried: &[Tried], property: Property) -> String {
             false => "–".to_string(),
         };
     };
-    let violated = violated(model, tried[broken].variant, property);
-    let ways = known[broken].remedies(property, &known);
-    match ways.is_empty() {
+    let violated = violated(model, group[broken].variant, property);
+    let fixes = known[broken].remedies(property, &known);
+    match fixes.is_empty() {
         true => violated,
         false => format!(
-            "{violated}, not with `{}`{}",
-            cell(&in_words(&ways)),
-            price(&ways)
+            "{violated}; prevented by `{}`{}",
+            cell(&in_words(&fixes)),
+            price(&fixes)
         ),
     }
 }

@@ -8,60 +8,49 @@ use fencepost_semantics::property::Property;
 use super::cell::{cell, line, violated};
 use super::overview;
 
-/// The parts of the catalogue: the directory below `models/`, the heading, and what is in it.
-const SHELVES: [(&str, &str, &str); 3] = [
-    (
-        "",
-        "The systems",
-        "What people run, written from the source of each system or from its documentation.",
-    ),
-    (
-        "study/",
-        "The lock of the study guide",
-        "One question a file, all about the same lock.",
-    ),
-    (
-        "cases/",
-        "What went wrong in real life",
-        "Public reports, each broken and repaired.",
-    ),
+/// The directory under `models/` and the heading of each group of models.
+const GROUPS: [(&str, &str); 3] = [
+    ("", "Systems"),
+    ("study/", "Variations on the study guide's lock"),
+    ("cases/", "Reported bugs and their fixes"),
 ];
 
-/// The models as a page, with every verdict.
+/// Renders an index of the models, followed by their expected verdicts.
 #[must_use]
 pub fn markdown(models: &[ModelFile]) -> String {
     let mut text = String::from(
         "<!-- Generated: cargo run -- models --format markdown > models/README.md -->\n\n\
-         # The catalogue\n\n\
-         Each file is a page about a system, with variants of it and the verdicts that they deserve; \
-         `check models/` holds them against what a search finds.\n\n\
-         Every **violated** has a schedule that shows it. Its link has the command as a title, and it is always \
-         `fencepost check MODEL --variant VARIANT --property PROPERTY`. What is *proved* holds for executions of \
-         any length, unless bounds are named.\n",
+         # Model catalogue\n\n\
+         Run a model with `fencepost check NAME`, or follow its link for the verdicts and fixes.\n",
     );
-    for (directory, heading, about) in SHELVES {
-        let here: Vec<_> = models.iter().filter(|it| shelf(it) == directory).collect();
-        if here.is_empty() {
-            continue;
+    for (path, heading) in GROUPS {
+        let group: Vec<_> = models.iter().filter(|it| directory(it) == path).collect();
+        if !group.is_empty() {
+            let _ = write!(text, "\n## {heading}\n\n{}", index(&group));
         }
-        let _ = write!(text, "\n## {heading}\n\n{about}\n\n{}", contents(&here));
-        if directory.is_empty() {
-            text.push_str(&overview::table(&here));
-        }
-        here.iter().for_each(|model| text.push_str(&section(model)));
     }
+    text.push_str(
+        "\n## Verdicts\n\n\
+         These are the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
+         executions of any length, within the bounds listed for its variant. A dash means that the property does \
+         not apply. Hover over **violated** for the command that prints the counterexample: \
+         `fencepost check MODEL --variant VARIANT --property PROPERTY`.\n\n\
+         Each system starts with a summary: the worst verdict among the variants with the same faults, and any \
+         single setting that another variant shows to prevent the violation.\n",
+    );
+    text.extend(models.iter().map(section));
     text
 }
 
-/// The directory of a model below `models/`.
-fn shelf(model: &ModelFile) -> &str {
+/// A model's directory under `models/`.
+fn directory(model: &ModelFile) -> &str {
     let path = path_of(&model.origin);
     let path = path.strip_prefix("models/").unwrap_or(path);
     path.rfind('/').map_or("", |slash| &path[..=slash])
 }
 
-fn contents(models: &[&ModelFile]) -> String {
-    let mut text = "| model | what it is | variants |\n|---|---|---|\n".to_string();
+fn index(models: &[&ModelFile]) -> String {
+    let mut text = "| Model | Description | Variants |\n|---|---|---|\n".to_string();
     for model in models {
         let _ = writeln!(
             text,
@@ -76,19 +65,22 @@ fn contents(models: &[&ModelFile]) -> String {
 
 fn section(model: &ModelFile) -> String {
     let mut text = format!(
-        "\n### {0}\n\n{1}. Source: {2}. The file: [`{0}.toml`]({3}{0}.toml).\n\n",
+        "\n### {0}\n\n{1}. Source: {2}. File: [`{0}.toml`]({3}{0}.toml).\n\n",
         model.name,
         line(&model.summary),
         line(&model.source),
-        shelf(model)
+        directory(model)
     );
+    if directory(model).is_empty() {
+        let _ = writeln!(text, "{}", overview::table(model));
+    }
     let is_expected = |property: &Property| {
         let mut variants = model.variants.iter();
         variants.any(|variant| variant.expect.contains_key(property))
     };
     let properties: Vec<_> = Property::ALL.into_iter().filter(is_expected).collect();
     let names: Vec<_> = properties.iter().map(|property| property.name()).collect();
-    let _ = writeln!(text, "| variant | {} | |", names.join(" | "));
+    let _ = writeln!(text, "| Variant | {} | Description |", names.join(" | "));
     let _ = writeln!(text, "|---|{}---|", "---|".repeat(names.len()));
     for variant in &model.variants {
         let verdicts = properties.iter().map(|it| verdict(model, variant, *it));
@@ -98,14 +90,14 @@ fn section(model: &ModelFile) -> String {
             "| `{}` | {} | {} |",
             variant.name,
             verdicts.join(" | "),
-            cell(&about(model, variant))
+            cell(&description(model, variant))
         );
     }
     text
 }
 
-/// What a variant is, and what bounds its proofs.
-fn about(model: &ModelFile, variant: &Variant) -> String {
+/// A variant's summary and the bounds on its proofs.
+fn description(model: &ModelFile, variant: &Variant) -> String {
     let summary = variant.summary.as_deref().unwrap_or_default();
     let known = model.model(Some(&variant.name), &[]);
     let bounds = known.map_or_else(|_| Vec::new(), |known| known.bounds());
