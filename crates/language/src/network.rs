@@ -185,6 +185,6 @@ impl Program {
 }
 
 fn too_many() -> String {
-    "more than 250 messages can be under way at once: shorten the delay, or have fewer servers or clients"
+    "more than 250 messages can be in flight at once: shorten the delay, or use fewer servers or clients"
         .to_string()
 }

@@ -707,7 +707,7 @@ pub enum ReplyMode {
     /// The value if all positive answers have the same, and they were enough.
     Same,
     /// A table of values, one for each server; `none` for those without a positive answer. For an operation
-    /// that answers with a plain yes: of `yes` and `no`.
+    /// that returns a plain yes: of `yes` and `no`.
     Each,
 }
 

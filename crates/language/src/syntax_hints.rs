@@ -23,13 +23,11 @@ pub(super) fn instead_of(word: &str) -> Option<&'static str> {
         "number" | "int" | "integer" | "nat" | "uint" => "a number has bounds: `0..9`",
         "elif" | "elsif" | "elseif" => "write `else if`",
         "goto" => "write `go to`",
-        "while" => "`loop` goes on until `break`, and `wait until` waits",
-        "then" | "do" | "begin" | "end" => {
-            "leave it out: what belongs to a line stands below it, deeper"
-        }
+        "while" => "use `loop` with `break`, or `wait until`",
+        "then" | "do" | "begin" | "end" => "leave it out: blocks are marked by indentation",
         "sleep" => "write `wait`",
         "exit" => "write `stop`",
-        "let" | "var" | "const" => "leave it out: a name that is assigned is a variable",
+        "let" | "var" | "const" => "leave it out: assignment declares a variable",
         "def" | "func" | "function" | "fn" | "method" => {
             "a service has an `operation`; code that is used twice is a `procedure`"
         }
@@ -45,7 +43,7 @@ pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<String> {
     let (one, other) = parts
         .into_iter()
         .find(|(one, other)| is_known(one) && is_value(other))?;
-    Some(format!("a minus has spaces around it: `{one} - {other}`"))
+    Some(format!("subtraction needs spaces: `{one} - {other}`"))
 }
 
 #[cfg(test)]
@@ -66,14 +64,11 @@ mod tests {
             ("if a = b", "`=` assigns; to compare, write `is`"),
             (
                 "if a:",
-                "leave out the colon: what belongs to a line stands below it, deeper",
+                "leave out the colon: blocks are marked by indentation",
             ),
             ("loop:", "leave out the colon"),
             ("if a // why", "a comment begins with `#`"),
-            (
-                "while a",
-                "`loop` goes on until `break`, and `wait until` waits",
-            ),
+            ("while a", "use `loop` with `break`, or `wait until`"),
         ];
         for (line, hint) in pairs {
             assert_eq!(
@@ -90,11 +85,11 @@ mod tests {
         let hint = |name| super::minus(name, known);
         assert_eq!(
             hint("ttl-1").as_deref(),
-            Some("a minus has spaces around it: `ttl - 1`")
+            Some("subtraction needs spaces: `ttl - 1`")
         );
         assert_eq!(
             hint("retry-period-drift").as_deref(),
-            Some("a minus has spaces around it: `retry-period - drift`")
+            Some("subtraction needs spaces: `retry-period - drift`")
         );
         assert_eq!(hint("time-to-live"), None);
     }

@@ -26,9 +26,13 @@ impl Source {
     /// The content of a TOML string, which must have no escapes so that offsets are exact.
     pub(super) fn of_string(string: &Location) -> Result<Source, SpecError> {
         let span = verbatim(string).ok_or_else(|| {
-            SpecError::at(string, "code has to stand in `'''`", "a text with escapes")
-                .note("between `'''` and `'''` nothing is escaped, so that places in it are exact")
-                .help(["write `code = '''`, the code on lines of its own, and `'''` at the end"])
+            SpecError::at(
+                string,
+                "code must be enclosed in `'''`",
+                "a string with escapes",
+            )
+            .note("between `'''` and `'''` nothing is escaped, so error locations are exact")
+            .help(["write `code = '''`, the code on lines of its own, and `'''` at the end"])
         })?;
         Ok(Source {
             text: Arc::clone(string.text()),

@@ -108,7 +108,7 @@ impl Evaluator<'_> {
 
     fn atom(&mut self) -> Result<i64, EvalError> {
         let Some((token, rest)) = self.tokens.split_first() else {
-            return Err(error("something is missing at its end"));
+            return Err(error("an operand is missing at the end"));
         };
         self.tokens = rest;
         match token.as_str() {
@@ -142,7 +142,7 @@ impl Evaluator<'_> {
         match parameter.value {
             Constant::Number(number) => Ok(number),
             Constant::YesNo(_) | Constant::Word(_) => Err(error(format!(
-                "the parameter {} is no number",
+                "the parameter {} is not a number",
                 quoted(name)
             ))),
         }
@@ -180,7 +180,7 @@ fn too_large() -> EvalError {
 fn quotient(value: i64, by: i64) -> Result<i64, EvalError> {
     match value.checked_rem(by) {
         Some(0) => Ok(value / by),
-        Some(_) => Err(error(format!("{value} / {by} does not come out even"))),
+        Some(_) => Err(error(format!("{value} / {by} has a remainder"))),
         None => Err(error("it divides by 0")),
     }
 }
@@ -235,12 +235,12 @@ mod tests {
         for (text, why) in [
             ("", "missing"),
             ("1 +", "missing"),
-            ("ttl / 2", "does not come out even"),
+            ("ttl / 2", "has a remainder"),
             ("ttl / 0", "divides by 0"),
             ("(1", "`)` is missing"),
             ("1 2", "out of place"),
             ("ttl = 1", "out of place"),
-            ("fast", "no number"),
+            ("fast", "not a number"),
             ("9223372036854775807 + 1", "too large"),
             ("99999999999999999999", "too large"),
         ] {

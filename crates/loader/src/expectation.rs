@@ -107,7 +107,7 @@ fn expected(
         && let Some(reason) = model.not_asked(property)
         && !(expects_proof && model.format_asks(property))
     {
-        let title = format!("`{}` says nothing about this variant", property.name());
+        let title = format!("`{}` does not apply to this variant", property.name());
         return Err(SpecError::at(&entry.key_place, title, "nothing to expect")
             .note(reason)
             .help(["leave it out"]));
@@ -173,9 +173,9 @@ fn verdict(property: Property, entry: &Entry) -> Result<ExpectedVerdict, SpecErr
         if entry.node.text() != Some(unfit.word()) {
             error
         } else if property.is_note() {
-            error.help(["it is a note and no failure, so the word is `reached`"])
+            error.help(["this property is a note, so write `reached`"])
         } else {
-            error.help(["it is a failure and no note, so the word is `violated`"])
+            error.help(["this property is not a note, so write `violated`"])
         }
     })
 }

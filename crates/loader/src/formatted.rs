@@ -60,7 +60,7 @@ impl Formatted {
         let is_model = has_extension(path, "toml");
         let what = match is_model {
             true => "the model file",
-            false => "the file with code",
+            false => "the code file",
         };
         let text = read::text(path, what).map_err(|error| vec![error])?;
         Formatted::of(&path.display().to_string(), text, is_model)
@@ -291,7 +291,7 @@ mod tests {
     #[test]
     fn code_with_escapes_is_refused() {
         let text = "[service.a]\ncode = \"\"\"\nstate\\n\n\"\"\"\n";
-        let title = "code has to stand in `'''`".to_string();
+        let title = "code must be enclosed in `'''`".to_string();
         assert_eq!(model_text(text), Err(title));
     }
 

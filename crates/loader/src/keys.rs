@@ -29,7 +29,7 @@ pub(super) const RESERVED: [&str; 10] = [
 /// Keys outside of any table.
 pub(super) const TOP: &[Key] = &[
     key("name", r#""my-lock""#),
-    key("summary", r#""what there is, in one line""#),
+    key("summary", r#""a one-line description""#),
     key("source", r#""where this comes from""#),
     key("bounds", r#"["at most 2 rounds for each client"]"#),
 ];

@@ -161,7 +161,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
         (None, _) => {
             let names = stores.iter().map(|store| format!("{}.fencing", store.key));
             let title = "this model has more than one fencing rule";
-            let error = SpecError::at(&entry.key_place, title, "of which service?");
+            let error = SpecError::at(&entry.key_place, title, "the service must be named");
             let names = listed(names, "or");
             return Err(error.help([format!("set {names}")]));
         }
@@ -356,7 +356,7 @@ fn no_client(known: &[(String, Vec<String>)], who: &str, key: &str, entry: &Entr
         let label = format!("the clients are {}", listed(names(), "and"));
         return SpecError::at(&entry.key_place, title, label)
             .help(did_you_mean(who, names()))
-            .help(["`client.*` stands for all of them"]);
+            .help(["`client.*` selects all clients"]);
     }
     let title = format!("client {} has no key {}", quoted(who), quoted(key));
     let label = if keys.is_empty() {
@@ -384,7 +384,7 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
     SpecError::at(&entry.key_place, title, "unknown key")
         .note(format!("the keys are {}", listed(&settable, "and")))
         .note(format!(
-            "of what can go wrong they are {}; of one name only, for example `adversary.{}.crash`",
+            "the fault keys are {}; for a single target, for example `adversary.{}.crash`",
             listed(faults::all(&[], &[]), "and"),
             clients.first().unwrap_or(&"NAME")
         ))

@@ -76,7 +76,7 @@ fn invalid_partitions_and_delays_are_rejected() {
     for (network, expected) in [
         (
             "[network.lock]\npartition = 1",
-            "3:1 `partition` is said of the whole network",
+            "3:1 `partition` applies to the whole network",
         ),
         (
             "[network]\npartition = { between = [\"lokc\"], times = 1 }",
@@ -84,19 +84,19 @@ fn invalid_partitions_and_delays_are_rejected() {
         ),
         (
             "[network]\npartition = { between = [\"worker\"], times = 1 }",
-            "3:1 nothing lies between these",
+            "3:1 this partition cannot cut any link",
         ),
         (
             "[network]\ndelay = \"any\"",
-            "3:9 where messages take any time, there can be any number of them",
+            "3:9 an unbounded delay requires a bound on messages in flight",
         ),
         (
             "[network]\ndelay = [1, \"any\"]",
-            "3:13 the longest time that a message takes is a number of ticks",
+            "3:13 the maximum delay must be a number of ticks",
         ),
         (
             "[network]\nunder-way = 2",
-            "3:1 `under-way` is about messages that travel",
+            "3:1 `under-way` requires a message delay",
         ),
     ] {
         assert_eq!(found(network), [expected], "{network}");
@@ -112,7 +112,7 @@ fn duplication_and_reordering_require_a_delay() {
         "[network.lock]\nduplicates = \"any\"",
     ] {
         let found = errors(&long(network));
-        let matches = |found: &String| found.contains("is about messages that travel");
+        let matches = |found: &String| found.contains("requires a message delay");
         assert!(found.len() == 1 && found.iter().all(matches), "{found:?}");
     }
 }
@@ -144,10 +144,10 @@ fn invalid_clocks_are_rejected() {
             "`clock.rate` must be a list of one rate or a few",
         ),
         ("jump = { ahead = 1 }", "3:8 `clock.jump` has no `times`"),
-        ("jump = { times = 1 }", "`clock.jump` does not say how far"),
+        ("jump = { times = 1 }", "`clock.jump` needs a distance"),
         (
             "jump = { back = 1, times = \"any\" }",
-            "3:1 how often can a clock jump?",
+            "3:1 the number of clock jumps must be bounded",
         ),
     ] {
         assert!(found(clock).contains(expected), "{clock}: {}", found(clock));
@@ -202,11 +202,11 @@ fn code_sources_and_component_parameters_are_validated() {
     );
     assert!(
         found("use = \"library/store\"\nfile = \"x\"\nfencing = \"on\"")
-            .contains("says twice where its code is")
+            .contains("has more than one code source")
     );
     assert!(found("file = \"x.lock\"").contains("this model is not on disk"));
     assert!(found("servers = 2").contains("`service.store` has no `code`"));
-    assert!(found("code = \"state\\n  x: id\"").contains("3:8 code has to stand in `'''`"));
+    assert!(found("code = \"state\\n  x: id\"").contains("3:8 code must be enclosed in `'''`"));
 }
 
 #[test]
@@ -505,7 +505,7 @@ fn a_reserved_choice_word_is_reported_once() {
     for word in ["none", "nobody"] {
         for (found, expected) in [
             (in_toml(word), "cannot be the name of a choice"),
-            (of_code(word), "is a word of the language and names nothing"),
+            (of_code(word), "is a reserved word"),
         ] {
             let expected = format!("`{word}` {expected}");
             assert!(
@@ -521,7 +521,7 @@ fn a_fault_that_never_happens_is_none() {
     let program = |rules: &str| -> std::sync::Arc<Program> {
         let file = ModelFile::parse("a.toml", &long(rules));
         let file = file.unwrap_or_else(|found| panic!("{rules}: {}", found[0]));
-        file.model(None, &[]).expect("it has no mistake").program
+        file.model(None, &[]).expect("it has no errors").program
     };
     let none = program(
         "[adversary]\npauses = \"none\"\ncrash = \"none\"\nrestart = \"none\"\nlock.evict = \"none\"\n[network]\nloss = \"none\"\nlost-answers = \"none\"",
@@ -542,7 +542,7 @@ fn a_thread_pause_rule_overrides_its_node() {
         let text = text.replace("thread work", "thread heart\n  wait any\n\nthread work");
         let file = ModelFile::parse("a.toml", &text);
         let file = file.unwrap_or_else(|found| panic!("{rules}: {}", found[0]));
-        let program = file.model(None, &[]).expect("it has no mistake").program;
+        let program = file.model(None, &[]).expect("it has no errors").program;
         let rules = program.adversary.pauses.iter();
         rules.map(|rule| rule.of.clone()).collect()
     };

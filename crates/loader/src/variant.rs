@@ -66,7 +66,7 @@ pub(super) fn read_all(
             errors.push(SpecError::at(
                 &name.place,
                 title,
-                "taken by a variant before",
+                "already used by another variant",
             ));
         }
         variants.push(variant);

@@ -289,7 +289,7 @@ fn a_mistake_is_shown_in_its_place_and_the_file_is_left_alone() {
         assert_eq!(output.status.code(), Some(2));
         let said = stderr(&output);
         assert!(
-            said.starts_with("error: `any` is a word of the language and names nothing"),
+            said.starts_with("error: `any` is a reserved word"),
             "{said}"
         );
         assert!(said.contains("broken.toml:4:12"), "{said}");

@@ -63,11 +63,11 @@ impl SpecError {
             && !place.is_argument()
         {
             let label = match label.as_str() {
-                "" => "this does not go with it",
+                "" => "conflicts with the override",
                 label => label,
             };
             self.0.secondary = Some((place.clone(), label.to_string()));
-            self.0.primary = Some((set.clone(), "since this was set".to_string()));
+            self.0.primary = Some((set.clone(), "set here".to_string()));
         }
         self
     }

@@ -218,18 +218,18 @@ impl<'a> Field<'a> {
     pub fn text(&self) -> Result<&'a str, SpecError> {
         match self.node.text() {
             Some(text) if !text.trim().is_empty() => Ok(text),
-            Some(_) => Err(self.must_be("a text that says something")),
-            None => Err(self.must_be("a text").help(["put it in quotes"])),
+            Some(_) => Err(self.must_be("a non-empty string")),
+            None => Err(self.must_be("a string").help(["put it in quotes"])),
         }
     }
 
-    /// A name in kebab-case: small letters, digits and single hyphens between them.
+    /// A name in kebab-case: lowercase letters, digits and single hyphens between them.
     pub fn kebab_case(&self) -> Result<&'a str, SpecError> {
         let text = self.text()?;
         if is_kebab_case(text) {
             Ok(text)
         } else {
-            Err(self.must_be("small letters, digits and single hyphens, as in `my-lock`"))
+            Err(self.must_be("lowercase letters, digits and single hyphens, as in `my-lock`"))
         }
     }
 

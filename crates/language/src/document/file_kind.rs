@@ -42,11 +42,7 @@ fn model_table(document: &Node) -> Option<&Entry> {
 
 fn wrong_kind(entry: &Entry, [is, is_not]: [&str; 2]) -> SpecError {
     let title = format!("this is a {is}, not a {is_not}");
-    SpecError::at(
-        &entry.key_place,
-        title,
-        format!("a {is} has this, a {is_not} has not"),
-    )
+    SpecError::at(&entry.key_place, title, format!("only a {is} has this key"))
 }
 
 /// The shell-quoted path.

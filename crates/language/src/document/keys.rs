@@ -21,7 +21,7 @@ pub const FORMAT: &[Key] = &[key("format", "3")];
 /// Keys outside of any table, in the order in which files have them.
 pub const MODEL: &[Key] = &[
     key("name", r#""my-lock""#),
-    key("summary", r#""what there is, in one line""#),
+    key("summary", r#""a one-line description""#),
     key("source", r#""where this comes from""#),
     key("seeded-fault", r#""quorum-of-one""#),
 ];

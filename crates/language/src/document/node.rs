@@ -172,7 +172,7 @@ impl Node {
     /// A description for error messages: "the word `ten`".
     pub fn described(&self) -> String {
         match &self.value {
-            Value::Text(text) if text.trim().is_empty() => "an empty text".into(),
+            Value::Text(text) if text.trim().is_empty() => "an empty string".into(),
             Value::Text(text) if text.contains(char::is_whitespace) => {
                 format!("the words {}", quoted(text))
             }

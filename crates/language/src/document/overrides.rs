@@ -93,7 +93,7 @@ fn no_equals(place: &Location) -> SpecError {
     SpecError::at(
         place,
         "an override is KEY=VALUE",
-        "there is no key and value with `=` between them",
+        "expected a key, `=` and a value",
     )
     .help(["for example --set lock.ttl=25"])
 }
@@ -194,7 +194,7 @@ fn put_client(root: &mut Node, name: &str, key: &str, entry: &Entry) -> Result<(
         let help = did_you_mean(name, &known);
         return Err(SpecError::at(&entry.key_place, title, label)
             .help(help)
-            .help(["`client.*` stands for all of them"]));
+            .help(["`client.*` selects all clients"]));
     }
     let clients = root.table_mut().and_then(|root| root.get_mut("client"));
     let clients = clients.and_then(Node::list_mut).into_iter().flatten();

@@ -35,7 +35,7 @@ fn syntax(text: &Arc<SourceText>, offset: usize, error: &Error) -> SpecError {
     let place = Location::new(text, span.start + offset..span.end + offset);
     let help = opens_text(&text.content[..place.span().start]);
     SpecError::at(&place, "this is not TOML", error.message())
-        .help(help.then_some("text of several lines, such as code, stands between `'''` and `'''`"))
+        .help(help.then_some("put multi-line text, such as code, between `'''` and `'''`"))
 }
 
 /// Whether one of the last two lines has an unterminated single-line string.

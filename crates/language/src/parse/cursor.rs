@@ -128,7 +128,7 @@ impl<'a> Cursor<'a> {
                 if is_reserved(word) {
                     return Err(Diagnostic::new(
                         span,
-                        format!("`{word}` is a word of the language and names nothing"),
+                        format!("`{word}` is a reserved word"),
                         format!("expected {what}"),
                     )
                     .help([format!("choose another name, for example `the-{word}`")]));
@@ -159,7 +159,7 @@ impl<'a> Cursor<'a> {
             None => "the end of the line".to_string(),
         };
         let title = format!("expected {expected}, found {found}");
-        Diagnostic::new(self.here(), title, "not this").help(self.hint())
+        Diagnostic::new(self.here(), title, "unexpected").help(self.hint())
     }
 
     /// A hint for a commonly misplaced token.
@@ -167,7 +167,7 @@ impl<'a> Cursor<'a> {
         let hint = match self.ahead(0)? {
             Token::Symbol("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
             Token::Symbol(":") if self.ahead(1).is_none() => {
-                "leave out the colon: what belongs to a line stands below it, deeper"
+                "leave out the colon: blocks are marked by indentation"
             }
             Token::Word(word) => syntax_hints::instead_of(word)?,
             _ => return None,
@@ -192,7 +192,7 @@ impl<'a> Cursor<'a> {
                 format!("an expression that is more than {MAX_DEPTH} levels deep"),
                 "too deep",
             )
-            .help(["give a part of it a name of its own".to_string()]));
+            .help(["assign part of it to a variable".to_string()]));
         }
         self.depth += 1;
         let result = read(self);

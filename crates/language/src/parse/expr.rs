@@ -226,7 +226,7 @@ impl Cursor<'_> {
         let Expr::Name(name) = callee.node else {
             return Err(Diagnostic::new(
                 callee.span,
-                "fields belong to a record, and this is none",
+                "named fields require a record",
                 "expected the name of a record",
             ));
         };
@@ -523,7 +523,7 @@ pub(super) fn into_call(value: SpannedExpr) -> ParseResult<Call> {
 fn not_a_call(span: Span) -> Diagnostic {
     Diagnostic::new(
         span,
-        "only operations of services are called",
+        "only service operations can be called",
         "expected `service.operation`",
     )
 }

@@ -275,9 +275,9 @@ fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
             Diagnostic::new(
                 span,
                 "a declaration without a block",
-                "nothing stands below, deeper",
+                "expected an indented block",
             )
-            .help(["indent what belongs to it by two spaces".to_string()]),
+            .help(["indent its body by two spaces".to_string()]),
         );
     }
     let new = parser.block(tree.below);
@@ -341,7 +341,7 @@ fn declarations(tree: &Tree<'_>, parser: &mut Parser) -> Vec<Declaration> {
             parser.errors.push(Diagnostic::new(
                 span,
                 "a declaration takes no block",
-                "expected as deep as the line above",
+                "expected the same indentation as the line above",
             ));
         }
     }

@@ -46,7 +46,7 @@ impl Parser {
             let title = format!("blocks that are more than {MAX_DEPTH} levels deep");
             self.errors.push(
                 Diagnostic::new(span, title, "too deep")
-                    .help(["make a procedure of a part of it".to_string()]),
+                    .help(["move part of it into a procedure".to_string()]),
             );
             return (None, 1);
         }
@@ -100,12 +100,8 @@ impl Parser {
         if let Some(line) = tree.below.first() {
             let span = line.lexemes[0].span.clone();
             self.errors.push(
-                Diagnostic::new(
-                    span,
-                    "this line stands deeper, but nothing above takes a block",
-                    "",
-                )
-                .note("`if`, `loop`, `repeat`, `either`, `for each` and labels take blocks"),
+                Diagnostic::new(span, "unexpected indentation", "")
+                    .note("`if`, `loop`, `repeat`, `either`, `for each` and labels take blocks"),
             );
             self.block(tree.below);
         }
@@ -156,7 +152,7 @@ impl Parser {
                     "a label without a statement",
                     "nothing follows",
                 )
-                .help(["write a statement behind it, or a block below it".to_string()]),
+                .help(["write a statement after it, or a block below it".to_string()]),
             );
         }
         let body = self.block(&lines);
@@ -187,7 +183,7 @@ impl Parser {
             return Ok(Some(self.either(line, trees)));
         }
         if line.take(&["for", "each"]) {
-            let name = line.name("a name for each")?;
+            let name = line.name("a loop variable")?;
             line.expect(&["in"])?;
             let over = line.domain()?;
             line.end()?;
@@ -207,7 +203,7 @@ impl Parser {
         ] {
             if line.is_at(&[word]) {
                 let title = format!("`{word}` without {of}");
-                let label = format!("no {of} stands just above, equally deep");
+                let label = format!("no preceding {of} at this indentation");
                 return Err(Diagnostic::new(line.here(), title, label));
             }
         }
@@ -218,8 +214,8 @@ impl Parser {
         if tree.below.is_empty() {
             let title = format!("{of} without a block");
             self.errors.push(
-                Diagnostic::new(line.here(), title, "nothing stands below, deeper")
-                    .help(["indent what belongs to it by two spaces".to_string()]),
+                Diagnostic::new(line.here(), title, "expected an indented block")
+                    .help(["indent its body by two spaces".to_string()]),
             );
         }
         self.block(tree.below)
@@ -243,7 +239,7 @@ impl Parser {
                     .and_then(|condition| next.end().map(|()| condition))
                 {
                     Ok(condition) => {
-                        arms.push((condition, self.required_block(&next, tree, "`else if`")))
+                        arms.push((condition, self.required_block(&next, tree, "`else if`")));
                     }
                     Err(error) => {
                         self.errors.push(error);
@@ -636,7 +632,7 @@ impl Cursor<'_> {
     /// The rest of `owner = caller for ttl promised p`, after `=` or `copy of`.
     fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> ParseResult<Stmt> {
         let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
-            return Err(self.unexpected("one lock to promise"));
+            return Err(self.unexpected("one lock to grant"));
         };
         let to = self.or()?;
         let length = if self.take(&["for"]) {
@@ -660,8 +656,8 @@ impl Cursor<'_> {
 
     fn not_a_statement(&self, span: std::ops::Range<usize>, word: Option<&str>) -> Diagnostic {
         let title = match word {
-            Some(word) => format!("`{word}` begins no statement like this one"),
-            None => "this is no statement".to_string(),
+            Some(word) => format!("invalid statement starting with `{word}`"),
+            None => "invalid statement".to_string(),
         };
         let near = word.and_then(|word| nearest(word, &STATEMENTS));
         let near = near.map(|near| format!("did you mean `{near}`?"));

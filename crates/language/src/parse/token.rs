@@ -82,7 +82,8 @@ fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Lin
         }
         let at = start + content.len() - rest.len();
         if rest.starts_with("//") {
-            let comment = Diagnostic::new(at..at + 2, "`//` begins no comment", "not here");
+            let comment =
+                Diagnostic::new(at..at + 2, "`//` does not start a comment", "unexpected");
             errors.push(comment.help(["a comment begins with `#`".to_string()]));
             break;
         }
@@ -91,7 +92,7 @@ fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Lin
             if !matches!(symbol, "==" | "!=") {
                 let title = format!("`{symbol}` has no meaning");
                 let help = format!("write `{}`", words.join(" "));
-                errors.push(Diagnostic::new(span.clone(), title, "not here").help([help]));
+                errors.push(Diagnostic::new(span.clone(), title, "unexpected").help([help]));
             }
             lexemes.extend(words.iter().map(|word| Lexeme {
                 token: Token::Word((*word).to_string()),
@@ -125,19 +126,19 @@ fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Lin
 fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
     let span = at..at + wrong.len_utf8();
     if wrong == '"' || wrong == '\'' {
-        return Diagnostic::new(span, "a quotation mark", "not here")
-            .note("code has no texts; words stand for themselves");
+        return Diagnostic::new(span, "a quotation mark", "unexpected")
+            .note("the language has no strings; write words without quotes");
     }
     if let '{' | '}' | ';' = wrong {
-        return Diagnostic::new(span, format!("`{wrong}` has no meaning"), "not here").help([
-            "leave it out: lines end by themselves, and indentation makes blocks".to_string(),
+        return Diagnostic::new(span, format!("`{wrong}` has no meaning"), "unexpected").help([
+            "leave it out: newlines end statements, and indentation marks blocks".to_string(),
         ]);
     }
     let shown: String = wrong.escape_debug().collect();
     Diagnostic::new(
         span,
         format!("the character `{shown}` has no meaning"),
-        "not here",
+        "unexpected",
     )
 }
 

@@ -102,7 +102,7 @@ fn service_named(
         report
             .in_declaration(place, format!("there is no service {}", quoted(name)))
             .nearest(name, &names)
-            .note(format!("there is {}", listed(&names, "and")));
+            .note(format!("available: {}", listed(&names, "and")));
     }
     found
 }
@@ -150,14 +150,14 @@ pub(super) fn partition(
     of.dedup();
     let has_server = of.iter().any(|it| matches!(it, Machine::Server(..)));
     if !has_server || of.len() < 2 {
-        let title = "nothing lies between these".to_string();
+        let title = "this partition cannot cut any link".to_string();
         let error = report.in_declaration(rule.place, title);
-        error.help("clients talk to services only: name a service and somebody else");
+        error.help("clients talk to services only: name a service and another service or client");
     } else if of.len() > MOST_APART {
-        let title = format!("{} are too many to be separated", of.len());
+        let title = format!("a partition cannot involve {} machines", of.len());
         let error = report.in_declaration(rule.place, title);
         error.help(format!(
-            "at most {MOST_APART} clients and servers: say who with `between`"
+            "at most {MOST_APART} clients and servers: select them with `between`"
         ));
     }
     Some(PartitionRule {

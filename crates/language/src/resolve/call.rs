@@ -166,9 +166,9 @@ impl Lower<'_, '_> {
                 .is_none_or(|one| !matches!(one.node, Aggregate::Count | Aggregate::Each))
         {
             self.report
-                .error(span, "how many positive answers are enough?")
-                .note("it depends on the state how many servers are asked")
-                .help("say it: `from any`, `from 2`");
+                .error(span, "this call needs an explicit quorum")
+                .note("the number of servers called is not constant")
+                .help("add one of `from any`, `from 2`");
             return None;
         }
         let within = match &call.within {
@@ -191,8 +191,8 @@ impl Lower<'_, '_> {
             Context::Thread(..) | Context::Handler(_) => true,
             Context::Operation(..) | Context::Action(_) => {
                 self.report
-                    .error(span, "a server cannot wait for an answer here")
-                    .help("`send` waits for nothing");
+                    .error(span, "a server cannot wait for a reply")
+                    .help("use `send`, which does not wait");
                 false
             }
         }
@@ -341,14 +341,14 @@ impl Lower<'_, '_> {
                 let error = self.report.error(
                     span,
                     format!(
-                        "the service {} has {servers} servers: which are asked?",
+                        "the service {} has {servers} servers, so the call needs a target",
                         quoted(name)
                     ),
                 );
                 if waiting {
-                    error.help("say it: `from majority`, `to all`, `at any server`, `at S`");
+                    error.help("add one of `from majority`, `to all`, `at any server`, `at S`");
                 } else {
-                    error.help("say it: `to all`, `to others`, `at any server`, `to S`");
+                    error.help("add one of `to all`, `to others`, `at any server`, `to S`");
                 }
                 None
             }
@@ -361,7 +361,7 @@ impl Lower<'_, '_> {
             ast::CallTarget::Others => {
                 if self.context.service() != Some(service) {
                     self.report
-                        .error(span, "`others` are the other servers of the own service")
+                        .error(span, "`others` is valid only within the same service")
                         .help("`to all` asks every server");
                     return None;
                 }
@@ -370,7 +370,9 @@ impl Lower<'_, '_> {
             ast::CallTarget::Those(condition) => {
                 let local = self.temporary("server", Some(server));
                 let saved = self.those.replace((service, local));
-                let no_calls = self.no_calls.replace("no call can stand in this condition");
+                let no_calls = self
+                    .no_calls
+                    .replace("calls are not allowed in this condition");
                 self.scope
                     .push(("server".to_string(), Binding::Local(local)));
                 let typed = self.yes_no(condition);
@@ -408,7 +410,7 @@ impl Lower<'_, '_> {
                         self.report.error(
                             span,
                             format!(
-                                "{} of {} can never come",
+                                "cannot require {} from {}",
                                 counted(number, "answer"),
                                 counted(most, "server")
                             ),
@@ -436,7 +438,7 @@ impl Lower<'_, '_> {
         if let Some(gather) = &call.gather {
             if targets > 1 {
                 self.report
-                    .error(&gather.span, "this is one value, and not several");
+                    .error(&gather.span, "this yields a single value");
                 return None;
             }
             return self.aggregate(prepared, gather, values, &name);
@@ -448,7 +450,7 @@ impl Lower<'_, '_> {
         if !prepared.one_server() {
             if targets > 1 {
                 self.report
-                    .error(span, "several servers are asked: the answer is yes or no")
+                    .error(span, "a call to several servers returns yes or no")
                     .help("for a value, say `highest of`, `lowest of`, `same of` or `each of`");
                 return None;
             }
@@ -470,7 +472,7 @@ impl Lower<'_, '_> {
                 1 => "one value".to_string(),
                 n => format!("{n} values"),
             };
-            let title = format!("{} answers with {has}, not with {targets}", quoted(&name));
+            let title = format!("{} returns {has}, not {targets}", quoted(&name));
             self.report.error(span, title);
             return None;
         }
@@ -479,7 +481,7 @@ impl Lower<'_, '_> {
         }
         if targets != values.len() {
             let values = counted(values.len(), "value");
-            let title = format!("{} answers with {values}", quoted(&name));
+            let title = format!("{} returns {values}", quoted(&name));
             self.report
                 .error(span, title)
                 .help("take all of them: `a, b = …`");
@@ -524,7 +526,7 @@ impl Lower<'_, '_> {
                 };
                 self.report.error(
                     &gather.span,
-                    format!("{} answers with {has}, not with one", quoted(name)),
+                    format!("{} returns {has}, not one", quoted(name)),
                 );
                 return None;
             }
@@ -537,7 +539,7 @@ impl Lower<'_, '_> {
             && !ordered
         {
             let title = format!(
-                "{} answers with {}, which has no order",
+                "{} returns {}, which has no order",
                 quoted(name),
                 type_name(&value)
             );
@@ -594,8 +596,8 @@ impl Lower<'_, '_> {
         let yes_no = answer == ReplyMode::YesNo;
         if tested && let ReplyMode::Count | ReplyMode::Each = answer {
             self.report
-                .error(span, "`retry` repeats a call until it is positive")
-                .note("counting answers, or taking each of them, is always done at once");
+                .error(span, "`retry` repeats a call until it succeeds")
+                .note("`count of` and `each of` never fail");
             return None;
         }
         if targets.is_empty() {
@@ -695,20 +697,17 @@ impl Lower<'_, '_> {
     pub(super) fn send(&mut self, call: &ast::Call, span: &Span) {
         if let Context::Action(_) = self.context {
             self.report
-                .error(
-                    span,
-                    "nobody has called here, on whose behalf something could be sent",
-                )
+                .error(span, "a server can only `send` from an operation")
                 .note("a server sends on behalf of the caller of an operation");
             return;
         }
         if let Some(gather) = &call.gather {
             self.report
-                .error(&gather.span, "`send` waits for no answer");
+                .error(&gather.span, "`send` does not wait for a reply");
         }
         if call.enough.is_some() {
             self.report
-                .error(span, "`send` waits for no answer")
+                .error(span, "`send` does not wait for a reply")
                 .help("leave out `from …`; say `to all` for all servers");
             return;
         }

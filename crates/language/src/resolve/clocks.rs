@@ -152,29 +152,31 @@ fn offset_of<'p>(decls: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u
 
 fn report_unbounded_drift(report: &mut Diagnostics, place: u32, name: &str) {
     let title = format!(
-        "the clock of {} is read, and drifts away without end",
+        "the clock of {} is read with `now`, so it cannot drift",
         quoted(name)
     );
     report
         .in_declaration(place, title)
-        .label("no bound holds for how far it is off")
+        .label("its offset would grow without bound")
         .note("`now` is compared with other readings; a rate is for timers, waits and leases")
-        .help("say how far clocks are apart with `offset`, or give the rate to others: `[clock.NAME]`");
+        .help(
+            "bound the skew with `offset`, or set the rate for other clocks only: `[clock.NAME]`",
+        );
 }
 
 fn report_unbounded_offset(report: &mut Diagnostics, place: u32, name: &str) {
-    let title = format!("how far can the clock of {} be off?", quoted(name));
+    let title = format!("the clock of {} needs a bounded offset", quoted(name));
     report
         .in_declaration(place, title)
-        .label("code reads it, so that it matters")
-        .note("`\"any\"` is for clocks that nobody compares with others")
-        .help("write how many ticks clocks are apart at most, such as `offset = 3`");
+        .label("the code reads it with `now`")
+        .note("`\"any\"` is for clocks that are never compared")
+        .help("give the maximum skew in ticks, such as `offset = 3`");
 }
 
 fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
     report
-        .in_declaration(place, "how often can a clock jump?")
-        .label("each jump takes it further away")
+        .in_declaration(place, "the number of clock jumps must be bounded")
+        .label("each jump adds to the offset")
         .note("any number of jumps is for clocks that are never set back, and that no code reads")
         .help("write a number, such as `times = 1`");
 }
@@ -342,7 +344,7 @@ pub(super) fn check_names(decl: &ModelDecl, program: &Program, report: &mut Diag
             report
                 .in_declaration(
                     clock.place,
-                    format!("nobody named {} has a clock", quoted(of)),
+                    format!("there is no clock owner named {}", quoted(of)),
                 )
                 .nearest(of, &names)
                 .note(format!("there are clocks of {}", listed(&names, "and")));

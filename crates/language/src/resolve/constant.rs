@@ -65,7 +65,7 @@ pub(super) fn evaluate(
                 ..NotConstant::new(
                     &expr.span,
                     format!(
-                        "{} is no parameter: a constant is needed here",
+                        "{} is not a parameter: a constant is needed here",
                         quoted(name)
                     ),
                 )
@@ -92,7 +92,7 @@ pub(super) fn evaluate(
         }
         _ => Err(NotConstant::new(
             &expr.span,
-            "a constant is needed here: numbers, parameters, and what can be computed of them",
+            "a constant is needed here: numbers, parameters, or expressions over them",
         )),
     }
 }
@@ -172,10 +172,10 @@ fn divided(span: &Span, one: i64, other: i64) -> Result<Constant, NotConstant> {
     if one % other != 0 {
         return Err(NotConstant {
             help: Some(
-                "choose parameters for which it does: ticks and bounds are whole numbers"
+                "choose parameters that divide exactly: ticks and bounds are whole numbers"
                     .to_string(),
             ),
-            ..NotConstant::new(span, format!("{one} / {other} does not come out even"))
+            ..NotConstant::new(span, format!("{one} / {other} has a remainder"))
         });
     }
     Ok(Constant::Number(one / other))

@@ -64,10 +64,9 @@ pub(super) fn declare<'p>(decl: &'p ModelDecl, report: &mut Diagnostics) -> Env<
         }
         if RESERVED.contains(&parameter.name.as_str()) {
             let title = format!("{} cannot be a name", quoted(&parameter.name));
-            report.in_declaration(parameter.place, title).note(format!(
-                "these words are taken: {}",
-                listed(RESERVED, "and")
-            ));
+            report
+                .in_declaration(parameter.place, title)
+                .note(format!("reserved words: {}", listed(RESERVED, "and")));
         }
     }
     for service in &decl.services {
@@ -168,17 +167,16 @@ pub(super) fn check_name(
 ) -> bool {
     if RESERVED.contains(&name.node.as_str()) {
         let title = format!("{} cannot be a name", quoted(&name.node));
-        report.error(&name.span, title).note(format!(
-            "these words are taken: {}",
-            listed(RESERVED, "and")
-        ));
+        report
+            .error(&name.span, title)
+            .note(format!("reserved words: {}", listed(RESERVED, "and")));
         return false;
     }
     if parameters.iter().any(|one| one.name == name.node) {
         let title = format!("{} is already the name of a parameter", quoted(&name.node));
         report
             .error(&name.span, title)
-            .help("a name means one thing only; choose another one here");
+            .help("choose a different name");
         return false;
     }
     true
@@ -495,7 +493,7 @@ fn check_unique<'v>(
         let title = format!("{} is declared twice", quoted(&field.name.node));
         report
             .error(&field.name.span, title)
-            .beside(&other.span, "here for the first time");
+            .beside(&other.span, "first defined here");
     }
 }
 
@@ -555,7 +553,7 @@ fn check_shadowing(env: &Env<'_>, owner: &Owner, name: &ast::Name, report: &mut 
     let title = format!("{} is the name of {what}", quoted(&name.node));
     report
         .error(&name.span, title)
-        .help("a name means one thing only; choose another one");
+        .help("choose a different name");
 }
 
 fn words_of(ty: &ast::Spanned<ast::TypeExpr>) -> Option<Vec<String>> {
@@ -595,9 +593,9 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
                 report
                     .error(
                         &field.name.span,
-                        "the data and its lock are not `per` the same",
+                        "the data and its lock have different `per` clauses",
                     )
-                    .help("declare both `per` the same, or name one lock that guards all");
+                    .help("give both the same `per` clause, or name one lock that guards all");
                 continue;
             }
             for (position, data) in env.data[first..]
@@ -630,7 +628,7 @@ fn guard(
                     .error(&field.name.span, title)
                     .note(format!("there are several: {}", listed(names, "and")))
                     .help(format!(
-                        "say it behind the type, as in `data guarded by {}`",
+                        "name it after the type, as in `data guarded by {}`",
                         env.locks[0].name
                     ));
                 None
@@ -701,14 +699,11 @@ pub(super) fn arguments(
             Owner::Node(_) => None,
         };
         if let Some(span) = shadowed {
-            let title = format!(
-                "{} hides the variable of that name",
-                quoted(&param.name.node)
-            );
+            let title = format!("{} shadows a variable", quoted(&param.name.node));
             report
                 .error(&param.name.span, title)
                 .beside(&span, "declared here")
-                .help("a name means one thing only; choose another one");
+                .help("choose a different name");
         }
         if arguments.iter().any(|one| one.name == param.name.node) {
             report_duplicate(&param.name, "argument", report);

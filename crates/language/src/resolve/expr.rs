@@ -77,7 +77,7 @@ impl Lower<'_, '_> {
                     .report
                     .error(&expr.span, format!("this is {words}, not yes or no"));
                 if maybe {
-                    error.help("ask whether it is there: `… is not none`");
+                    error.help("test for a value: `… is not none`");
                 }
                 Typed::unknown()
             }
@@ -110,7 +110,7 @@ impl Lower<'_, '_> {
                 if is == wanted {
                     self.report.error(
                         &expr.span,
-                        format!("this is {is}, but of something else than is expected here"),
+                        format!("this is {is}, but not of the expected type"),
                     );
                 } else {
                     self.wrong_type(expr, &is, &wanted);
@@ -164,7 +164,7 @@ impl Lower<'_, '_> {
         let (value, low, high) = self.number(expr)?;
         if high < 0 || (low < 0 && low == high) {
             self.report
-                .error(&expr.span, format!("{low} ticks is before now"));
+                .error(&expr.span, format!("a duration cannot be negative: {low}"));
             return None;
         }
         Some((value, u16::try_from(high).unwrap_or(u16::MAX)))
@@ -176,11 +176,11 @@ impl Lower<'_, '_> {
         }
         let error = self
             .report
-            .error(&expr.span, "nobody has called here")
+            .error(&expr.span, "`caller` is not available here")
             .note("only an operation has a caller");
         match self.context {
             Context::Action(_) => error.help("name the client: `for any client c, when …`"),
-            _ => error.help("the own client is `me`"),
+            _ => error.help("the current client is `me`"),
         };
         Typed::unknown()
     }
@@ -266,7 +266,7 @@ impl Lower<'_, '_> {
         self.dead = dead || decided;
         let saved = self
             .no_calls
-            .replace("a call cannot stand behind `and` or `or` here: use `if`");
+            .replace("a call cannot follow `and` or `or` here: use `if`");
         let other = self.yes_no(right);
         self.no_calls = saved;
         self.dead = dead;
@@ -338,7 +338,7 @@ impl Lower<'_, '_> {
                     let span = left.span.start..right.span.end;
                     let (ty, given) = (type_name(ty), type_name(given));
                     self.report
-                        .error(&span, "things of different types are compared")
+                        .error(&span, "cannot compare values of different types")
                         .label(format!("{ty} and {given}"));
                     return Typed::unknown();
                 }
@@ -346,8 +346,8 @@ impl Lower<'_, '_> {
                     let words = type_name(ty);
                     let span = left.span.start..right.span.end;
                     self.report
-                        .error(&span, format!("{words} is not compared"))
-                        .note("snapshots have versions, timers run or are over");
+                        .error(&span, format!("{words} cannot be compared"))
+                        .note("compare versions instead of snapshots; test timers with `is running` or `is over`");
                     return Typed::unknown();
                 }
                 let (ty, given) = (ty.clone(), given.clone());
@@ -369,7 +369,7 @@ impl Lower<'_, '_> {
                 Ty::None => {
                     self.report
                         .error(&side.span, "`none` has no order")
-                        .help("ask first whether the other side is none");
+                        .help("test for it with `is none`");
                     return Typed::unknown();
                 }
                 Ty::Is(Type::Number { .. } | Type::Counter(_) | Type::Instant { .. })
@@ -378,7 +378,7 @@ impl Lower<'_, '_> {
                     let words = type_name(ty);
                     self.report
                         .error(&side.span, format!("{words} has no order"))
-                        .note("numbers, counters and instants have");
+                        .note("only numbers, counters and instants are ordered");
                     return Typed::unknown();
                 }
             }
@@ -389,7 +389,7 @@ impl Lower<'_, '_> {
         if !is_assignable(&ty, &given) {
             let span = left.span.start..right.span.end;
             self.report
-                .error(&span, "things of different types are compared")
+                .error(&span, "cannot compare values of different types")
                 .label(format!("{} and {}", type_name(&ty), type_name(&given)));
             return Typed::unknown();
         }
@@ -452,8 +452,8 @@ impl Lower<'_, '_> {
             }
             Type::Counter(_) => {
                 self.report
-                    .error(span, "a counter is compared, never computed with")
-                    .help("`raise` makes it higher than all before");
+                    .error(span, "counters do not support arithmetic")
+                    .help("use `raise` to get a new highest value");
                 Typed::unknown()
             }
             ty => {
@@ -535,7 +535,7 @@ impl Lower<'_, '_> {
                 }
                 let error = self
                     .report
-                    .error(&of.span, "only a thread of the own client is stopped");
+                    .error(&of.span, "`is stopped` requires a thread of this client");
                 if let ast::Expr::Name(name) = &of.node {
                     error.nearest(name, &names);
                 }
@@ -663,7 +663,7 @@ impl Lower<'_, '_> {
     fn version_of(&mut self, of: &SpannedExpr) -> Typed {
         if self.context.service().is_none() {
             self.report
-                .error(&of.span, "nobody sees what a service keeps")
+                .error(&of.span, "a service's variables are private")
                 .help("let an operation return `version of …`");
             return Typed::unknown();
         }
@@ -685,7 +685,7 @@ impl Lower<'_, '_> {
                 if pick.first && matches!(self.type_of(place.base), Some(Type::Set(..))) {
                     self.report
                         .error(&expr.span, "a set has no first member")
-                        .help("`any p in s` is a free choice");
+                        .help("`any p in s` chooses nondeterministically");
                     return Typed::unknown();
                 }
                 let condition = self.picked(pick, &member);
@@ -711,7 +711,7 @@ impl Lower<'_, '_> {
                 if pick.first {
                     self.report
                         .error(&expr.span, "only a queue has a first member")
-                        .help("`any` is a free choice");
+                        .help("`any` chooses nondeterministically");
                     return Typed::unknown();
                 }
                 let condition = self.picked(pick, &member);
@@ -730,7 +730,9 @@ impl Lower<'_, '_> {
         let text = name.map_or("it", |name| &name.node);
         let local = self.temporary(text, Some(member.clone()));
         self.scope.push((text.to_string(), Binding::Local(local)));
-        let saved = self.no_calls.replace("no call can stand in this condition");
+        let saved = self
+            .no_calls
+            .replace("calls are not allowed in this condition");
         let typed = self.yes_no(condition);
         self.no_calls = saved;
         self.scope.pop();
@@ -835,7 +837,7 @@ impl Lower<'_, '_> {
         let condition = self.yes_no(condition);
         let saved = self
             .no_calls
-            .replace("a call cannot stand in `… if … else …`: use `if`");
+            .replace("a call is not allowed in `… if … else …`: use `if`");
         let was_dead = self.dead;
         self.dead = was_dead || condition.constant() == Some(false);
         let one = self.expr(yes, expected);
@@ -859,10 +861,7 @@ impl Lower<'_, '_> {
                 let span = yes.span.start..no.span.end;
                 let label = format!("{} or {}", type_name(ty), type_name(given));
                 self.report
-                    .error(
-                        &span,
-                        "this is sometimes of one type and sometimes of another",
-                    )
+                    .error(&span, "the two branches have different types")
                     .label(label);
                 return Typed::unknown();
             }

@@ -26,13 +26,13 @@ pub(super) fn too_many(env: &Env<'_>, report: &mut Diagnostics) {
 
 fn too_many_with(declared: &VariableEnv, report: &mut Diagnostics) {
     let title = format!(
-        "with {} there are more than {MAX_INITIAL_STATES} ways to begin",
+        "with {} there are more than {MAX_INITIAL_STATES} initial states",
         quoted(&declared.name)
     );
     report
         .error(&declared.span, title)
         .note("each is explored; every server and every client has its own variables")
-        .help("let fewer variables begin with any value, or give them fewer values");
+        .help("use `= any` on fewer variables, or give them fewer values");
 }
 
 fn initial_states(env: &Env<'_>, ty: &Type, initial: &Literal) -> usize {

@@ -394,10 +394,10 @@ impl<'a, 'p> Lower<'a, 'p> {
             || self.declared_variable(&name.node).is_some()
             || self.named.contains_key(&name.node);
         if taken {
-            let title = format!("{} hides the variable of that name", quoted(&name.node));
+            let title = format!("{} shadows a variable", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .help("a name means one thing only; choose another one");
+                .help("choose a different name");
         }
         !taken
     }

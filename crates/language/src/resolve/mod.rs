@@ -111,7 +111,7 @@ fn too_many(env: &Env<'_>, report: &mut Diagnostics) -> bool {
     let mut found = false;
     for (what, count) in counts {
         if count > 64 {
-            report.unlocated(format!("there are {count} {what}, and 64 are the most"));
+            report.unlocated(format!("there are {count} {what}; the limit is 64"));
             found = true;
         }
     }
@@ -135,7 +135,7 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
             let (name, source, span) = env.growing.take().unwrap_or_default();
             report.source = source;
             report
-                .error(&span, format!("how large does {} get?", quoted(&name)))
+                .error(&span, format!("cannot infer a bound for {}", quoted(&name)))
                 .help(format!(
                     "declare it with a bound under `state`: `{name}: 0..9`"
                 ));

@@ -86,11 +86,11 @@ fn has_stepless_cycle(
                     if !found && let Some(first) = first {
                         let error = report
                             .error(&code.spans[first], "a loop without a step")
-                            .note("it would go round for ever within one step");
+                            .note("it would loop for ever within one step");
                         if is_thread {
                             error.help("put a label, `wait 1` or `continue` into it");
                         } else {
-                            error.help("`repeat` and `for each` come to an end");
+                            error.help("`repeat` and `for each` always terminate");
                         }
                     }
                     found = true;

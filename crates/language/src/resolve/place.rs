@@ -37,7 +37,7 @@ impl Lower<'_, '_> {
             Some(Symbol::Parameter(_) | Symbol::Constant(..)) => {
                 self.report
                     .error(&expr.span, format!("{} is a constant", quoted(name)))
-                    .note("parameters are the same in a whole check: nothing is assigned to them");
+                    .note("parameters cannot be assigned");
                 None
             }
             None => {
@@ -76,7 +76,7 @@ impl Lower<'_, '_> {
         let title = format!("{} is the name of {what}", quoted(&name.node));
         self.report
             .error(&name.span, title)
-            .help("a name means one thing only; choose another one");
+            .help("choose a different name");
         false
     }
 
@@ -143,9 +143,9 @@ impl Lower<'_, '_> {
             _ => Vec::new(),
         };
         let title = if self.env.service(name).is_some() {
-            format!("{} is a service, and no value", quoted(name))
+            format!("{} is a service, not a value", quoted(name))
         } else if self.thread(name).is_some() {
-            format!("{} is a thread, and no value", quoted(name))
+            format!("{} is a thread, not a value", quoted(name))
         } else {
             format!("{} is not known here", quoted(name))
         };
@@ -175,7 +175,7 @@ impl Lower<'_, '_> {
             let title = format!("this is {}, and has no index", type_name(&found.place.ty));
             self.report
                 .error(&base.span, title)
-                .note("only what is declared `per` something has one");
+                .note("only variables declared with `per` can be indexed");
             return None;
         };
         let expected = self.member_type(&domain, &found);
@@ -256,14 +256,14 @@ impl Lower<'_, '_> {
             self.report
                 .error(
                     &(base.span.start..field.span.end),
-                    "nobody sees what a service keeps",
+                    "a service's variables are private",
                 )
-                .note("it is learned from the answer of a call")
+                .note("they can only be observed through calls")
                 .help("let an operation return it");
         } else if operations.contains(&field.node.as_str()) {
             let span = base.span.start..field.span.end;
             self.report
-                .error(&span, "this is an operation, and no variable");
+                .error(&span, "this is an operation, not a variable");
         } else {
             self.report
                 .error(
@@ -283,7 +283,7 @@ impl Lower<'_, '_> {
         let found = self.place(expr)?;
         let Type::Data(first) = found.place.ty else {
             let title = match found.ty {
-                Ty::Is(ty) => format!("this is {}, and no `data`", type_name(&ty)),
+                Ty::Is(ty) => format!("this is {}, not `data`", type_name(&ty)),
                 Ty::Unknown | Ty::None => return None,
             };
             self.report.error(&expr.span, title);

@@ -255,7 +255,7 @@ impl ProgramBuilder<'_, '_, '_> {
         let code = &self.codes[usize::from(code)];
         self.report.source = Some(code.source);
         if code.lines.last() == Some(&Instruction::End) {
-            let title = format!("{} does not always answer with a value", quoted(&name.node));
+            let title = format!("{} does not always return a value", quoted(&name.node));
             self.report
                 .error(&name.span, title)
                 .label("some path ends without `return`, which is a plain yes")
@@ -269,7 +269,7 @@ impl ProgramBuilder<'_, '_, '_> {
         if let Some((_, span)) = plain {
             self.report.error(
                 span,
-                "the operation answers with a plain yes here, and with values elsewhere",
+                "the operation returns a plain yes here, but values elsewhere",
             );
         }
     }
@@ -340,10 +340,10 @@ impl ProgramBuilder<'_, '_, '_> {
             self.report.error(&name.span, title);
         }
         if OWN_FAULTS.contains(&name.node.as_str()) {
-            let title = format!("{} is a fault that no code declares", quoted(&name.node));
+            let title = format!("{} is a built-in fault", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .note("`crash` and `restart` belong to `[adversary]`, which knows them of every server")
+                .note("`crash` and `restart` are enabled in `[adversary]` and need no declaration")
                 .help("give this one another name, such as `fault forget`");
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
@@ -406,7 +406,7 @@ impl ProgramBuilder<'_, '_, '_> {
             self.report.source = Some(source);
             self.report
                 .error(&second.span, "there are two `on restart`")
-                .help("put their lines together");
+                .help("merge them into one");
         }
     }
 
@@ -557,9 +557,9 @@ fn check_delays(
             report
                 .error(
                     span,
-                    format!("a notice of `{name}` would come at any time, or never"),
+                    format!("notices from `{name}` require a bounded delay"),
                 )
-                .note("notices travel as messages do, and theirs take any time")
+                .note("notices have the service's message delay, which is unbounded")
                 .help(format!(
                     "write `[network.{name}]` and for example `delay = [1, 3]`"
                 ));
@@ -581,21 +581,24 @@ fn check_delays(
             report
                 .error(
                     span,
-                    format!("{full} takes its time, and a handler is one step"),
+                    format!("{full} can block, but a handler must finish in one step"),
                 )
                 .help("let a thread call it");
         } else if sent && !has_delay {
             report
                 .error(
                     span,
-                    format!("{full} takes its time, and nobody waits for it"),
+                    format!("{full} can block, so it cannot be sent on the instant network"),
                 )
-                .note("this needs messages that travel")
+                .note("this requires a message delay")
                 .help(help);
         } else if call.within.is_some() && !has_delay {
             report
-                .error(span, format!("{full} takes its time, and may be given up"))
-                .note("this needs messages that travel")
+                .error(
+                    span,
+                    format!("{full} can block, so it cannot have a timeout on the instant network"),
+                )
+                .note("this requires a message delay")
                 .help(help);
         }
     }
@@ -620,7 +623,7 @@ fn sends_at_restart(
                     span,
                     format!("`on restart` sends to `{name}`, which has a delay"),
                 )
-                .note("what a client does when it begins anew takes no time")
+                .note("a restart handler takes no time")
                 .help("let a thread send it in its first step");
         }
     }
@@ -718,10 +721,10 @@ impl Lower<'_, '_> {
             chooses |= matches!(part, Expr::AnyOf(..) | Expr::Pick(..) | Expr::FreshId);
         });
         if chooses {
-            let title = "a condition that is looked at all the time makes no free choice";
+            let title = "a guard cannot use `any` or `fresh id`";
             self.report
                 .error(&condition.span, title)
-                .help("bind it, as in `for any client c, when …`, or choose in what follows");
+                .help("bind it, as in `for any client c, when …`, or choose in the body");
         }
         typed.expr
     }
@@ -766,7 +769,9 @@ impl Lower<'_, '_> {
                 members.push(Expr::In(Box::new(member), place));
             }
         }
-        let saved = self.no_calls.replace("no call can stand in this condition");
+        let saved = self
+            .no_calls
+            .replace("calls are not allowed in this condition");
         let typed = condition.map(|condition| self.guard_condition(condition));
         self.no_calls = saved;
         let always = Expr::Value(crate::program::Literal::YesNo(true));
@@ -794,12 +799,12 @@ impl Lower<'_, '_> {
             Type::YesNo => Some(Domain::YesNo),
             other => {
                 let title = format!(
-                    "an act cannot go over a collection ({} each)",
+                    "`for any` cannot range over this collection ({} each)",
                     type_name(other)
                 );
                 self.report
                     .error(&of.span, title)
-                    .note("it goes over clients, servers, numbers and choices")
+                    .note("it ranges over clients, servers, numbers and choices")
                     .help("pick a member in the body: `any p in … where …`");
                 None
             }
@@ -815,7 +820,7 @@ impl Lower<'_, '_> {
             && !self.report.quiet
         {
             self.report
-                .error(&name.span, "this notice brings no value")
+                .error(&name.span, "this notice carries no value")
                 .help("leave out `with …`");
         }
         let local = self.temporary(&name.node, known.flatten());

@@ -104,7 +104,7 @@ fn may_return(lines: &[Instruction], variable: Base) -> bool {
         .filter(|line| matches!(line, Instruction::Return(_) | Instruction::Set(..)))
     {
         each_expr(line, &mut |expr| {
-            found |= matches!(expr, Expr::Load(it) if it.base == variable)
+            found |= matches!(expr, Expr::Load(it) if it.base == variable);
         });
     }
     found

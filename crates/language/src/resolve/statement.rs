@@ -127,7 +127,7 @@ impl Lower<'_, '_> {
             };
             let error = self.report.error(span, title);
             if what == "return" && self.context.kind().is_some() {
-                error.help("a thread goes on with `continue` or `go to`, and ends with `stop`");
+                error.help("a thread continues with `continue` or `go to`, and ends with `stop`");
             }
         }
         is_here
@@ -163,7 +163,7 @@ impl Lower<'_, '_> {
             let title = format!("there are two labels {}", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .beside(&other, "here for the first time");
+                .beside(&other, "first defined here");
         }
         let mark = self.emit.mark();
         self.emit.place(mark);
@@ -196,7 +196,7 @@ impl Lower<'_, '_> {
         }
         let [target] = targets else {
             self.report
-                .error(&value.span, "several values come from a call only");
+                .error(&value.span, "only a call can assign several values");
             return;
         };
         let Some(found) = self.target(target) else {
@@ -265,7 +265,7 @@ impl Lower<'_, '_> {
                 let words = type_name(ty);
                 self.report.error(
                     &target.span,
-                    format!("this is {words}, and only a counter is raised"),
+                    format!("this is {words}, and only a counter can be raised"),
                 );
             }
             Ty::Unknown | Ty::None => {}

@@ -601,7 +601,7 @@ fn instants_are_compared_with_the_clock_and_with_each_other() {
         "a is b",
         "a + 2 >= b",
     ] {
-        assert_eq!(with(fine), "no mistake\n", "{fine}");
+        assert_eq!(with(fine), "no errors\n", "{fine}");
     }
 }
 
@@ -620,7 +620,7 @@ fn only_finite_types_allow_any_initial_value() {
             "a counter cannot begin with any value",
         ),
         ("grant", "a grant cannot begin with any value"),
-        ("0..255", "any of 256 values is too much"),
+        ("0..255", "any of 256 values exceeds the limit"),
     ] {
         let found = with(declared);
         assert!(found.contains(wrong), "{declared}: {found}");
@@ -630,14 +630,14 @@ fn only_finite_types_allow_any_initial_value() {
         "state\n  a: yes/no per 0..15 = any\n  b: client = any\noperation x\n  refuse if a[0] and b is caller\n",
     );
     assert!(
-        many.contains("with `b` there are more than 65536 ways to begin"),
+        many.contains("with `b` there are more than 65536 initial states"),
         "{many}"
     );
 }
 
 fn errors(decl: &ModelDecl) -> String {
     match resolve(decl) {
-        Ok(_) => "no mistake\n".to_string(),
+        Ok(_) => "no errors\n".to_string(),
         Err(found) => shown(decl, &found),
     }
 }
@@ -919,7 +919,7 @@ const CLIENTS: &[(&str, &str)] = &[
     ",
     ),
     (
-        "division that does not come out even",
+        "division that has a remainder",
         "
         loop
           take: wait 7 / 2
@@ -1248,7 +1248,7 @@ fn service_diagnostics() {
 fn a_timer_of_a_table_is_stopped() {
     let code = "state\n  quiet: timer per client\n\noperation ping\n  start quiet[caller] for 3\n\n\
                 operation leave\n  stop quiet[caller]\n\noperation ask\n  refuse if quiet[caller] is over\n";
-    assert_eq!(service_errors(code), "no mistake\n");
+    assert_eq!(service_errors(code), "no errors\n");
 }
 
 #[test]

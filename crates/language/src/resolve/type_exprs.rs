@@ -75,7 +75,7 @@ pub(super) fn type_of(
             let high = constant_number(env, owner, high, report)?;
             if low > high {
                 report
-                    .error(&ty.span, format!("{low}..{high} has no number in it"))
+                    .error(&ty.span, format!("{low}..{high} is an empty range"))
                     .help("the lower bound comes first");
                 return None;
             }
@@ -132,9 +132,12 @@ fn server(
         (Some(name), _) => known_service(env, name, report).map(Type::Server),
         (None, Owner::Service(service)) => Some(Type::Server(to_id(*service))),
         (None, Owner::Kind(_) | Owner::Node(_)) => {
-            let error = report.error(&ty.span, "a server of which service?");
+            let error = report.error(&ty.span, "`server` needs a service name here");
             if let Some(service) = env.services.first() {
-                error.help(format!("say it, as in `server of {}`", service.name));
+                error.help(format!(
+                    "name the service, as in `server of {}`",
+                    service.name
+                ));
             }
             None
         }
@@ -156,7 +159,7 @@ pub(super) fn known_service(
             )
             .nearest(&name.node, &names);
         if !names.is_empty() {
-            error.note(format!("there is {}", listed(&names, "and")));
+            error.note(format!("available: {}", listed(&names, "and")));
         }
     }
     found
@@ -173,7 +176,7 @@ fn at_most(
     let Some(most) = most else {
         report
             .error(&ty.span, format!("this {what} has no bound"))
-            .help(format!("say how many it holds: `{what} of … at most 3`"));
+            .help(format!("give its capacity: `{what} of … at most 3`"));
         return None;
     };
     let number = constant_number(env, owner, most, report)?;
@@ -221,7 +224,7 @@ fn record(
     let mut resolved = Vec::new();
     for field in fields {
         if let Some(per) = field.per.first() {
-            report.error(&per.span, "a field of a record has one value");
+            report.error(&per.span, "a record field cannot have a `per` clause");
         }
         let nested = format!("{name}.{}", field.name.node);
         // Rejects recursive records.
@@ -235,7 +238,7 @@ fn record(
         }
         let field_type = type_of(env, owner, &field.ty, &nested, report)?;
         if let Type::Grant(_) | Type::Data(_) = field_type {
-            report.error(&field.ty.span, "grants and data are variables of their own");
+            report.error(&field.ty.span, "grants and data cannot be record fields");
             return None;
         }
         values += size::values(env, &field_type);
@@ -265,7 +268,7 @@ pub(super) fn domain(
             report
                 .error(
                     &ty.span,
-                    format!("{} has no bounds to go over", type_name(&other)),
+                    format!("{} cannot be enumerated", type_name(&other)),
                 )
                 .note(BOUNDED);
             None
@@ -295,7 +298,7 @@ pub(super) fn initial_value(
     }
     let wrong = |report: &mut Diagnostics| {
         report
-            .error(&expr.span, "this cannot be the value at the beginning")
+            .error(&expr.span, "invalid initial value")
             .label(format!("{} is expected", type_name(ty)));
         None
     };
@@ -352,8 +355,8 @@ fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Diagnostics) -> 
         Some(1..=MAX_CHOICES) => return Some(Literal::Any),
         Some(0) => report.error(span, format!("there is not {}", type_name(ty))),
         Some(values) => report
-            .error(span, format!("any of {values} values is too much"))
-            .note(format!("{MAX_CHOICES} are the most")),
+            .error(span, format!("any of {values} values exceeds the limit"))
+            .note(format!("the limit is {MAX_CHOICES}")),
         None => report
             .error(
                 span,
@@ -408,10 +411,13 @@ pub(super) fn named_data(
     let names = env.data.iter().map(|data| data.name.as_str());
     let error = report.error(
         &field.span,
-        format!("{} is no `data` of that service", quoted(field.node)),
+        format!(
+            "{} is not a `data` field of that service",
+            quoted(field.node)
+        ),
     );
     if !env.data.is_empty() {
-        error.note(format!("there is {}", listed(names, "and")));
+        error.note(format!("available: {}", listed(names, "and")));
     }
     None
 }
@@ -450,17 +456,17 @@ fn named_field<'e>(
             None => {
                 let has = |service: &usize| env.fields(*service).any(|one| one.name == *field);
                 let service = (0..env.services.len()).find(has);
-                let error = report.error(&expr.span, "of which service?");
+                let error = report.error(&expr.span, "the service must be named");
                 if let Some(service) = service {
                     let service = env.services[service].name;
-                    error.help(format!("say it: `{service}.{field}`"));
+                    error.help(format!("write `{service}.{field}`"));
                 }
                 None
             }
         },
         Expr::Error => None,
         _ => {
-            let title = "a service and its variable are expected here, with a point between them";
+            let title = "expected `service.variable`";
             report.error(&expr.span, title);
             None
         }
@@ -484,11 +490,11 @@ pub(super) fn named_lock(
         let error = report
             .error(
                 &field.span,
-                format!("{} is no lock of that service", quoted(field.node)),
+                format!("{} is not a lock of that service", quoted(field.node)),
             )
             .nearest(field.node, &names);
         if !names.is_empty() {
-            error.note(format!("there is {}", listed(&names, "and")));
+            error.note(format!("available: {}", listed(&names, "and")));
         }
         return None;
     };
@@ -507,7 +513,7 @@ pub(super) fn named_lock(
         return Some((first, count));
     };
     let Type::Table(Domain::Number(low, high), _) = ty else {
-        report.error(&index.span, "this lock has no numbers as indices");
+        report.error(&index.span, "this lock is not indexed by numbers");
         return None;
     };
     match index.node {
@@ -516,10 +522,10 @@ pub(super) fn named_lock(
             Some((to_id(usize::from(first) + offset), 1))
         }
         _ => {
-            let title = format!("a number from {low} to {high} has to stand here, and no variable");
+            let title = format!("expected a number from {low} to {high}, not a variable");
             report
                 .error(&index.span, title)
-                .note("which lock it is has to be known before anything runs");
+                .note("the lock must be known statically");
             None
         }
     }

@@ -52,7 +52,7 @@ pub(super) fn unread(env: &Env<'_>, report: &mut Diagnostics) {
             let title = format!("nothing reads {}", quoted(&declared.name));
             report
                 .error(&declared.span, title)
-                .help("leave it out, or look at it somewhere");
+                .help("remove it or use it");
         }
     }
 }
@@ -62,10 +62,10 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
         return;
     };
     report.source = Some(assigned.source);
-    let title = format!("{} is assigned, and nothing reads it", quoted(name));
+    let title = format!("{} is assigned but never read", quoted(name));
     let error = report
         .error(&assigned.span, title)
-        .label("a name that nobody declares");
+        .label("an undeclared name");
     let is_elsewhere = env.assigned.iter().any(|(other, known)| {
         known.source == assigned.source
             && matches!(other, Variable::Local(one, other) if one != code && other == name)
@@ -79,7 +79,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
     } else if assigned.is_answer {
         error.help(format!("leave out `{name} =`"));
     } else {
-        error.help("leave it out, or look at it somewhere");
+        error.help("remove it or use it");
     }
 }
 

@@ -145,10 +145,11 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
     if !threads.contains(&entry.key) {
         let title = format!("{} has no thread {}", quoted(client), quoted(&entry.key));
         let label = if threads.is_empty() {
-            "it names no threads; `pauses`, `crash` and `restart` are of all it does".to_string()
+            "it names no threads; `pauses`, `crash` and `restart` apply to the whole client"
+                .to_string()
         } else {
             format!(
-                "its threads are {}; `pauses`, `crash` and `restart` are of all it does",
+                "its threads are {}; `pauses`, `crash` and `restart` apply to the whole client",
                 listed(&threads, "and")
             )
         };
@@ -186,10 +187,10 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     if !declared.contains(&entry.key.as_str()) {
         let title = format!("{} declares no fault {}", quoted(&name), quoted(&entry.key));
         let label = if declared.is_empty() {
-            "it declares none; `crash` and `restart` are of every service".to_string()
+            "it declares none; `crash` and `restart` are built in".to_string()
         } else {
             let declared = listed(&declared, "and");
-            format!("it declares {declared}; `crash` and `restart` are of every service")
+            format!("it declares {declared}; `crash` and `restart` are built in")
         };
         let known = declared.iter().copied();
         let help = did_you_mean(&entry.key, known.chain(OWN_FAULTS));
@@ -349,7 +350,7 @@ fn all_but(reader: &Reader<'_>, exceptions: &[String]) -> Vec<String> {
 
 fn unknown_target(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
     let names = pausable(reader);
-    let title = format!("there is nobody called {} to pause", quoted(word));
+    let title = format!("there is nothing named {} to pause", quoted(word));
     let label = format!(
         "there are {}; a thread is `CLIENT.THREAD`",
         listed(&names, "and")

@@ -24,7 +24,7 @@ pub(super) fn in_flight(service: &ServiceDecl) -> Option<String> {
     let most = service.delay?.under_way?;
     let messages = counted(most, "message");
     Some(format!(
-        "at most {messages} under way from a thread to a server of {}",
+        "at most {messages} in flight from a thread to a server of {}",
         service.name
     ))
 }

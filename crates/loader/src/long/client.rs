@@ -197,7 +197,7 @@ impl Names {
     fn own(&mut self, reader: &mut Reader<'_>, name: &str, place: &Location) -> String {
         if self.used.iter().any(|used| used == name) {
             let title = format!("two clients have the name {}", quoted(name));
-            let error = SpecError::at(place, title, "taken by a client before");
+            let error = SpecError::at(place, title, "already used by another client");
             reader.errors.push(error);
         }
         self.used.push(name.to_string());

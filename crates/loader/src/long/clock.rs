@@ -191,7 +191,7 @@ fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {
             .or(fields.optional("back"))
             .is_none()
     {
-        let title = format!("{} does not say how far", quoted(&field.path));
+        let title = format!("{} needs a distance", quoted(&field.path));
         let label = "`ahead` or `back` is missing";
         let error = SpecError::at(&field.node.place, title, label);
         let help = "add for example `ahead = 3`";

@@ -38,10 +38,10 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
     if let Some(name) = open.map(|service| service.name.clone()) {
         let given = delay_entry(entries, &name).into_iter();
         let errors = given.map(|entry| {
-            let title = "where messages take any time, there can be any number of them";
-            let label = "how many are looked at?";
+            let title = "an unbounded delay requires a bound on messages in flight";
+            let label = "`under-way` is missing";
             let help =
-                "write for example `under-way = 2`: so many at once from one thread to one server";
+                "write for example `under-way = 2`: the most messages in flight from one thread to one server";
             SpecError::at(&entry.node.place, title, label).help([help])
         });
         reader.errors.extend(errors);
@@ -102,7 +102,7 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
 }
 
 pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
-    let title = format!("{} is about messages that travel", quoted(&entry.key));
+    let title = format!("{} requires a message delay", quoted(&entry.key));
     let label = "here every call is answered at once";
     let help = format!("write for example `delay = [1, 2]` in `[{table}]`");
     SpecError::at(&entry.key_place, title, label).help([help])
@@ -110,15 +110,14 @@ pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
 
 /// The error for `[1, "any"]`.
 fn unbounded_range(most: &Node) -> SpecError {
-    let title = "the longest time that a message takes is a number of ticks";
-    SpecError::at(&most.place, title, "`any` is none").help([
-        "write a number, as in `delay = [1, 8]`; or `delay = \"any\"` for a tick or however many, with \
-         `under-way = 2` beside it",
+    let title = "the maximum delay must be a number of ticks";
+    SpecError::at(&most.place, title, "`any` is not allowed here").help([
+        "write a number, as in `delay = [1, 8]`; or `delay = \"any\"` with `under-way = 2` for an unbounded delay",
     ])
 }
 
 /// `[1, 2]`, `2` for exactly so long, `"any"` or `"none"`.
-#[allow(clippy::option_option, reason = "no delay is no mistake")]
+#[allow(clippy::option_option, reason = "an absent delay is not an error")]
 fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<Delay>> {
     let node = &entry.node;
     let field = Field { path, node };
@@ -135,7 +134,7 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
         _ if node.whole().is_some() => (node, node),
         Value::List(list) if list.len() == 2 => (&list[0], &list[1]),
         _ => {
-            let wanted = "`\"none\"`, `\"any\"`, a number of ticks, or two of them, at least and at most, such as \
+            let wanted = "`\"none\"`, `\"any\"`, a number of ticks, or a minimum and a maximum number, such as \
                           `[1, 2]`";
             reader.errors.push(field.must_be(wanted));
             return None;
@@ -151,7 +150,7 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
     };
     let (least, most) = (ticks(least)?, ticks(most)?);
     if most < least {
-        let title = "a message takes at least longer than at most";
+        let title = "the minimum delay exceeds the maximum";
         let error = SpecError::at(&node.place, title, format!("write `[{most}, {least}]`"));
         reader.errors.push(error);
         return None;

@@ -66,7 +66,7 @@ fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) 
     }
     if budget.is_some_and(|budget| budget > 0) && services.len() > 1 {
         let title = format!("a bound on `{}` is for one service", entry.key);
-        let error = SpecError::at(&entry.node.place, title, "of which service?");
+        let error = SpecError::at(&entry.node.place, title, "the service must be named");
         let help = services
             .first()
             .map(|name| format!("write for example `[network.{name}]` above it"));

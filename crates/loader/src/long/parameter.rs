@@ -90,7 +90,7 @@ fn words(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
         let word = Field { path, node }.text()?;
         let word = super::reader::name_at("a choice", word, &node.place)?;
         if words.contains(&word) {
-            let title = format!("`{word}` stands twice in `{}`", field.path);
+            let title = format!("`{word}` appears twice in `{}`", field.path);
             return Err(SpecError::at(&node.place, title, "a second time"));
         }
         words.push(word);

@@ -34,7 +34,7 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
 }
 
 pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
-    let title = format!("{} is said of the whole network", quoted(KEY));
+    let title = format!("{} applies to the whole network", quoted(KEY));
     SpecError::at(&entry.key_place, title, "").help(Some(format!(
         "write in `[network]`: `partition = {{ between = [\"{service}\", …], times = 1 }}`"
     )))

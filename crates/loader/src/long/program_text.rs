@@ -60,7 +60,7 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
         let error = match given.get(1) {
             Some(second) => SpecError::at(
                 &second.node.place,
-                format!("{} says twice where its code is", fields.described()),
+                format!("{} has more than one code source", fields.described()),
                 "one of `code`, `file` and `use` is enough",
             ),
             None => fields.missing("code"),
@@ -121,7 +121,7 @@ fn read_relative(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, 
             .help(["put the code here: `code = '''`"]));
     };
     let path = directory.join(name);
-    let content = read::text(&path, "the file with code").map_err(|error| {
+    let content = read::text(&path, "the code file").map_err(|error| {
         let title = format!("{} cannot be used: {}", quoted(name), error.title());
         SpecError::at(&field.node.place, title, path.display().to_string())
     })?;

@@ -68,7 +68,7 @@ impl Reader<'_> {
             .unwrap_or_default()
     }
 
-    #[allow(clippy::option_option, reason = "a bound that is none is no mistake")]
+    #[allow(clippy::option_option, reason = "an absent bound is not an error")]
     pub(super) fn budget(&mut self, field: &Field<'_>) -> Option<Bound> {
         let budget = field.budget(keys::BUDGET);
         self.errors.take(budget)
@@ -81,7 +81,7 @@ impl Reader<'_> {
             let allowed = format!("a whole number from {} to {}", range.start(), range.end());
             let error = field.must_be(&allowed);
             self.errors.push(match field.node.value {
-                Value::Text(_) => error.note(format!("it stands for {value}")),
+                Value::Text(_) => error.note(format!("it evaluates to {value}")),
                 _ => error,
             });
         }
@@ -162,7 +162,7 @@ pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String
     let title = format!("{} cannot be the name of {what}", quoted(name));
     let error = SpecError::at(place, title, "");
     Err(if reserved {
-        error.note("the language uses this word")
+        error.note("it is a reserved word")
     } else {
         error.note(format!(
             "a name begins with a letter and has at most {} letters, digits, `_` and single hyphens",

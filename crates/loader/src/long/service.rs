@@ -104,7 +104,7 @@ fn require_quorum(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, ser
     if servers > 1 && promises && fields.optional("quorum").is_none() {
         let error = fields
             .missing("quorum")
-            .note("each of its servers promises the lock by itself");
+            .note("each of its servers grants the lock independently");
         reader.errors.push(error);
     }
 }

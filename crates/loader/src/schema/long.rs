@@ -23,7 +23,7 @@ fn of_model(key: &str) -> Value {
         "source" => described(words(), "Where the system is described."),
         "bounds" => described(
             json!({ "type": "array", "items": words() }),
-            "What the model leaves out, one phrase each: nothing is proved beyond it.",
+            "The bounds that qualify every proof, one phrase each.",
         ),
         "parameter" => described(
             named(parameter()),
@@ -33,21 +33,20 @@ fn of_model(key: &str) -> Value {
             named(service()),
             "Servers with the same state and operations.",
         ),
-        "client" => described(named(client()), "Who can hold the lock, and what it does."),
+        "client" => described(named(client()), "The kinds of clients and their code."),
         "node" => described(
             named(table(keys::NODE, &[], of_code)),
             "Variables that all clients on a node share.",
         ),
         "network" => described(
             json!({ "type": "object" }),
-            "How messages travel: `delay` and `reorder`, of all or of a service. What goes wrong: `loss`, \
-             `lost-answers` and `duplicates`, of all, of a service, or of an operation; `partition`, of all.",
+            "Message delivery (`delay`, `under-way`, `reorder`), globally or per service; message faults (`loss`, `lost-answers`, `duplicates`), also per operation; and `partition`.",
         ),
-        "clock" => described(clock(), "Clocks that differ from true time."),
-        "adversary" => described(adversary(), "The faults there may be."),
+        "clock" => described(clock(), "Clock skew, drift and jumps."),
+        "adversary" => described(adversary(), "The allowed faults."),
         "variant" => described(
             json!({ "type": "array", "items": table(VARIANT, &["name"], of_variant) }),
-            "The same model with a few values changed, and the verdicts it deserves.",
+            "Named sets of overrides with expected verdicts.",
         ),
         _ => Value::Bool(true),
     }
@@ -73,7 +72,7 @@ fn of_choice(key: &str) -> Value {
         ),
         "one-of" => described(
             json!({ "type": "array", "items": words(), "minItems": 1 }),
-            "The words that it chooses from.",
+            "The allowed words.",
         ),
         _ => Value::Bool(true),
     }
@@ -111,11 +110,11 @@ fn of_service(key: &str) -> Value {
     match key {
         "servers" => described(
             number_or_expression(&range::SERVERS),
-            "How many servers it has; one if nothing is said.",
+            "The number of servers (default: 1).",
         ),
         "quorum" => described(
             number_or_expression(&range::SERVERS),
-            "How many servers make a holder: `majority`, a number, or an expression.",
+            "How many servers must grant the lock: `majority`, a number, or an expression.",
         ),
         _ => of_code(key),
     }
@@ -127,9 +126,12 @@ fn client() -> Value {
 
 fn of_client(key: &str) -> Value {
     match key {
-        "copies" => described(copies(), "How many there are, or their names."),
+        "copies" => described(copies(), "The number of copies, or their names."),
         "on" => described(words(), "The node that its copies share."),
-        "pace" => described(one_of(["any"]), "`any`: it may be slow, which is no fault."),
+        "pace" => described(
+            one_of(["any"]),
+            "`any`: it may be slow without counting as a fault.",
+        ),
         _ => of_code(key),
     }
 }
@@ -151,11 +153,11 @@ fn copies() -> Value {
 
 fn of_code(key: &str) -> Value {
     match key {
-        "code" => described(words(), "What it does, between `'''` and `'''`."),
-        "file" => described(words(), "A file with the code, beside this one."),
+        "code" => described(words(), "The code, between `'''` and `'''`."),
+        "file" => described(words(), "A code file, relative to this file."),
         "use" => described(
             one_of(COMPONENTS.map(|component| component.name)),
-            "A piece of the library.",
+            "A library component.",
         ),
         "ttl" => described(
             number_or_expression(&(0..=keys::MAX_PARAMETER)),
@@ -184,12 +186,12 @@ fn of_clock(key: &str) -> Value {
                 number_or_expression(&keys::CLOCK_TICKS),
                 { "type": "array", "items": { "type": ["integer", "string"] }, "minItems": 1 },
             ] }),
-            "How many ticks clocks are apart at most; a list of what each may be ahead of true time; or \
+            "The maximum skew in ticks; a list of possible offsets from real time; or \
              `any`, where no code reads a clock.",
         ),
         "rate" => described(
             json!({ "anyOf": [rate, { "type": "array", "items": rate, "minItems": 1 }] }),
-            "How fast clocks may run: one of these rates, such as `9/8`, from the beginning on.",
+            "The possible clock rates, such as `9/8`. Each clock keeps its initial rate.",
         ),
         "jump" => described(
             table(keys::JUMP, &["times"], of_jump),
@@ -203,13 +205,13 @@ fn of_jump(key: &str) -> Value {
     match key {
         "ahead" => described(
             number_or_expression(&keys::CLOCK_TICKS),
-            "By how many ticks at most ahead.",
+            "The largest forward jump, in ticks.",
         ),
         "back" => described(
             number_or_expression(&keys::CLOCK_TICKS),
-            "By how many ticks at most back.",
+            "The largest backward jump, in ticks.",
         ),
-        "times" => described(bound(&keys::JUMPS), "How often in all."),
+        "times" => described(bound(&keys::JUMPS), "The maximum number of jumps."),
         _ => Value::Bool(true),
     }
 }
@@ -221,11 +223,11 @@ fn adversary() -> Value {
             "pauses": pauses(),
             "crash": described(
                 budget(&keys::BUDGET),
-                "How often a server or a client may crash, and come back when it likes or never.",
+                "How often a server or a client may crash. It may recover at any time, or never.",
             ),
             "restart": described(
                 budget(&keys::BUDGET),
-                "How often a server or a client may stop and begin anew at once.",
+                "How often a server or a client may restart without downtime.",
             ),
         },
         "additionalProperties": { "type": "object" },
@@ -244,11 +246,11 @@ fn of_pauses(key: &str) -> Value {
     match key {
         "count" => described(
             bound(&(0..=*range::PAUSE_COUNT.end())),
-            "How many pauses there are at most.",
+            "The maximum number of pauses.",
         ),
         "length" => described(
             bound(&range::PAUSE_LENGTH),
-            "How many ticks a pause lasts at most.",
+            "The maximum length of a pause, in ticks.",
         ),
         "of" => described(
             json!({ "anyOf": [words(), { "type": "array", "items": words() }] }),
@@ -264,10 +266,10 @@ fn of_variant(key: &str) -> Value {
         "summary" => described(words(), "What is different, in one line."),
         "set" => described(
             json!({ "type": "object" }),
-            "The values that are different: parameters, and other keys with their whole dotted name in \
+            "The overrides: parameters, and other keys with their whole dotted name in \
              quotes.",
         ),
-        "expect" => described(expectations(), "The verdict that each property deserves."),
+        "expect" => described(expectations(), "The expected verdict of each property."),
         _ => Value::Bool(true),
     }
 }

@@ -37,19 +37,19 @@ fn of_model(key: &str) -> Value {
                 table(keys::CLIENT, &["name", "program"], of_client),
                 MAX_CLIENTS,
             ),
-            "Who wants the lock, and what it does with it.",
+            "The clients and their steps.",
         ),
         "resource" => described(
             table(keys::RESOURCE, &["fencing"], of_resource),
-            "What the lock protects, and what it refuses by itself.",
+            "The protected resource and its fencing rule.",
         ),
         "adversary" => described(
             table(keys::ADVERSARY, &["pauses"], of_adversary),
-            "The faults there may be.",
+            "The allowed faults.",
         ),
         "variant" => described(
             json!({ "type": "array", "items": table(keys::VARIANT, &["name"], of_variant) }),
-            "The same model with a few values changed, and the verdicts it deserves.",
+            "Named sets of overrides with expected verdicts.",
         ),
         _ => Value::Bool(true),
     }
@@ -94,7 +94,7 @@ fn of_client(key: &str) -> Value {
         ),
         "arrives" => described(
             bound(&range::ARRIVES),
-            "When it comes: whenever it likes (`any`, the default), or at this tick.",
+            "When it first requests the lock: at any time (`any`, the default), or at this tick.",
         ),
         "rounds" => described(
             bound(&range::ROUNDS),
@@ -153,13 +153,10 @@ fn of_adversary(key: &str) -> Value {
 
 fn of_pauses(key: &str) -> Value {
     match key {
-        "count" => described(
-            bound(&range::PAUSE_COUNT),
-            "How many pauses there are at most.",
-        ),
+        "count" => described(bound(&range::PAUSE_COUNT), "The maximum number of pauses."),
         "length" => described(
             bound(&range::PAUSE_LENGTH),
-            "How many ticks a pause lasts at most.",
+            "The maximum length of a pause, in ticks.",
         ),
         _ => Value::Bool(true),
     }
@@ -171,9 +168,9 @@ fn of_variant(key: &str) -> Value {
         "summary" => described(words(), "What is different, in one line."),
         "set" => described(
             settings(),
-            "The values that are different, each with its whole dotted key in quotes.",
+            "The overrides, each with its whole dotted key in quotes.",
         ),
-        "expect" => described(expectations(), "The verdict that each property deserves."),
+        "expect" => described(expectations(), "The expected verdict of each property."),
         _ => Value::Bool(true),
     }
 }

@@ -45,7 +45,7 @@ impl Code<'_> {
     fn state(&mut self) {
         if self.looks_at_clock() {
             self.line("state");
-            self.line("  deadline: timer              # when its lease is over, by its own clock");
+            self.line("  deadline: timer              # lease expiry on the local clock");
             self.line("");
         }
     }
@@ -58,7 +58,7 @@ impl Code<'_> {
         match self.client.arrives {
             Arrival::At(tick) if tick > 0 => {
                 self.line(&format!(
-                    "wait {tick}                        # it comes then"
+                    "wait {tick}                        # arrival time"
                 ));
             }
             Arrival::At(_) | Arrival::Any => {}
@@ -77,7 +77,7 @@ impl Code<'_> {
 
     fn round(&mut self) {
         if self.client.arrives == Arrival::Any {
-            self.line("wait any                       # it comes when it likes");
+            self.line("wait any                       # arrives at any time");
         }
         if self.can_end_early() {
             self.line("repeat 1                       # `break` ends the round");
@@ -109,7 +109,7 @@ impl Code<'_> {
         }
         self.all(&lines);
         if self.can_end_early() {
-            self.line("if token is none               # it has asked often enough");
+            self.line("if token is none               # out of attempts");
             self.line("  break");
         }
     }

@@ -31,7 +31,7 @@ impl SeededFault {
         SeededFault {
             name: "server-releases-anyones",
             patches: &[(
-                "# whoever does not hold it changes nothing\n  if owner is caller\n    owner",
+                "# ignored unless the caller holds the lock\n  if owner is caller\n    owner",
                 "# does not check the caller\n  owner",
             )],
         },

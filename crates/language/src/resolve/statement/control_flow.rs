@@ -280,9 +280,9 @@ impl Lower<'_, '_> {
         let what = if ends { "break" } else { "continue" };
         let Some(around) = self.loops.last().copied() else {
             let note = if self.inside.is_empty() {
-                "it belongs into `loop`, `repeat` or `for each`"
+                "it must be inside `loop`, `repeat` or `for each`"
             } else {
-                "a procedure does not leave the loop in which it is used"
+                "a procedure cannot exit its caller's loop"
             };
             self.report
                 .error(span, format!("there is no loop around this `{what}`"))

@@ -107,8 +107,8 @@ impl Lower<'_, '_> {
         let ticks = self.ticks(expr)?;
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
             self.report
-                .error(&expr.span, "a promise for 0 ticks is none")
-                .help("promise at least 1 tick; without `for` it lasts until it is given back");
+                .error(&expr.span, "a lease cannot last 0 ticks")
+                .help("use at least 1 tick; without `for` it lasts until released");
             return None;
         }
         Some(ticks)

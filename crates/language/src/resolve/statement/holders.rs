@@ -37,18 +37,16 @@ impl Lower<'_, '_> {
             self.report
                 .error(span, format!("which lock does it `{what}`?"))
                 .note(format!("there are several: {}", listed(&names, "and")))
-                .help(format!("say it: `{what} {}`", names[0]));
+                .help(format!("write `{what} {}`", names[0]));
             return None;
         };
         if let Ast::Name(name) = &named.node
             && self.lookup(name).is_some()
         {
-            let title = format!("{} is no lock", quoted(name));
+            let title = format!("{} is not a lock", quoted(name));
             let error = self.report.error(&named.span, title);
             if what == "hold" {
-                error.help(format!(
-                    "write `hold with {name}`: this is the token it shows"
-                ));
+                error.help(format!("write `hold with {name}` to use it as the token"));
             }
             return None;
         }
@@ -57,7 +55,7 @@ impl Lower<'_, '_> {
             self.report
                 .error(&named.span, "which of these locks?")
                 .help(format!(
-                    "say it with an index, as in `{what} {}`",
+                    "add an index, as in `{what} {}`",
                     self.env.locks[usize::from(lock)].name
                 ));
             return None;

@@ -67,7 +67,7 @@ impl Lower<'_, '_> {
             }
             (Some(known), Some(Ty::Is(given))) => {
                 let title = format!(
-                    "the notice {} brings {} here, and {} elsewhere",
+                    "the notice {} carries {} here, and {} elsewhere",
                     quoted(&notice.node),
                     type_name(&given),
                     type_name(known)
@@ -94,15 +94,18 @@ impl Lower<'_, '_> {
             .collect();
         let found = names.iter().position(|one| *one == notice.node);
         if found.is_none() {
-            let title = format!("nobody is told of {}", quoted(&notice.node));
+            let title = format!("no service sends the notice {}", quoted(&notice.node));
             let error = self
                 .report
                 .error(&notice.span, title)
                 .nearest(&notice.node, &names);
             if names.is_empty() {
-                error.help(format!("a service tells: `notify c of {}`", notice.node));
+                error.help(format!(
+                    "send it from a service: `notify c of {}`",
+                    notice.node
+                ));
             } else {
-                error.note(format!("there is {}", listed(&names, "and")));
+                error.note(format!("available: {}", listed(&names, "and")));
             }
         }
         found.map(to_id)
@@ -136,7 +139,7 @@ impl Lower<'_, '_> {
                     && !is_assignable(known, &ty)
                 {
                     let title = format!(
-                        "the notice brings {}, not {}",
+                        "the notice carries {}, not {}",
                         type_name(&ty),
                         type_name(known)
                     );
@@ -148,7 +151,7 @@ impl Lower<'_, '_> {
                 Some(found.place)
             }
             _ => {
-                self.report.error(span, "a notice brings one value");
+                self.report.error(span, "a notice carries one value");
                 return;
             }
         };

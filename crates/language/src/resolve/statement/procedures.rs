@@ -41,7 +41,7 @@ impl Lower<'_, '_> {
             let title = format!("the procedure {} calls itself", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .note("a procedure stands for its text, which would have no end")
+                .note("procedures are inlined, so they cannot be recursive")
                 .help("use `loop` or `repeat`");
             return;
         }

@@ -81,7 +81,7 @@ impl Lower<'_, '_> {
             }
             Some(known) if known.len() != types.len() => {
                 let title = format!(
-                    "the operation answers with {} here, and with {} elsewhere",
+                    "the operation returns {} here, but {} elsewhere",
                     answered(types.len()),
                     answered(known.len())
                 );
@@ -98,7 +98,7 @@ impl Lower<'_, '_> {
                         }
                         Ty::Is(given) => {
                             let title = format!(
-                                "the operation answers with {} here, and with {} elsewhere",
+                                "the operation returns {} here, but {} elsewhere",
                                 type_name(given),
                                 type_name(known)
                             );

@@ -23,10 +23,7 @@ impl Lower<'_, '_> {
         let is_fixed = most.is_none() && matches!(value, Expr::Value(Literal::Number(_)));
         if in_thread && self.emit.len() == 0 && !is_fixed {
             self.report
-                .error(
-                    span,
-                    "a thread cannot begin with a wait of more than one length",
-                )
+                .error(span, "a thread cannot begin with a wait of variable length")
                 .help("begin with `wait any`, or with a wait of a fixed length such as `wait 1`");
             return;
         }
@@ -42,7 +39,7 @@ impl Lower<'_, '_> {
                 {
                     self.report
                         .error(&most.span, "the bounds are the wrong way round")
-                        .help("the fewest ticks come first");
+                        .help("the lower bound comes first");
                     return;
                 }
                 Some(ticks)
@@ -59,7 +56,7 @@ impl Lower<'_, '_> {
         }
         let saved = self
             .no_calls
-            .replace("no call can stand in this condition: it is looked at all the time");
+            .replace("calls are not allowed in this condition: it is re-evaluated continually");
         let condition = self.guard_condition(condition);
         self.no_calls = saved;
         self.emit.line(Instruction::WaitUntil(condition), span);
@@ -69,7 +66,7 @@ impl Lower<'_, '_> {
         if let Context::Operation(..) = self.context {
             self.report
                 .error(span, "`wait any` belongs to a thread of a client")
-                .help("an operation that takes its time says `wait 0..any`");
+                .help("in an operation, write `wait 0..any`");
             return;
         }
         if self.in_thread("wait any", span) {

@@ -29,7 +29,7 @@ pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Cli
         if let Some((name, field)) = &name {
             if names.contains(name) {
                 let title = format!("two clients have the name `{name}`");
-                let label = "taken by a client before";
+                let label = "already used by another client";
                 errors.push(SpecError::at(&field.node.place, title, label));
             }
             names.push(name);

@@ -84,8 +84,7 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
     };
     Err(error
         .note(
-            "when attempts reach different servers, the counters of the servers drift apart \
-             without end, and there is no end of states",
+            "when attempts reach different servers, the counters of the servers diverge without bound, so the state space is infinite",
         )
         .help([format!("add for example {way_out}")]))
 }
@@ -100,14 +99,14 @@ fn no_deadline(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), Spe
         return Ok(());
     }
     let title = format!(
-        "client {} looks at a deadline, but leases never expire",
+        "client {} checks a deadline, but leases never expire",
         client.name
     );
     Err(contradiction(
         &title,
         Side(
             step_place(node, Step::CheckDeadline),
-            "there is no deadline to look at",
+            "there is no deadline to check",
         ),
         Side(place(root, "lock", "expiry"), "a lease has no end"),
     ))
