@@ -210,7 +210,7 @@ fn threads_that_cannot_be_started_are_told_in_words() {
         let output = limited(600_000, &["check", "--fencing", "on", "--threads", threads]);
         let said = in_words(&output);
         assert_eq!(output.status.code(), Some(3), "{said}");
-        let says = format!("error: the system does not let {threads} threads run");
+        let says = format!("error: cannot start {threads} threads");
         assert!(said.starts_with(&says), "{said}");
     }
 }

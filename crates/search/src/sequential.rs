@@ -314,7 +314,7 @@ pub(super) fn guarded<T>(
             .downcast_ref::<String>()
             .cloned()
             .or_else(|| payload.downcast_ref::<&str>().map(ToString::to_string))
-            .unwrap_or_else(|| "it did not say why".to_string());
+            .unwrap_or_else(|| "panic without a message".to_string());
         Panicked {
             message,
             choices: path(),

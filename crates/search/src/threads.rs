@@ -58,12 +58,12 @@ fn reserve(bytes: usize) -> Option<Vec<u8>> {
 
 pub(crate) fn refused(count: usize) -> Failure {
     let what = match count {
-        1 => "the thread that searches".to_string(),
+        1 => "the search thread".to_string(),
         count => format!("{count} threads"),
     };
     let message = format!(
-        "the system does not let {what} run: there is a limit of memory, or of threads\n\n\
-         Search with fewer (--threads), or raise the limit (`ulimit -a` shows it)."
+        "cannot start {what}: the system's memory or thread limit was reached\n\n\
+         Use fewer threads (--threads), or raise the limit (`ulimit -a` shows it)."
     );
     Failure::new(Cause::Start, message)
 }

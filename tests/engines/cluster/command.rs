@@ -184,7 +184,7 @@ fn an_unknown_host_is_named_while_it_is_waited_for() {
         said.starts_with("waiting for process 0 (nowhere.invalid:4000): "),
         "{said}"
     );
-    assert!(said.contains("the limit of 2 s was up"), "{said}");
+    assert!(said.contains("the limit of 2 s was reached"), "{said}");
 }
 
 /// Somebody listens where process 0 should, and says nothing. The limit is kept, and told in words.
@@ -199,6 +199,6 @@ fn a_silent_peer_is_not_waited_for_longer_than_the_limit() {
     assert!(begin.elapsed() < Duration::from_secs(4));
     assert_eq!(code(&output), Some(3));
     let said = stderr(&output);
-    assert!(said.contains("the limit of 2 s was up"), "{said}");
+    assert!(said.contains("the limit of 2 s was reached"), "{said}");
     assert!(!said.contains("os error"), "{said}");
 }

@@ -259,7 +259,7 @@ impl Job {
         let results = results.map(|result| match result {
             Ok(Ok(result)) => Ok(result),
             Ok(Err(panicked)) => Err(died(panicked.message)),
-            Err(_) => Err(died("it did not say why".to_string())),
+            Err(_) => Err(died("panic without a message".to_string())),
         });
         let results: Vec<_> = results.collect::<Result<_, _>>()?;
         results.into_iter().map(|r| r.ok_or_else(lost)).collect()

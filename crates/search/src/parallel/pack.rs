@@ -47,16 +47,15 @@ pub(super) enum ExpandError {
 impl fmt::Display for ExpandError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ExpandError::Bound(slot, number) => write!(
-                f,
-                "a bound is wrong: `{slot}` is {number} in a state, and cannot be so large"
-            ),
+            ExpandError::Bound(slot, number) => {
+                write!(f, "slot `{slot}` is {number}, above its declared bound")
+            }
             ExpandError::Group(label) => write!(
                 f,
-                "`{label}` depends on, or changes, what it does not say it reads or writes"
+                "`{label}` accesses a slot outside its declared read and write sets"
             ),
             ExpandError::Derived(slot) => {
-                write!(f, "`{slot}` is not what follows from the rest of its state")
+                write!(f, "derived slot `{slot}` is inconsistent with its state")
             }
             ExpandError::Model(message) => f.write_str(message),
         }

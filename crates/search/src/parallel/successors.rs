@@ -278,7 +278,7 @@ impl Successors {
                 Some(names) => self
                     .cache
                     .number_of(names)
-                    .ok_or_else(|| ExpandError::Model("there are too many names".to_string()))?,
+                    .ok_or_else(|| ExpandError::Model("too many distinct renamings".to_string()))?,
             };
             let at = moves.len();
             moves.resize(at + 2 * words, 0);
@@ -502,9 +502,8 @@ impl Successors {
                 let after = self.packed.iter().zip(&tick.mask);
                 let after: Vec<u64> = after.map(|(after, mask)| after & mask).collect();
                 let found = self.cache.insert(name, &self.key, 1, &after);
-                found.ok_or_else(|| {
-                    ExpandError::Model("there is too much to remember".to_string())
-                })?
+                found
+                    .ok_or_else(|| ExpandError::Model("the transition cache is full".to_string()))?
             }
         };
         let set = &self.cache.moves()[moves.range(words)];

@@ -99,7 +99,7 @@ impl MeshBuilder<'_> {
             return Ok(());
         };
         let name = self.cluster.name(gone);
-        let message = format!("{name} was there, and left before all had met: see what it says");
+        let message = format!("{name} disconnected during start-up: see its output");
         Err(Failure::new(Cause::Lost, message))
     }
 
@@ -118,7 +118,7 @@ impl MeshBuilder<'_> {
         if let Some(limit) = self.limits.is_over(self.begin) {
             let what = match limit {
                 Limit::Interrupted => "interrupted".to_string(),
-                limit => format!("{limit} was up"),
+                limit => format!("{limit} was reached"),
             };
             let message = format!("{what} while waiting for {absent}");
             return Some(Failure::new(Cause::Stopped, message));
@@ -126,7 +126,7 @@ impl MeshBuilder<'_> {
         let timeout = self.cluster.patience;
         (self.begin.elapsed() > timeout).then(|| {
             let seconds = timeout.as_secs();
-            let message = format!("within {seconds} seconds there was nothing of {absent}");
+            let message = format!("timeout after {seconds} seconds waiting for {absent}");
             Failure::new(Cause::Absent, message)
         })
     }
@@ -160,13 +160,13 @@ impl MeshBuilder<'_> {
         };
         let name = self.cluster.name(process);
         let Some(line) = Handshake::parse(&text) else {
-            let message = format!("{name} answers, but is no fencepost");
+            let message = format!("{name} did not reply with a fencepost handshake");
             return Err(Failure::new(Cause::Mismatch, message));
         };
         self.own.agrees_with(&line, self.cluster)?;
         if line.process != process {
             let says = line.process;
-            let message = format!("{name} says that it is process {says}: are the hosts the same?");
+            let message = format!("{name} claims to be process {says}: use the same host list");
             return Err(Failure::new(Cause::Hosts, message));
         }
         self.mesh.heartbeats[process] = Some(stream);
@@ -180,8 +180,8 @@ impl MeshBuilder<'_> {
         let is_behind = process > me && process < self.cluster.hosts.len();
         if !is_behind || self.mesh.heartbeats[process].is_some() {
             let message = format!(
-                "somebody who says that it is process {process} connected to process {me}: \
-                 are the numbers of the processes right, and the hosts the same?"
+                "a peer claiming to be process {process} connected to process {me}: \
+                 check the process numbers and use the same host list"
             );
             return Err(Failure::new(Cause::Hosts, message));
         }

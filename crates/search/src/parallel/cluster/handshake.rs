@@ -125,7 +125,7 @@ impl Handshake {
             }
             _ if theirs.processes != self.processes => {
                 let (theirs, ours) = (theirs.processes, self.processes);
-                format!("knows {}, this one {ours}", counted(theirs, "host"))
+                format!("lists {}, this one {ours}", counted(theirs, "host"))
             }
             _ if theirs.threads != self.threads => {
                 let (theirs, ours) = (theirs.threads, self.threads);
@@ -146,16 +146,16 @@ fn differs(theirs: &Subject, ours: &Subject) -> Option<String> {
     if theirs.reductions != ours.reductions {
         let (theirs, ours) = (&theirs.reductions, &ours.reductions);
         return Some(format!(
-            "makes use of other reductions ({theirs}) than this one ({ours}): was --no-reductions \
-             given to all?"
+            "uses different reductions ({theirs}) than this one ({ours}): was --no-reductions \
+             given to every process?"
         ));
     }
     let is_other = theirs.digest != ours.digest;
-    is_other.then(|| "searches another model, or asks other properties".to_string())
+    is_other.then(|| "checks a different model or different properties".to_string())
 }
 
 pub(super) fn dial(host: &str) -> io::Result<TcpStream> {
-    let mut last_error = io::Error::new(ErrorKind::NotFound, "its name has no address");
+    let mut last_error = io::Error::new(ErrorKind::NotFound, "the host name did not resolve");
     for address in host.to_socket_addrs()? {
         match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
             Ok(stream) => return Ok(stream),
@@ -185,7 +185,7 @@ pub(super) fn receive(
             Ok(()) => line.extend(byte),
             Err(error) if is_retryable(error.kind()) => {
                 if !keep_waiting() {
-                    let silent = "somebody is there, and says nothing";
+                    let silent = "connected, but no handshake received";
                     return Err(io::Error::new(ErrorKind::TimedOut, silent));
                 }
             }

@@ -158,7 +158,7 @@ fn listen_to(peer: usize, mut stream: &TcpStream, peers: &Peers) -> Result<(), S
             Err(error) if is_retryable(error.kind()) => {
                 if heard.elapsed() > TIMEOUT {
                     let seconds = TIMEOUT.as_secs();
-                    return Err(format!("nothing was heard of it for {seconds} seconds"));
+                    return Err(format!("no heartbeat for {seconds} seconds"));
                 }
             }
             Err(error) => return Err(broken(error)),

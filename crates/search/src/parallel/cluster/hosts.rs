@@ -38,11 +38,13 @@ impl Cluster {
                 .and_then(|(_, port)| port.parse::<u16>().ok());
             if port.is_none() || host.starts_with(':') {
                 return wrong(format!(
-                    "line {number} of the hosts is not `host:port`: {host}"
+                    "line {number} of the host list is not `host:port`: {host}"
                 ));
             }
             if !known.insert(host) {
-                return wrong(format!("line {number} of the hosts is there twice: {host}"));
+                return wrong(format!(
+                    "line {number} of the host list is a duplicate: {host}"
+                ));
             }
             hosts.push(host.to_string());
         }

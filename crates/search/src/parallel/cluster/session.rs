@@ -155,7 +155,7 @@ impl ClusterSession {
         }
         let name = self.cluster.name(process);
         let message = format!(
-            "{name} has nothing more to search, and this one has: were both started with the same \
+            "{name} has finished, but this process has not: were both started with the same \
              command?"
         );
         Err(Failure::new(Cause::Mismatch, message))
