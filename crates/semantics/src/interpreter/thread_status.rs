@@ -14,7 +14,7 @@ pub enum ThreadStatus {
     /// The step with this label is next.
     Next(String),
     /// It is stopped.
-    Fallible,
+    Done,
 }
 
 impl State {
@@ -24,7 +24,7 @@ impl State {
         let thread = &self.threads[usize::from(id)];
         let code = &program.codes[usize::from(program.threads[usize::from(id)].code)];
         if !thread.running {
-            return ThreadStatus::Fallible;
+            return ThreadStatus::Done;
         }
         let is_first = code.rests.first().is_some_and(|rest| rest.pc == thread.pc);
         match code.lines.get(usize::from(thread.pc)) {
