@@ -93,6 +93,12 @@ impl Counters {
                     other => other.clone(),
                 }),
                 _ => None,
+            })
+            // Several indices are combined into one number.
+            .or_else(|| {
+                data.index
+                    .as_ref()
+                    .map(|_| Domain::Number(0, i32::from(data.count) - 1))
             });
         let counter = Type::Counter(class);
         let writes = Base::Shared(add(

@@ -2,6 +2,7 @@
 
 use super::env::Part;
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
+use super::number::to_id;
 use super::types::{Ty, number, type_name};
 use crate::ast::{self, Expr, SpannedExpr};
 use crate::document::wording::{listed, quoted};
@@ -290,7 +291,9 @@ impl Lower<'_, '_> {
             return None;
         };
         let shape = self.env.shapes.get(&first).copied()?;
-        let index = match found.place.path.into_iter().next() {
+        let path = found.place.path;
+        let index = match path.first().cloned() {
+            _ if path.len() > 1 => self.row_major(&path, shape.count).map(Box::new),
             Some(PathStep::Index(index, Domain::Number(low, _))) if low != 0 => {
                 let low = program::Expr::Value(Literal::Number(low));
                 Some(Box::new(program::Expr::Minus(
@@ -307,6 +310,38 @@ impl Lower<'_, '_> {
             index,
             of_each_server: shape.of_each_server,
         })
+    }
+
+    /// The position in a table with several indices and `count` entries. It is out of range if any index is.
+    fn row_major(&self, path: &[PathStep], count: u8) -> Option<program::Expr> {
+        use program::Expr::{Choose, Is, Plus, Value};
+        let constant = |it: usize| Value(Literal::Number(to_id(it)));
+        let mut stride = usize::from(count);
+        let offsets = path.iter().filter_map(|step| {
+            let PathStep::Index(index, domain) = step else {
+                return None;
+            };
+            let members = super::env::members(self.env, domain);
+            stride /= members.max(1);
+            Some(
+                (0..members.min(count.into())).fold(constant(count.into()), |otherwise, at| {
+                    let member = match domain {
+                        Domain::Client => Literal::Client(to_id(at)),
+                        Domain::Server(_) => Literal::Server(to_id(at)),
+                        Domain::Choice(_) => Literal::Choice(to_id(at)),
+                        Domain::YesNo => Literal::YesNo(at == 1),
+                        Domain::Number(low, _) => Literal::Number(low + to_id::<i32>(at)),
+                    };
+                    let is_member = Is(Box::new(index.clone()), Box::new(Value(member)));
+                    Choose(
+                        Box::new(is_member),
+                        Box::new(constant(at * stride)),
+                        Box::new(otherwise),
+                    )
+                }),
+            )
+        });
+        offsets.reduce(|a, b| Plus(Box::new(a), Box::new(b)))
     }
 
     pub(super) fn load(&mut self, expr: &SpannedExpr, found: ResolvedPlace) -> Typed {

@@ -113,12 +113,13 @@ pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: 
 }
 
 impl Program {
-    /// Whether an internal action or fault creates ids.
+    /// Whether an internal action, fault or `on restart` of a service creates ids.
     #[must_use]
     pub fn services_make_ids(&self) -> bool {
         let acts = self.services.iter().flat_map(|service| {
             let acts = service.acts.iter().map(|act| act.code);
             acts.chain(service.faults.iter().map(|fault| fault.code))
+                .chain(service.on_restart)
         });
         let mut found = false;
         for code in acts {

@@ -2,7 +2,7 @@
 
 use super::constant::{self, Parameters};
 use super::diagnostics::Diagnostics;
-use super::env::{Env, SourceScope, initial_value_count, innermost, members};
+use super::env::{Env, SourceScope, initial_value_count, members};
 use super::number::to_id;
 use super::size;
 use super::types::{can_be_none, initial, number, type_name};
@@ -480,12 +480,13 @@ pub(super) fn named_lock(
     expr: &SpannedExpr,
     report: &mut Diagnostics,
 ) -> Option<(LockId, usize)> {
-    let (base, index) = match &expr.node {
-        Expr::Index(base, index) => (base.as_ref(), Some(index)),
-        _ => (expr, None),
-    };
+    let (mut base, mut indices) = (expr, Vec::new());
+    while let Expr::Index(table, index) = &base.node {
+        indices.push(index);
+        base = table;
+    }
     let (service, field) = named_field(env, own, base, report)?;
-    let Some(first) = env.lock(service, field.node) else {
+    let Some(mut first) = env.lock(service, field.node) else {
         let names: Vec<&str> = env.locks.iter().map(|lock| lock.name.as_str()).collect();
         let error = report
             .error(
@@ -498,35 +499,37 @@ pub(super) fn named_lock(
         }
         return None;
     };
-    let ty = env
+    let mut ty = env
         .fields(service)
         .find(|one| one.name == field.node)
         .map(|one| &one.ty)?;
-    let count = match ty {
-        Type::Table(domain, _) => members(env, domain),
-        other => {
-            debug_assert!(matches!(innermost(other), Type::Grant(_)));
-            1
-        }
-    };
-    let Some(index) = index else {
-        return Some((first, count));
-    };
-    let Type::Table(Domain::Number(low, high), _) = ty else {
-        report.error(&index.span, "this lock is not indexed by numbers");
-        return None;
-    };
-    match index.node {
-        Expr::Number(number) if (i64::from(*low)..=i64::from(*high)).contains(&number) => {
-            let offset = usize::try_from(number - i64::from(*low)).unwrap_or(0);
-            Some((to_id(usize::from(first) + offset), 1))
-        }
-        _ => {
+    for index in indices.into_iter().rev() {
+        let Type::Table(Domain::Number(low, high), row) = ty else {
+            report.error(&index.span, "this lock is not indexed by numbers");
+            return None;
+        };
+        let Some(offset) = (*low..=*high).position(|it| index.node == Expr::Number(it.into()))
+        else {
             let title = format!("expected a number from {low} to {high}, not a variable");
             report
                 .error(&index.span, title)
                 .note("the lock must be known statically");
-            None
-        }
+            return None;
+        };
+        first = to_id(
+            offset
+                .saturating_mul(entries(env, row))
+                .saturating_add(first.into()),
+        );
+        ty = row;
+    }
+    Some((first, entries(env, ty)))
+}
+
+/// The number of entries of a table with any number of indices.
+fn entries(env: &Env<'_>, ty: &Type) -> usize {
+    match ty {
+        Type::Table(domain, row) => members(env, domain).saturating_mul(entries(env, row)),
+        _ => 1,
     }
 }

@@ -408,7 +408,12 @@ impl Run<'_> {
         let index = match &place.index {
             None => 0,
             Some(index) => match self.eval(frame, index)? {
-                Value::Number(number) => u8::try_from(number).unwrap_or(0),
+                Value::Number(number) => u8::try_from(number)
+                    .ok()
+                    .filter(|it| *it < place.count)
+                    .ok_or_else(|| {
+                    self.error("the index of a protected value is out of range")
+                })?,
                 Value::Client(at) | Value::Server(at) | Value::Choice(at) => at,
                 Value::YesNo(flag) => u8::from(flag),
                 _ => return Err(self.error("the index of a protected value is `none`")),
