@@ -58,7 +58,7 @@ fn changes(seen: &[Observation]) -> Vec<(u8, String)> {
                 changes.extend(is_off.into_iter().chain(runs).map(|text| (*clock, text)));
             }
             Observation::Jumped { clock, by } => {
-                changes.push((*clock, format!("jumps {}", off(*by))))
+                changes.push((*clock, format!("jumps {}", off(*by))));
             }
             _ => {}
         }

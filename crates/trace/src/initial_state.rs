@@ -114,7 +114,7 @@ fn begins(trace: &Trace, position: usize) -> Vec<(VariableOwner, String)> {
     begins
 }
 
-/// "door = 2", or "door[A] = 2" for each member of a table.
+/// `door = 2`, or `door[A] = 2` for each member of a table.
 fn parts(trace: &Trace, now: &Frame, name: &str, ty: &Type, value: &Value) -> Vec<String> {
     match (ty, value) {
         (Type::Table(domain, of), Value::Table(members)) => {

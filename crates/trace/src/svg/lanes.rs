@@ -132,7 +132,7 @@ fn draw_action(
         }
         TextStyle::Refused => canvas.cross(at, colour),
         TextStyle::Plain | TextStyle::Title | TextStyle::Idle | TextStyle::Note => {
-            canvas.disc(at, 4.5, colour)
+            canvas.disc(at, 4.5, colour);
         }
     }
     draw_label(canvas, (slot.left + 4.0, top + HEAD + LINE), label);
@@ -146,7 +146,7 @@ fn draw_label(canvas: &mut Canvas, at: Point, label: &[(String, TextStyle)]) {
             TextStyle::Idle => canvas.text(x, y, line, Colour::FAINT),
             TextStyle::Note => canvas.bold(x, y, line, Colour::FAINT),
             TextStyle::Plain | TextStyle::Title | TextStyle::Refused => {
-                canvas.text(x, y, line, Colour::TEXT)
+                canvas.text(x, y, line, Colour::TEXT);
             }
         }
         y += LINE;
