@@ -11,7 +11,7 @@ use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::stateright_bfs::StaterightBfs;
 use fencepost_search::{Engine, Limits, Reference, Task};
 
-// The allocator is the same for all engines, and that of the program.
+// All engines use the same allocator as the binary.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -30,7 +30,7 @@ fn explore(bencher: Bencher<'_, '_>, world: &str, engine: &impl Engine) {
     bencher.bench_local(|| engine.explore(&task, &Limits::default()));
 }
 
-/// One property: stateright asks one a run.
+/// One property: stateright checks one per run.
 fn task(name: &str) -> Task {
     let mut worlds = worlds::all().into_iter();
     let found = worlds.find(|other| other.name == name);

@@ -26,14 +26,14 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 use stateright::{Checker, Model};
 
-// The allocator is the same for all engines, and that of the program.
+// All engines use the same allocator as the binary.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// How many rounds there are.
 const ROUNDS: usize = 3;
 
-/// Asks the child process for one run: the name of the world, then that of the engine.
+/// Asks the child process for one run: the name of the model, then that of the engine.
 const CHILD: &str = "FENCEPOST_BENCH_RUN";
 
 /// Asks the child process to be the second of two that search together: the hosts of both.
@@ -207,7 +207,7 @@ fn child(run: &str) {
     println!("{} {} {time} {cpu} {peak}", found.states, found.transitions);
 }
 
-/// How large a space is, and what another process has taken for it.
+/// The size of the state space, and the resource usage of the peer process.
 #[derive(Default)]
 struct Size {
     states: usize,
@@ -215,7 +215,7 @@ struct Size {
     other: Other,
 }
 
-/// What another process has taken.
+/// The resource usage of the peer process.
 #[derive(Default)]
 struct Other {
     cpu_seconds: f64,
@@ -291,7 +291,7 @@ fn in_two_processes(fast: &Fast, task: &Task, run: &str) -> Size {
     size
 }
 
-/// A list of two hosts on this machine, with ports that nobody uses.
+/// A list of two hosts on this machine, on free ports.
 fn free_hosts() -> Option<String> {
     let listen = || TcpListener::bind("127.0.0.1:0").ok();
     let listeners = (listen()?, listen()?);
@@ -317,7 +317,7 @@ fn together(fast: &Fast, task: &Task, hosts: &str, process: usize) -> Option<Siz
     })
 }
 
-/// The processor time that this process has used; a busy machine changes it less than the time.
+/// CPU time of this process, which varies less with load than wall time.
 fn cpu_seconds() -> Option<f64> {
     let stat = std::fs::read_to_string("/proc/self/stat").ok()?;
     let fields: Vec<_> = stat.rsplit(')').next()?.split_whitespace().collect();
@@ -326,7 +326,7 @@ fn cpu_seconds() -> Option<f64> {
     Some((user + kernel) / 100.0)
 }
 
-/// The most memory that this process has had, in KiB.
+/// Peak resident memory, in KiB.
 fn peak_kib() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status.lines().find(|line| line.starts_with("VmHWM"))?;
