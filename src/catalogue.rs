@@ -131,7 +131,7 @@ pub fn text(name: &str) -> Result<&'static str, SpecError> {
 fn no_entry(name: &str) -> SpecError {
     let names = || ENTRIES.iter().map(|(name, _)| *name);
     SpecError::new(format!("the catalogue has no model {}", quoted(name)))
-        .note("`fencepost models` lists those that it has")
+        .note("`fencepost models` lists the built-in models")
         .help(did_you_mean(name, names()))
 }
 

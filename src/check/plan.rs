@@ -107,7 +107,7 @@ impl fmt::Display for PlanError {
             } => write!(
                 f,
                 "error: `--property {}` cannot be checked in `{model}`: {reason}, so nothing could \
-                 violate it; leave it out, or choose a world in which it can fail",
+                 violate it; omit it, or choose a configuration in which it can fail",
                 property.name()
             ),
         }

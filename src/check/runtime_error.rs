@@ -110,14 +110,17 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
     let who = match event {
         Event::Act { thread, .. } => format!("the next step of {}", program.thread_name(*thread)),
         Event::Proceed { thread, .. } => {
-            format!("what {} waits for goes on", program.thread_name(*thread))
+            format!(
+                "the operation that {} waits for resumes",
+                program.thread_name(*thread)
+            )
         }
         Event::Deliver { letter, .. } => {
             let sender = program.sender(*letter);
-            format!("a message of {} arrives", program.thread_name(sender))
+            format!("a message from {} arrives", program.thread_name(sender))
         }
         Event::Handle { client, .. } | Event::Arrive { client, .. } => {
-            format!("{} takes a notice", model.client_name(*client))
+            format!("{} handles a notification", model.client_name(*client))
         }
         Event::Serve { service, act, .. } => {
             let service = &program.services[usize::from(*service)];
@@ -132,8 +135,8 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
             let clock = &program.adversary.clocks.all[usize::from(*clock)];
             format!("the clock of {} jumps", clock.name)
         }
-        Event::Begin { .. } => "the beginning".to_string(),
-        Event::Recover { .. } | Event::Restart { .. } => "what happens after a restart".to_string(),
+        Event::Begin { .. } => "the initial state".to_string(),
+        Event::Recover { .. } | Event::Restart { .. } => "recovery after a restart".to_string(),
         Event::Tick
         | Event::Pause(_)
         | Event::Resume(_)
@@ -141,7 +144,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
         | Event::Part { .. }
         | Event::Heal => "the next tick".to_string(),
     };
-    format!("{who}: this is the mistake")
+    format!("{who}: this step fails")
 }
 
 #[cfg(test)]

@@ -22,7 +22,7 @@ use super::{CliError, CliResult};
 /// that the fencing rule guarantees, or one selected with --property.
 #[derive(Args)]
 #[command(after_help = "Examples:
-  fencepost check --fencing off          the study guide's world without fencing
+  fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
   fencepost check                        every variant of the study guide
   fencepost check models/                every model file of a directory

@@ -14,16 +14,16 @@ use super::model_args::{ModelArgs, one_model};
 use super::output::emit;
 use super::{CliError, CliResult, write};
 
-/// Write a model for another tool
+/// Export a model as Promela, for SPIN
 ///
-/// For an independent check of a verdict: the exported text shares no code with the search. SPIN counts
-/// the states that a search without reductions counts. Crashes and clocks that differ cannot be said.
+/// Lets SPIN cross-check a verdict with its own search. Its state count matches that of a
+/// search without symmetry reduction. A model that cannot be exported is rejected with the reason.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost export study-guide --fencing reads --format promela --out guide.pml
   spin -o2 -o3 -a guide.pml && cc -O2 -DSAFETY -DNOREDUCE -DPRINTF -o pan pan.c && ./pan -m10000000
 
-The head of the text says how to run it, and what its counts mean.")]
+The file's header explains how to run it and how to read the counts.")]
 pub(super) struct Export {
     /// Model file or built-in model name
     #[arg(value_name = "MODEL", default_value = DEFAULT_MODEL)]

@@ -25,13 +25,13 @@ const WOULD_CHANGE: u8 = 1;
 /// with syntax errors are left unchanged.
 #[derive(Args)]
 #[command(after_help = "Examples:
-  fencepost fmt my-lock.toml            write it anew, if it has to be
-  fencepost fmt models/                 every file with code in a directory and below it
-  fencepost fmt --check models/         what would change; in CI
-  fencepost fmt - < cell.lock           from standard input to standard output; in an editor
+  fencepost fmt my-lock.toml            format a file in place
+  fencepost fmt models/                 format a directory recursively
+  fencepost fmt --check models/         list unformatted files, for CI
+  fencepost fmt - < cell.lock           format standard input, for editors
 
-Exit codes: 0 everything is laid out as it should be, or has been now; 1 with --check, something is \
-                  not; 2 a file cannot be read, parsed or written.")]
+Exit codes: 0 success; 1 --check found an unformatted file; \
+ 2 a file cannot be read, parsed or written.")]
 pub(super) struct Fmt {
     /// Model files (.toml), code files (.lock), directories, or `-` for standard input [default: the
     /// current directory]
@@ -97,7 +97,7 @@ impl Fmt {
 
     fn format_stdin(&self) -> CliResult {
         if self.paths.len() > 1 {
-            let message = "error: `-` stands for standard input, and no other path beside it";
+            let message = "error: `-` (standard input) cannot be combined with other paths";
             return Err(CliError::InvalidInput(message.to_string()));
         }
         let text = read::standard_input().map_err(spec_error)?;
@@ -121,8 +121,8 @@ fn unchanged(text: &str) -> Result<Sanitised, CliError> {
     let others = text.lines().zip(shown.as_str().lines());
     let line = others.take_while(|(one, other)| one == other).count() + 1;
     Err(CliError::InvalidInput(format!(
-        "error: line {line} has a character or a word that a terminal or a CI system would obey, so it is not \
-         written to standard output\n  take it out, or name the file: `fencepost fmt FILE` writes into it"
+        "error: line {line} contains a terminal control character or a CI command, so it is not \
+         written to standard output\n  remove it, or format in place with `fencepost fmt FILE`"
     )))
 }
 
@@ -145,7 +145,7 @@ fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
     write::replace(&new.collect::<Vec<_>>())?;
     texts
         .iter()
-        .try_for_each(|(_, text)| emit(&format!("{} is written anew\n", text.origin)))
+        .try_for_each(|(_, text)| emit(&format!("{} was reformatted\n", text.origin)))
 }
 
 fn print_difference(text: &Formatted) -> Result<(), CliError> {

@@ -12,11 +12,11 @@ use super::{CliError, CliResult, write};
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost man | man -l -              read the page of fencepost
-  fencepost man check | man -l -        read the page of a verb
+  fencepost man check | man -l -        read the page of a command
   fencepost man --dir ~/.local/share/man/man1")]
 pub(super) struct Manual {
     /// Command whose page to print [default: the main page]
-    #[arg(value_name = "VERB", conflicts_with = "dir")]
+    #[arg(value_name = "COMMAND", conflicts_with = "dir")]
     subcommand: Option<String>,
 
     /// Write all pages to this directory
@@ -82,7 +82,7 @@ fn unknown_subcommand(subcommand: Option<&str>, pages: &[(String, Man)]) -> CliE
         .filter_map(|(name, _)| name.strip_prefix("fencepost-"))
         .collect();
     CliError::InvalidInput(format!(
-        "error: there is no verb `{}`; the verbs are {}",
+        "error: there is no command `{}`; the commands are {}",
         subcommand.unwrap_or_default(),
         subcommands.join(", ")
     ))

@@ -37,15 +37,15 @@ use result::{CliError, CliResult, INVALID_INPUT};
     version,
     about = "A model checker for distributed locks",
     long_about = "Explores every schedule of a distributed lock, its clients and the resource they \
-                  protect, and says which promises hold, with the cheapest schedule that breaks each \
-                  one that does not.",
+                  protect. Reports which properties hold, with the cheapest counterexample to each \
+                  violated one.",
     after_help = "Examples:
-  fencepost check --fencing off    the study guide's world, and how it goes wrong
-  fencepost models                 what else there is
-  fencepost check my-lock.toml     a model file of your own
+  fencepost check --fencing off    find a counterexample in the study-guide model
+  fencepost models                 list the built-in models
+  fencepost check my-lock.toml     check your own model
 
-Exit codes: 0 every deciding property holds, or every expectation is met; 1 one \
-                  does not; 2 the command line or a model file is wrong; 3 unknown, because a limit, \
+Exit codes: 0 every deciding property holds, or every expectation is met; 1 a property is \
+                  violated or an expectation is not met; 2 invalid arguments or a model error; 3 unknown, because a limit, \
                   Ctrl-C or the loss of another process stopped the search first.",
     disable_help_subcommand = true
 )]

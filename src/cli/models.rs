@@ -20,7 +20,7 @@ use super::{CliError, CliResult};
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
-  fencepost models study-guide > my-lock.toml a file to begin with
+  fencepost models study-guide > my-lock.toml copy a model as a starting point
   fencepost models study-guide --expanded     the same in the long form
   fencepost models --format json
   fencepost models --format markdown > models/README.md")]
@@ -82,7 +82,7 @@ impl Models {
             let is_changed = variant.is_some() || !overrides.is_empty();
             if is_changed && !file.is_short() {
                 return Err(CliError::InvalidInput(format!(
-                    "error: {name} is in the long form already, and its text is printed as it stands\n\n\
+                    "error: {name} is already in the long form, so it can only be printed unchanged\n\n\
                      Leave out --variant, --fencing and --set; `check` takes them with the model."
                 )));
             }

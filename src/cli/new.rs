@@ -45,7 +45,7 @@ impl New {
         let shown = path.display();
         let mut file = std::fs::File::create_new(&path).map_err(|error| {
             let reason = match error.kind() {
-                std::io::ErrorKind::AlreadyExists => "it is there already".to_string(),
+                std::io::ErrorKind::AlreadyExists => "it already exists".to_string(),
                 _ => error.to_string(),
             };
             CliError::InvalidInput(format!("error: {shown} cannot be written: {reason}"))
@@ -55,7 +55,7 @@ impl New {
                 CliError::InvalidInput(format!("error: {shown} cannot be written: {error}"))
             })?;
         emit(&format!(
-            "{shown} is written\n\nCheck it:  fencepost check {shown}\n"
+            "Created {shown}\n\nCheck it:  fencepost check {shown}\n"
         ))
         .map(|()| 0)
     }

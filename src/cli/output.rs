@@ -105,7 +105,7 @@ pub(super) fn silence_panics() {
 pub(super) fn panic_message() -> String {
     let last = LAST_PANIC.lock().ok().and_then(|mut last| last.take());
     format!(
-        "error: this is a defect of fencepost, please report it with the command that shows it\n  {}",
-        last.unwrap_or_else(|| "it did not say why".to_string())
+        "error: this is a bug in fencepost, please report it with the command that shows it\n  {}",
+        last.unwrap_or_else(|| "no panic message".to_string())
     )
 }

@@ -55,11 +55,10 @@ fn format() -> Arg {
         .value_name("FORMAT")
         .action(ArgAction::Append)
         .value_parser(value_parser!(Format))
-        .help("How to tell the result (repeatable) [default: human]")
+        .help("Output format (repeatable) [default: human]")
         .long_help(
-            "How to tell the result [default: human]\n\nRepeatable: each goes to the file of the --out \
-             that follows it, or to standard output. There `human` and `github` can stand together; \
-             `json` and `junit` stand alone.",
+            "Output format [default: human]\n\nRepeatable: each goes to the file of the --out \
+             that follows it, or to standard output. Only `human` and `github` can share standard output.",
         )
 }
 
@@ -69,11 +68,10 @@ fn out() -> Arg {
         .value_name("FILE")
         .action(ArgAction::Append)
         .value_parser(value_parser!(PathBuf))
-        .help("Write the --format before it to this file instead of standard output")
+        .help("Write the preceding --format to this file instead of standard output")
         .long_help(
-            "Write the --format before it to this file instead of standard output\n\nThe file is \
-             replaced as a whole once everything is known. One that cannot be written is found out \
-             before the search begins.",
+            "Write the preceding --format to this file instead of standard output\n\nThe file is \
+             checked for write access before the search, and replaced atomically after it.",
         )
 }
 
@@ -147,7 +145,7 @@ impl Outputs {
         {
             None => Ok(Outputs(others.cloned().collect())),
             Some(format) => Err(CliError::InvalidInput(format!(
-                "error: `--format {0}` and a counterexample both want standard output\n  give one of \
+                "error: `--format {0}` and a counterexample both use standard output\n  give one of \
                  them a file: --format {0} --out FILE, or --trace-out FILE",
                 name(format)
             ))),
@@ -247,7 +245,7 @@ fn conflict(message: impl std::fmt::Display) -> clap::Error {
 
 fn no_format(file: &Path) -> clap::Error {
     conflict(format!(
-        "`--out {}` has no --format before it\n  say first what to write, such as --format junit --out \
+        "`--out {}` has no --format before it\n  put the format first, as in --format junit --out \
          {0}",
         file.display()
     ))
@@ -275,7 +273,7 @@ fn duplicate_output(output: &Output) -> clap::Error {
     match &output.file {
         Some(file) => conflict(format!("two reports would go to {}", file.display())),
         None => conflict(format!(
-            "`--format {}` was said twice; give one of them a file with --out",
+            "`--format {}` was given twice; give one of them a file with --out",
             name(output.format)
         )),
     }

@@ -36,7 +36,7 @@ impl Drop for Progress {
         self.is_over.store(true, Ordering::Relaxed);
         if let Some(shown) = self.shown.take() {
             shown.thread().unpark();
-            let _ = shown.join(); // What it shows is cleared; if it could not be, nothing is lost.
+            let _ = shown.join(); // Wait until the line is cleared; a failure is harmless.
         }
     }
 }
@@ -66,7 +66,7 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
     let memory = memory().map(|mib| format!(", {} MiB", HumanCount(mib)));
     let count = |number: &AtomicUsize| HumanCount(number.load(Ordering::Relaxed) as u64);
     format!(
-        "{} states, {}/s, depth {}, {} waiting{}, {} s; Ctrl-C ends with what is known",
+        "{} states, {}/s, depth {}, {} queued{}, {} s; Ctrl-C reports partial results",
         HumanCount(states),
         HumanCount(rate),
         count(&watch.depth),

@@ -27,7 +27,7 @@ use super::progress::Progress;
 use super::{CliError, CliResult, ctrl_c};
 
 #[derive(Args)]
-#[command(next_help_heading = "How to search")]
+#[command(next_help_heading = "Search options")]
 pub(super) struct SearchArgs {
     /// Search engine; all give the same verdicts
     #[arg(long, value_name = "ENGINE", value_enum, default_value_t = EngineKind::Fast)]
@@ -150,9 +150,7 @@ impl Search<'_> {
         };
         let name = session.name();
         let code = session.finish(None).map_err(cluster_error)?;
-        emit_stderr(&format!(
-            "{name} has done its part; process 0 has the report"
-        ));
+        emit_stderr(&format!("{name} has finished; process 0 has the report"));
         Ok(code)
     }
 }
@@ -239,7 +237,7 @@ impl SearchArgs {
         };
         let engine = name(self.engine);
         Err(CliError::InvalidInput(format!(
-            "error: --engine {engine} cannot do {option}\n\nThe fast engine can: leave --engine out, or leave {option} out."
+            "error: --engine {engine} does not support {option}\n\nOmit {option}, or omit --engine to use the fast engine."
         )))
     }
 

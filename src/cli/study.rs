@@ -23,7 +23,7 @@ use super::{CliError, CliResult};
   fencepost study 6.5      the lengths of leases and pauses
   fencepost study 6.5 --timeout 10
 
-Exit codes: 0 everything is told; 2 the command line is wrong; 3 a limit or Ctrl-C came first.")]
+Exit codes: 0 success; 2 invalid arguments; 3 stopped by a limit or Ctrl-C.")]
 pub(super) struct Study {
     /// A section of the guide: 5.1, 6.1, 6.2, 6.3, 6.4, 6.5, 6.6, 7.2, 7.3 or 9
     #[arg(value_name = "SECTION")]

@@ -8,7 +8,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use super::ctrl_c;
 
-const STOPPING: &str = "note: stopping; the cells that are done are told";
+const STOPPING: &str = "note: stopping; finished cells will be reported";
 
 /// Redrawn on a timer, because one cell can take long.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
@@ -26,7 +26,7 @@ impl Progress {
     pub(super) fn of(cells: usize) -> Progress {
         let bar = ProgressBar::new(cells as u64);
         let template =
-            "{bar:30} {pos} of {len} cells in {elapsed}, {eta} left (Ctrl-C keeps what is done)";
+            "{bar:30} {pos} of {len} cells in {elapsed}, {eta} left (Ctrl-C keeps finished cells)";
         if let Ok(style) = ProgressStyle::with_template(template) {
             bar.set_style(style);
         }

@@ -15,7 +15,7 @@ use super::write;
 const STANDARD_OUTPUT: &str = "-";
 
 #[derive(Args)]
-#[command(next_help_heading = "Counterexamples in other forms")]
+#[command(next_help_heading = "Counterexample output")]
 pub(super) struct TraceArgs {
     /// Counterexample format
     ///
@@ -23,7 +23,7 @@ pub(super) struct TraceArgs {
     /// all verdicts and counterexamples. mermaid: a sequence diagram. itf: the Informal Trace Format of
     /// Apalache and Quint. json: every step and the resulting state. Without --trace-out, it replaces
     /// the report on standard output.
-    #[arg(long, value_name = "FORM", value_parser = formats())]
+    #[arg(long, value_name = "FORMAT", value_parser = formats())]
     trace_format: Option<String>,
 
     /// Write counterexamples to this file; `-` prints them instead of the report
@@ -132,7 +132,7 @@ fn print(format: TraceFormat, drawn: &[files::File]) -> Result<(), CliError> {
         },
         several => Err(CliError::InvalidInput(format!(
             "error: `--trace-format {}` writes one counterexample to standard output, and there are \
-             {}: {}\n  choose a world and a --property, or write to files with --trace-out FILE",
+             {}: {}\n  choose a --variant and a --property, or write to files with --trace-out FILE",
             format.name(),
             several.len(),
             stems(format, several).join(", ")
@@ -182,8 +182,8 @@ fn unknown_format(file: &str) -> CliError {
     let known =
         TraceFormat::ALL.map(|format| format!("{} for {}", format.extension(), format.name()));
     CliError::InvalidInput(format!(
-        "error: the name {file:?} does not say which form the counterexample is to have\n  \
-         say it with --trace-format, or with the extension: {}",
+        "error: cannot infer the counterexample format from {file:?}\n  \
+         use --trace-format, or one of these extensions: {}",
         known.join(", ")
     ))
 }
@@ -197,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_property_stands_before_the_extension() {
+    fn the_suffix_precedes_the_extension() {
         let with_suffix = |format, file: &str| with_suffix(format, Path::new(file), "lost-update");
         assert_eq!(
             with_suffix(TraceFormat::Svg, "a/b.svg"),

@@ -44,7 +44,7 @@ pub(super) fn check_directory(directory: &Path) -> Result<(), CliError> {
     if entries && !has_report(directory) {
         return Err(write_error(
             directory,
-            "it has files in it that are no report of fencepost; name a new or an empty directory",
+            "it is not empty and holds no fencepost report; name a new or an empty directory",
         ));
     }
     Ok(())

@@ -18,13 +18,13 @@ impl FromStr for Address {
     fn from_str(text: &str) -> Result<Address, String> {
         let (name, port) = text
             .rsplit_once(':')
-            .ok_or("it has no port, as in localhost:3000")?;
+            .ok_or("the port is missing; write NAME:PORT, as in localhost:3000")?;
         let port = port
             .parse()
-            .map_err(|_| "behind the `:` stands the number of a port, 0 to 65535")?;
+            .map_err(|_| "the port must be a number from 0 to 65535")?;
         let resolved = text
             .to_socket_addrs()
-            .map_err(|_| "no machine is known under this name")?;
+            .map_err(|_| "the host name cannot be resolved")?;
         let mut resolved: Vec<_> = resolved.collect();
         // Prefer IPv4 for shorter URLs; browsers and `curl` try both.
         resolved.sort_by_key(SocketAddr::is_ipv6);
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn only_its_own_names_are_answered() {
+    fn foreign_hosts_are_rejected() {
         let local = names("127.0.0.1:3000");
         for own in [
             "127.0.0.1:3000",

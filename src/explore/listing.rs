@@ -121,7 +121,7 @@ fn meaning(finding: &Finding) -> String {
         Verdict::Unknown(limit) => finding
             .explanation
             .clone()
-            .unwrap_or_else(|| format!("{limit} stopped the search before it knew")),
+            .unwrap_or_else(|| format!("{limit} stopped the search before a verdict")),
     }
 }
 
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_cannot_end_the_element_it_stands_in() {
+    fn model_text_cannot_close_the_script_element() {
         let listing = Listing {
             world: "</script><script>alert('&')</script>".to_string(),
             findings: Vec::new(),

@@ -14,13 +14,13 @@ pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static st
     match (property, fencing) {
         (Property::LostUpdate, Fencing::On | Fencing::Strict) => Some(
             "A rule that checks only writes does not promise more: the older holder's write passes as \
-             long as the newer one has not written. To close it, let reads carry the token too \
+             long as the newer one has not written. To prevent it, let reads carry the token too \
              (--fencing reads), or let the holder raise the bar before it reads (a `seal` step).",
         ),
         (Property::StaleOverwrite, Fencing::Cas) => Some(
             "Comparing versions does not promise an order of grants. An older holder that read after \
              the newer one's write loses nothing on this one object, but a critical section over \
-             several objects would be broken. To close it, compare tokens (--fencing reads), or check \
+             several objects would be broken. To prevent it, compare tokens (--fencing reads), or check \
              the lock in the same store (--fencing owner).",
         ),
         (Property::FalseRejection, Fencing::Cas) => Some(
@@ -28,11 +28,11 @@ pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static st
              write came between its read and its write. The holder has to read again and retry.",
         ),
         (Property::BeliefOverlap, _) => Some(
-            "This is a note, not a failure: with leases that a clock ends and clients that pause nothing \
-             rules it out, and what it does to the resource is for the other properties to say.",
+            "This is a note, not a failure: it is unavoidable when leases expire and clients pause. \
+             The other properties show whether it harms the resource.",
         ),
         (Property::UnlockedWrite, _) => Some(
-            "This is a note, not a failure: whether it does harm is for the other properties to say. \
+            "This is a note, not a failure: the other properties show whether it does harm. \
              Only a resource that checks the lock in the same step as the write rules it out (--fencing \
              owner).",
         ),

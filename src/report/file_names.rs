@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_of_a_model_leads_to_no_other_directory() {
+    fn model_names_cannot_escape_the_directory() {
         assert_eq!(path_safe("../../etc/pass wd"), "------etc-pass-wd");
         assert_eq!(path_safe("study-guide"), "study-guide");
     }

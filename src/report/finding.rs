@@ -98,7 +98,7 @@ pub(super) fn title(run: &Run, row: &Row, trace: &Trace) -> String {
         Verdict::Reached(_) => format!("an example of {name}"),
         // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
         _ if run.outcome.cheapest && trace.loop_from.is_some() => {
-            format!("the counterexample to {name} that is soonest in its loop")
+            format!("the counterexample to {name} that reaches its loop soonest")
         }
         _ if run.outcome.cheapest => format!("the cheapest counterexample to {name}"),
         _ => format!("a counterexample, perhaps not the cheapest, to {name}"),

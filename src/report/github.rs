@@ -45,10 +45,7 @@ fn runtime_error(run: &Run, base: &Path) -> Option<String> {
     Some(format!(
         "::error file={},line={line},col={column},title={}::{}\n",
         value(&path_from(base, path_of(origin))),
-        value(&format!(
-            "{}{variant}: a mistake of the model",
-            run.job.name
-        )),
+        value(&format!("{}{variant}: model error", run.job.name)),
         data(&runtime_error.render(false))
     ))
 }

@@ -106,10 +106,10 @@ pub fn summary(runs: &[Run], options: &ReportOptions) -> String {
         variants.into_iter().partition(|run| run.mistake.is_some());
     if !model_error.is_empty() {
         let subject = match model_error.len() {
-            1 => "One world ends".to_string(),
-            count => format!("{count} worlds end"),
+            1 => "One variant ends".to_string(),
+            count => format!("{count} variants end"),
         };
-        let model_error = paint.bad(&format!("{subject} with a mistake of the model."));
+        let model_error = paint.bad(&format!("{subject} with a model error."));
         return match variants.is_empty() {
             true => format!("{model_error}\n"),
             false => format!("{model_error}\n{}", expectation_summary(&variants, options)),
@@ -144,7 +144,7 @@ fn expectation_summary(variants: &[&Run], options: &ReportOptions) -> String {
     let of = format!(
         "{} in {}",
         counted(verdicts, "verdict"),
-        counted(variants.len(), "world")
+        counted(variants.len(), "variant")
     );
     let empty = variants
         .iter()
@@ -217,8 +217,7 @@ pub fn exploring(run: &Run, options: &ReportOptions) -> String {
 pub fn failure(failure: &Failure, model: &Model) -> String {
     match failure.cause {
         Cause::World => format!(
-            "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a defect of \
-             fencepost, not of the model; please report it with the model",
+            "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a bug in fencepost, not of the model; please report it with the model",
             failure.message,
             path(failure, model).join(", ")
         ),
@@ -237,7 +236,7 @@ fn model_error(run: &Run, error: &RuntimeError, options: &ReportOptions) -> Stri
         PassCriterion::Expectations(_) => {
             let variant = run.job.variant.as_deref().unwrap_or("as written");
             let variant = paint.strong(&printable(variant));
-            format!("  {variant}: {}", paint.bad("A MISTAKE OF THE MODEL"))
+            format!("  {variant}: {}", paint.bad("MODEL ERROR"))
         }
         PassCriterion::Properties { .. } => paint.strong(&title(run)),
     };
@@ -268,7 +267,7 @@ fn counterexample_hint(variants: &[&Run], options: &ReportOptions) -> String {
         Some(options.invocation.check(&run.job, row.property))
     });
     shown.map_or(String::new(), |command| {
-        format!("See one of the schedules:  {command}\n")
+        format!("Show a counterexample:  {command}\n")
     })
 }
 
@@ -347,8 +346,8 @@ fn missing_expectations(run: &Run, options: &ReportOptions) -> String {
         color: options.color,
     };
     let sentence = format!(
-        "{}:{}: the variant expects nothing of {missing} {}. If the verdicts are right, this is what \
-         belongs below it:",
+        "{}:{}: the variant has no expectation for {missing} {}. If the verdicts are right, \
+         add this to the variant:",
         printable(&run.job.origin),
         run.job.line,
         if missing == 1 {
@@ -482,7 +481,7 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
         Verdict::Unknown(_) => run
             .outcome
             .undecided(row.property)
-            .unwrap_or("the search was cut off before it knew")
+            .unwrap_or("the search was cut off before a verdict")
             .to_string(),
     }
 }
@@ -500,7 +499,7 @@ fn never_taken(run: &Run) -> String {
 }
 
 fn search_summary(run: &Run) -> String {
-    let reduced = "States that differ only in the names of servers or of like clients count once: ";
+    let reduced = "Symmetry reduction: on; ";
     let reduced = if run.outcome.reduced { reduced } else { "" };
     let statistics = capital(&format!("{reduced}{}", statistics(run)));
     format!("{}. {statistics}.", covered(run))
@@ -509,16 +508,16 @@ fn search_summary(run: &Run) -> String {
 /// The scope of the search and hence of its verdicts, without a full stop.
 pub(super) fn covered(run: &Run) -> String {
     if let Some(error) = &run.mistake {
-        return format!("The model makes a mistake: {}", error.error.title());
+        return format!("Model error: {}", error.error.title());
     }
     let bounds = run.outcome.bounds(&run.job.model);
     match run.outcome.cut_off {
         Some(limit) => format!(
-            "CUT OFF by {limit}: there are states that were not visited, and what was not found is \
-             unknown"
+            "CUT OFF by {limit}: some states were not visited, so properties without a \
+             counterexample are unknown"
         ),
 
-        None if run.rows.is_empty() => "No property was asked".to_string(),
+        None if run.rows.is_empty() => "No property was checked".to_string(),
 
         None if run
             .rows
@@ -527,7 +526,7 @@ pub(super) fn covered(run: &Run) -> String {
         {
             let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
             format!(
-                "The search ran to its end, but cannot decide what is marked unknown{}",
+                "The search finished, but cannot decide the properties marked unknown{}",
                 within.collect::<String>()
             )
         }

@@ -29,7 +29,7 @@ pub(super) fn section(runs: &[&Run]) -> String {
         }
     }
     if !fixed.is_empty() {
-        let heading = "One setting closes a violation, as another variant shows:\n";
+        let heading = "Violations that one setting fixes, as shown by another variant:\n";
         fixed.insert_str(0, heading);
     }
     fixed + &unfixed_line(&unfixed)
@@ -94,7 +94,7 @@ fn unfixed_line(unfixed: &BTreeMap<Property, usize>) -> String {
     };
     let names: Vec<_> = unfixed.iter().map(name).collect();
     let line = format!(
-        "Closed by no other variant that is one setting away: {}",
+        "Not fixed by any variant that differs in one setting: {}",
         names.join(", ")
     );
     wrapped(&line, "", "  ") + "\n"

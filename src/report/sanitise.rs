@@ -207,7 +207,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn nothing_in_plain_text_is_obeyed(text in hostile()) {
+        fn plain_text_contains_no_commands(text in hostile()) {
             let output = Sanitised::plain(&text).0;
             prop_assert_eq!(harmful(&output), None);
             prop_assert!(!output.split(['\n', '\r']).any(is_unsafe), "{:?}", output);
@@ -216,7 +216,7 @@ mod tests {
         }
 
         #[test]
-        fn colours_are_ours_or_there_are_none(name in hostile()) {
+        fn input_cannot_inject_colour(name in hostile()) {
             let render = |color| match color {
                 true => format!("\u{1b}[1mname\u{1b}[0m: {name}"),
                 false => format!("name: {name}"),
@@ -227,7 +227,7 @@ mod tests {
         }
 
         #[test]
-        fn json_says_the_same_and_is_not_obeyed(text in hostile()) {
+        fn json_keeps_its_value_and_contains_no_commands(text in hostile()) {
             let json = serde_json::to_string_pretty(&[&text]).unwrap();
             let output = Sanitised::json(&json).0;
             prop_assert_eq!(harmful(&output), None);
@@ -236,7 +236,7 @@ mod tests {
         }
 
         #[test]
-        fn of_annotations_only_ours_are_commands(text in hostile()) {
+        fn input_cannot_inject_annotations(text in hostile()) {
             let text = text.replace("::error file=", "::warning");
             let output = Sanitised::annotations(&format!("::error file=a::{text}\n")).0;
             let ours = output.strip_prefix("::error file=").unwrap();
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_obeyed_is_seen() {
+    fn unsafe_characters_are_visibly_replaced() {
         let output = |text: &str| Sanitised::plain(text).0;
         assert_eq!(output("a\u{1b}[2J\u{202e}b"), "a\u{fffd}[2J\u{fffd}b");
         assert_eq!(output("x\n  ::error::y"), "x\n  \u{fffd}:error::y");

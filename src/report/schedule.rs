@@ -48,8 +48,8 @@ pub fn run(
     )
 }
 
-const CAVEAT: &str = "This is one schedule. A violation on it is real; that something is not violated \
-                     on it proves nothing about any other schedule. To explore them all:";
+const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \
+                      nothing about other schedules. To explore them all:";
 
 /// Without any override, `check` would run all variants.
 fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Override> {

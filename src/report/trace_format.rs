@@ -108,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_of_a_file_says_which_form_it_has() {
+    fn format_is_inferred_from_the_extension() {
         for format in TraceFormat::ALL {
             assert_eq!(
                 TraceFormat::of_file(&format!("a.b{}", format.extension())),

@@ -18,7 +18,7 @@ pub(super) fn sentence(run: &Run, row: &Row) -> String {
             )
         }
         Status::NoExpectation => format!(
-            "{name} is {word}, and variant `{}` expects nothing of it; add {name} = \"{word}\" to its \
+            "{name} is {word}, and variant `{}` has no expectation for it; add {name} = \"{word}\" to its \
              `expect` if that is right",
             run.job.variant.as_deref().unwrap_or_default(),
         ),

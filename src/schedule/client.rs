@@ -69,8 +69,8 @@ fn written_steps(
         if let Some(other) = fields.optional(key) {
             let title = format!("a client has either `steps` or `{key}`");
             errors.push(
-                SpecError::at(&other.node.place, title, "not beside `steps`")
-                    .beside(&field.node.place, "these say it all")
+                SpecError::at(&other.node.place, title, "conflicts with `steps`")
+                    .beside(&field.node.place, "steps given here")
                     .note("where no step is written, the client is paused"),
             );
         }
@@ -121,10 +121,10 @@ fn pauses_of(
         };
         if stop.from < arrives {
             let title = format!(
-                "a pause at tick {}, but the client comes at tick {arrives}",
+                "a pause at tick {}, but the client arrives at tick {arrives}",
                 stop.from
             );
-            errors.push(SpecError::at(&node.place, title, "before it has come"));
+            errors.push(SpecError::at(&node.place, title, "before its arrival"));
         }
         if let Some(before) = pauses.last().filter(|before| !is_after(stop, **before)) {
             let title = format!(
@@ -136,7 +136,7 @@ fn pauses_of(
             errors.push(
                 SpecError::at(&node.place, title, "this pause")
                     .beside(other, "and the one before")
-                    .note("pauses stand in the order of time, with a tick between them at least"),
+                    .note("list pauses in time order, at least one tick apart"),
             );
         }
         pauses.push(stop);
@@ -158,7 +158,7 @@ fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Pause> {
     let to = errors.take(field.whole(0..=MAX_SCHEDULED_TICK));
     let (from, to) = (from?, to?);
     if to <= from {
-        let title = format!("a pause from {from} to {to} is none");
+        let title = format!("a pause from {from} to {to} is empty");
         errors.push(
             SpecError::at(&field.node.place, title, format!("later than {from}"))
                 .note("in tick `from` the client stops, in tick `to` it acts again"),

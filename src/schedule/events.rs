@@ -8,7 +8,7 @@ use super::plan::ScheduledEvent;
 use super::step::MAX_SCHEDULED_TICK;
 
 pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Vec<(ScheduledEvent, Location)> {
-    let nodes = errors.take(field.list("what happens, as in `[\"3 store crashes\"]`"));
+    let nodes = errors.take(field.list("events, as in `[\"3 store crashes\"]`"));
     let nodes = nodes.unwrap_or_default().iter();
     let read = nodes.filter_map(|node| Some((errors.take(read(node))?, node.place.clone())));
     read.collect()
@@ -16,8 +16,8 @@ pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Vec<(Scheduled
 
 fn read(node: &Node) -> Result<ScheduledEvent, SpecError> {
     let nothing = || {
-        let example = "a tick and what happens, as in `\"3 store crashes\"`";
-        must_be("a happening", example, node)
+        let example = "a tick and an event, as in `\"3 store crashes\"`";
+        must_be("an event", example, node)
     };
     let text = node.text().ok_or_else(nothing)?;
     let (tick, what) = text.trim().split_once(' ').ok_or_else(nothing)?;

@@ -134,7 +134,7 @@ impl Executor<'_> {
             return Ok(());
         }
         if self.is_blocked(client) && !self.is_enabled(&pause) {
-            return Ok(()); // It does so anyway, until it is answered or its time is over.
+            return Ok(()); // Already blocked until a reply or a timeout.
         }
         if self.was_paused[usize::from(client)] && self.pause_has_expired(client, spot) {
             return Err(self.obstacle(client, spot, Reason::TooLong));

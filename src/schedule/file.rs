@@ -218,7 +218,7 @@ fn check_required_clients(
     let title = format!("the schedule says nothing about client {}", quoted(name));
     Err(
         SpecError::at(&field.node.place, title, "one more is needed")
-            .note("in this model it has a time at which it comes")
+            .note("the model gives it a fixed arrival time")
             .help([format!(
                 "add a `[[client]]` of this name, or set `\"client.{name}.arrives\" = \"any\"`"
             )]),

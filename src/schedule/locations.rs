@@ -36,7 +36,7 @@ impl Locations {
         let place = self.place(obstacle.client, obstacle.spot);
         let diagnostic = SpecError::at(place, obstacle.title(model), obstacle.label());
         let diagnostic = match &obstacle.last {
-            Some(last) => diagnostic.note(format!("what it did last: {last}")),
+            Some(last) => diagnostic.note(format!("its last step: {last}")),
             None => diagnostic,
         };
         diagnostic.help(obstacle.help(model))

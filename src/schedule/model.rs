@@ -28,7 +28,7 @@ fn on_disk(field: &Field<'_>, path: &Path) -> Result<ModelFile, Vec<SpecError>> 
     let title = format!("there is no model {}", quoted(&path.display().to_string()));
     let error = SpecError::at(&field.node.place, title, "no such file");
     Err(vec![
-        error.note("the path begins at the directory of the schedule"),
+        error.note("the path is relative to the schedule's directory"),
     ])
 }
 

@@ -155,7 +155,7 @@ impl Obstacle {
             Reason::NotEnabled { what, .. } => {
                 format!("at tick {tick} it cannot happen that {}", quoted(what))
             }
-            Reason::Model(diagnostic) => format!("the model makes a mistake: {diagnostic}"),
+            Reason::Model(diagnostic) => format!("the model fails: {diagnostic}"),
             Reason::NoEnd => {
                 format!("the run does not end: {name} has not finished by tick {tick}")
             }
@@ -196,31 +196,29 @@ impl Obstacle {
                 first_of(others)
             )),
             Reason::NotEnabled { others, .. } if others.is_empty() => Some(
-                "what the model does not allow cannot be written: see its `[adversary]`, `[network]` \
+                "the model enables no such event: see its `[adversary]`, `[network]` \
                  and `[clock]`"
                     .to_string(),
             ),
             Reason::NotEnabled { others, .. } => {
-                Some(format!("what can happen then: {}", first_of(others)))
+                Some(format!("events enabled at that tick: {}", first_of(others)))
             }
             Reason::ArrivesLater(at) => Some(format!(
-                "let it come at tick {at}, or set `\"client.{name}.arrives\" = \"any\"`"
+                "let it arrive at tick {at}, or set `\"client.{name}.arrives\" = \"any\"`"
             )),
             Reason::HasArrived => Some(format!(
-                "let it come earlier, or set `\"client.{name}.arrives\" = \"any\"`"
+                "let it arrive earlier, or set `\"client.{name}.arrives\" = \"any\"`"
             )),
             Reason::BeginsAgain => Some(format!(
                 "set `\"client.{name}.rounds\" = 1`, or `\"client.{name}.arrives\" = \"any\"`"
             )),
             Reason::RoundsAreOver => Some(format!("set `\"client.{name}.rounds\" = \"any\"`")),
-            Reason::PausedBeforeArrival => Some("let it come later instead".to_string()),
+            Reason::PausedBeforeArrival => Some("let it arrive later instead".to_string()),
             Reason::NotPausable => Some(format!("set `\"client.{name}.pausable\" = true`")),
             Reason::NoPausesLeft | Reason::TooLong => {
                 Some("set `\"adversary.pauses\" = \"any\"`".to_string())
             }
-            Reason::NoEnd => {
-                Some("say where the run stops, for example `until = 100`".to_string())
-            }
+            Reason::NoEnd => Some("say where the run stops, for example `until = 100`".to_string()),
         }
     }
 }
@@ -251,7 +249,7 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "the world does not allow the schedule at tick {}",
+            "the model does not allow the schedule at tick {}",
             self.tick
         )
     }

@@ -30,7 +30,7 @@ pub(super) fn read_all(
         let last = steps.last();
         if let Some((before, place)) = last.filter(|(before, _)| before.tick >= written.tick) {
             let title = format!(
-                "the ticks of steps have to rise, and {} comes after {}",
+                "step ticks must increase, and {} comes after {}",
                 written.tick, before.tick
             );
             errors.push(

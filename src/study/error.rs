@@ -28,10 +28,10 @@ impl fmt::Display for StudyError {
         match self {
             StudyError::Defect(what) => write!(
                 f,
-                "error: this is a defect of fencepost, please report it: {what}"
+                "error: this is a bug in fencepost, please report it: {what}"
             ),
             StudyError::CutOff(limit) => {
-                write!(f, "CUT OFF by {limit}: what this section says is unknown")
+                write!(f, "CUT OFF by {limit}: this section's result is unknown")
             }
         }
     }

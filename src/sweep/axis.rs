@@ -163,12 +163,10 @@ impl<'a> NumericKeys<'a> {
     fn alias_note(&self) -> &'static str {
         match self.long {
             Some(_) => {
-                "in short: `pause` and `pauses`; what can go wrong has numbers too, such as `network.delay`, \
+                "aliases: `pause` and `pauses`; faults have numeric keys too, such as `network.delay`, \
                  `clock.offset` and `adversary.crash`"
             }
-            None => {
-                "in short: `ttl`, `servers`, `pause`, `pauses`, and `NAME.arrives` and the like"
-            }
+            None => "aliases: `ttl`, `servers`, `pause`, `pauses`, and `NAME.arrives` and the like",
         }
     }
 
@@ -223,7 +221,11 @@ impl<'a> Parser<'a> {
             let keys = numbers.keys.iter().map(String::as_str);
             SpecError::at(
                 &self.place(span),
-                format!("{} is no number of {}", quoted(word), numbers.model_name()),
+                format!(
+                    "{} is not a numeric key of {}",
+                    quoted(word),
+                    numbers.model_name()
+                ),
                 "an axis needs a key that takes a number",
             )
             .note(format!("those keys are {}", listed(keys.clone(), "and")))
@@ -258,7 +260,7 @@ impl<'a> Parser<'a> {
         };
         if from > to {
             let title = format!("this range of {} is empty", quoted(&quantity.key));
-            let error = SpecError::at(&self.place(span), title, "there is nothing in it");
+            let error = SpecError::at(&self.place(span), title, "empty range");
             return Err(error.help([format!("the smaller number comes first: {to}..{from}")]));
         }
         Ok(((from..=to).step_by(usize::from(step)).collect(), step))
@@ -298,7 +300,7 @@ impl<'a> Parser<'a> {
                 "a step is a whole number from 1, not {}",
                 quoted(self.words(span.clone()))
             );
-            SpecError::at(&self.place(span), title, "it would lead nowhere")
+            SpecError::at(&self.place(span), title, "invalid step")
         })
     }
 }
@@ -308,7 +310,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_ends_are_part_of_an_axis_if_a_step_leads_there() {
+    fn ranges_are_inclusive() {
         let values = |argument| Axis::parse(argument).unwrap().values().to_vec();
         assert_eq!(values("ttl=3..6"), [3, 4, 5, 6]);
         assert_eq!(values(" lock.servers = 1 .. 7 .. 3 "), [1, 4, 7]);
@@ -317,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_name_what_is_allowed_and_stand_where_they_were_made() {
+    fn errors_have_a_span_and_name_the_valid_values() {
         for (argument, fragment, underlined) in [
             ("ttl", "KEY=FROM..TO", "ttl"),
             ("=1..2", "KEY=FROM..TO", "=1..2"),
@@ -325,7 +327,11 @@ mod tests {
             ("ttl=5", "KEY=FROM..TO", "5"),
             ("ttl=1..2..3..4", "KEY=FROM..TO", "1..2..3..4"),
             ("tll=1..2", "did you mean `ttl`?", "tll"),
-            ("resource.fencing=1..2", "is no number", "resource.fencing"),
+            (
+                "resource.fencing=1..2",
+                "is not a numeric key",
+                "resource.fencing",
+            ),
             ("servers=0..5", "from 1 to 64", "0"),
             ("servers=1..65", "from 1 to 64", "65"),
             ("ttl=-1..5", "from 1 to 10000", "-1"),

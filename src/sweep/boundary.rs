@@ -445,14 +445,14 @@ mod tests {
     }
 
     #[test]
-    fn a_product_may_begin_at_nothing() {
+    fn a_product_fits_an_axis_starting_at_zero() {
         let grid = grid(&["ttl=1..9", "B.arrives=0..3"], |v| Some(v[0] <= 3 * v[1]));
         let found = boundary(&grid, Property::StaleOverwrite);
         assert_eq!(found.shape, place("ttl <= 3 * B.arrives"));
     }
 
     #[test]
-    fn what_is_unknown_demands_nothing() {
+    fn unknown_cells_add_no_constraint() {
         let grid = grid(&["pause=1..9"], |v| (v[0] != 4).then_some(v[0] > 4));
         let found = boundary(&grid, Property::StaleOverwrite);
         assert_eq!((found.violated, found.known), (5, 8));

@@ -47,7 +47,7 @@ impl Prediction {
             .iter()
             .any(|property| !plan.asked.contains(property))
         {
-            let title = "a formula is about `stale-overwrite`, which says nothing here";
+            let title = "a formula is about `stale-overwrite`, which does not apply to this model";
             return Err(SpecError::new(title).help(["name another property with --property"]));
         }
         let truths = combinations(plan.axes())

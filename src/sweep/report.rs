@@ -76,13 +76,13 @@ fn search_summary(grid: &Grid) -> String {
         )
     } else if missing > 0 {
         format!(
-            "STOPPED{by} before {} of {}: nothing is known of those",
+            "STOPPED{by} before {} of {}: their verdicts are unknown",
             grouped(missing),
             sentences::cells(cells)
         )
     } else {
         format!(
-            "CUT OFF{by} in some of {}: what was not found there is unknown",
+            "CUT OFF{by} in some of {}: properties without a counterexample are unknown there",
             sentences::cells(cells)
         )
     };

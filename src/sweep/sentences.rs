@@ -128,9 +128,9 @@ fn wrong_cells(grid: &Grid, comparison: &Comparison, predicted: bool) -> Vec<Str
         }
     }
     let heading = if predicted {
-        "It says violated, and the search finds nothing:"
+        "Predicted, but not violated:"
     } else {
-        "It says nothing, and the search finds a violation:"
+        "Violated, but not predicted:"
     };
     let across = grid.across();
     let line = |(row, values): (Option<u16>, Vec<u16>)| {
@@ -193,7 +193,7 @@ mod tests {
     use super::ranges;
 
     #[test]
-    fn neighbours_stand_together() {
+    fn consecutive_values_collapse() {
         assert_eq!(ranges(&[1, 3, 4, 5, 9], 1), "1, 3..5, 9");
         assert_eq!(ranges(&[1, 4, 7, 8], 3), "1..7, 8");
         assert_eq!(ranges(&[1, 2], 1), "1, 2");

@@ -54,7 +54,7 @@ enum PathError {
 impl fmt::Display for PathError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            PathError::Clash => f.write_str("two results would go there"),
+            PathError::Clash => f.write_str("two outputs have this destination"),
             PathError::NoDirectory(directory) => {
                 let directory = directory.display().to_string();
                 write!(
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_written_is_named() {
+    fn write_errors_name_the_path() {
         let directory = tempfile::tempdir().unwrap();
         let missing = directory.path().join("missing").join("a.csv");
         for path in [directory.path().to_path_buf(), missing] {

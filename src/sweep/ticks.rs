@@ -39,7 +39,7 @@ mod tests {
     }
 
     #[test]
-    fn round_values_stand_apart_and_the_first_is_there_if_it_fits() {
+    fn labels_are_round_and_do_not_overlap() {
         let all: Vec<u16> = (1..=20).collect();
         assert_eq!(values(&all, 1), all);
         assert_eq!(values(&all, 3), [1, 5, 10, 15, 20]);

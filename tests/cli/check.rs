@@ -124,7 +124,7 @@ fn what_an_engine_cannot_do_is_refused() {
         let output = fencepost(&["check", "--fencing", "on", "--engine", engine, limit, "100"]);
         let error = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(2), "{engine} {limit}");
-        let expected = format!("--engine {engine} cannot do {limit}");
+        let expected = format!("--engine {engine} does not support {limit}");
         assert!(error.contains(&expected), "{error}");
     }
     let hosts = ["--hosts", "no-such-file", "--process", "0"];
@@ -132,7 +132,7 @@ fn what_an_engine_cannot_do_is_refused() {
     let error = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        error.contains("--engine plain cannot do --hosts"),
+        error.contains("--engine plain does not support --hosts"),
         "{error}"
     );
 }

@@ -25,7 +25,7 @@ fn every_verb_that_searches_has_the_options_of_a_search() {
     for verb in VERBS {
         let help = stdout(&fencepost(&[verb[0], "--help"]));
         let (_, options) = help
-            .split_once("How to search:")
+            .split_once("Search options:")
             .unwrap_or_else(|| panic!("{help}"));
         for option in [
             "--engine",
@@ -59,11 +59,11 @@ fn wrong_options_are_told_alike() {
         (&["--timeout", "0"], "at least 1; leave it out for no limit"),
         (
             &["--engine", "plain", "--threads", "2"],
-            "--engine plain cannot do --threads",
+            "--engine plain does not support --threads",
         ),
         (
             &["--engine", "stateright", "--max-memory", "64"],
-            "--engine stateright cannot do --max-memory",
+            "--engine stateright does not support --max-memory",
         ),
     ];
     for verb in VERBS {
@@ -157,7 +157,7 @@ fn a_section_whose_search_is_cut_off_says_nothing_else() {
     );
     assert_eq!(
         rest,
-        "CUT OFF by the limit of 10 states: what this section says is unknown.\n"
+        "CUT OFF by the limit of 10 states: this section's result is unknown.\n"
     );
     let all = fencepost(&["study", "--max-states", "10"]);
     assert_eq!(all.status.code(), Some(3));

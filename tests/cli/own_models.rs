@@ -54,7 +54,7 @@ fn a_new_model_passes_its_own_check() {
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert_eq!(
         stdout(&output),
-        "my-lock.toml is written\n\nCheck it:  fencepost check my-lock.toml\n"
+        "Created my-lock.toml\n\nCheck it:  fencepost check my-lock.toml\n"
     );
     let check = run_in(here.path(), &["check", "my-lock.toml"]);
     assert_eq!(check.status.code(), Some(0), "{}", stdout(&check));
@@ -99,7 +99,7 @@ fn a_new_model_replaces_nothing() {
     assert_eq!(stdout(&output), "");
     assert_eq!(
         stderr(&output),
-        "error: mine.toml cannot be written: it is there already\n"
+        "error: mine.toml cannot be written: it already exists\n"
     );
     assert_eq!(fs::read_to_string(&file).unwrap(), "mine");
 }
@@ -220,7 +220,7 @@ fn the_long_form_of_a_long_form_is_itself() {
     assert_eq!(text, catalogue::text("get-then-del").unwrap());
     for changes in [["--variant", "script"], ["--set", "ttl=9"]] {
         let message = mistake(&[&["models", "get-then-del", "--expanded"][..], &changes].concat());
-        assert!(message.contains("in the long form already"), "{message}");
+        assert!(message.contains("already in the long form"), "{message}");
     }
 }
 
@@ -455,18 +455,18 @@ fn an_axis_that_a_model_does_not_have_is_a_mistake() {
         (
             "tll=1..4",
             &[
-                "no number of `get-then-del`",
+                "not a numeric key of `get-then-del`",
                 "`ttl`",
                 "did you mean `ttl`?",
             ],
         ),
         (
             "script=0..1",
-            &["`script` is no number", "`adversary.pauses.length`"],
+            &["`script` is not a numeric key", "`adversary.pauses.length`"],
         ),
         (
             "lock.ttl=1..4",
-            &["`lock.ttl` is no number", "`pause` and `pauses`"],
+            &["`lock.ttl` is not a numeric key", "`pause` and `pauses`"],
         ),
     ];
     for (axis, fragments) in mistakes {
@@ -565,7 +565,7 @@ fn what_cannot_be_exported_is_said_and_writes_nothing() {
                 "--property",
                 "false-rejection",
             ],
-            &["false-rejection", "refuses nothing", "leave it out"],
+            &["false-rejection", "refuses nothing", "omit it"],
         ),
         (&["study-gide"], &["did you mean `study-guide`?"]),
         (

@@ -136,7 +136,7 @@ fn mistakes_are_told_and_write_nothing() {
             &["--trace-out", ".", "--trace-format", "svg"],
             "a directory",
         ),
-        (&["--report", "."], "no report of fencepost"),
+        (&["--report", "."], "no fencepost report"),
         (&["--report", "mine.txt"], "mine.txt"),
         (
             &["--trace-format", "json", "--format", "json"],

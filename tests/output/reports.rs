@@ -396,7 +396,7 @@ fn formats_that_do_not_fit_together_are_mistakes() {
             ],
             "would go to a",
         ),
-        (&["--format", "human", "--format", "human"], "said twice"),
+        (&["--format", "human", "--format", "human"], "given twice"),
     ];
     let home = Home::new();
     for (arguments, fragment) in mistakes {
@@ -482,15 +482,15 @@ fn a_model_that_makes_a_mistake_does_not_end_the_check_of_others() {
     let output = home.run(&["check", "locks"]);
     assert_eq!(output.status.code(), Some(2));
     let text = String::from_utf8(output.stdout).unwrap();
-    assert!(text.contains("as-it-is: A MISTAKE OF THE MODEL"), "{text}");
+    assert!(text.contains("as-it-is: MODEL ERROR"), "{text}");
     assert!(text.contains(&format!("locks/a.toml:{line}:3")), "{text}");
     assert!(
-        text.contains("the next step of worker: this is the mistake"),
+        text.contains("the next step of worker: this step fails"),
         "{text}"
     );
     assert!(text.contains("as-it-is: as expected"), "{text}");
     assert!(
-        text.contains("One world ends with a mistake of the model."),
+        text.contains("One variant ends with a model error."),
         "{text}"
     );
 

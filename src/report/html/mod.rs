@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_place_of_the_frame_is_filled_and_parts_stay_as_they_are() {
+    fn inserted_text_is_not_expanded() {
         assert_eq!(
             TEMPLATE.matches("{{").count(),
             9,

@@ -15,7 +15,7 @@ pub(super) fn table_of(run: &Run, ids: &[String]) -> String {
         .zip(ids)
         .map(|(row, id)| line(run, row, id))
         .collect();
-    table("", &["Property", "Verdict", "In words"], &rows)
+    table("", &["Property", "Verdict", "Meaning"], &rows)
 }
 
 pub(super) fn section(run: &Run, ids: &[String]) -> String {
@@ -75,8 +75,8 @@ fn in_words(run: &Run, row: &Row) -> String {
         Status::Unexpected(expected) => {
             format!("{meaning}; NOT AS EXPECTED: {}", expected.verdict.word())
         }
-        Status::NoExpectation => format!("{meaning}; the model file expects nothing of it"),
-        Status::Note => format!("{meaning} (a note, no failure)"),
+        Status::NoExpectation => format!("{meaning}; the model file has no expectation for it"),
+        Status::Note => format!("{meaning} (a note, not a failure)"),
         Status::Good | Status::Violated | Status::Finding | Status::Unknown => meaning,
     }
 }

@@ -122,18 +122,18 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_are_underlined_where_they_are() {
+    fn errors_underline_their_span() {
         for (formula, fragment, underlined) in [
             ("", "expected", ""),
             ("pause >", "expected", ""),
             ("pause > > 3", "expected", "> 3"),
             ("pause ttl", "expected", "ttl"),
-            ("pause", "not a statement", "pause"),
-            ("pause + 1", "not a statement", "pause + 1"),
+            ("pause", "expected a condition", "pause"),
+            ("pause + 1", "expected a condition", "pause + 1"),
             ("tll > 3", "did you mean `ttl`?", "tll"),
             ("1 < pause < 5", "`and`", "< 5"),
             ("(pause > 3) + 1 > 2", "a number", "(pause > 3)"),
-            ("not pause", "not a statement", "pause"),
+            ("not pause", "expected a condition", "pause"),
             ("min() > 3", "expected", ") > 3"),
             ("(pause > 3", "expected", ""),
             ("pause > 3)", "expected", ")"),
@@ -202,14 +202,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn nothing_makes_the_reader_panic(text in ".{0,60}", pause in 0..50_u16) {
+        fn arbitrary_text_does_not_panic(text in ".{0,60}", pause in 0..50_u16) {
             if let Ok(formula) = Formula::parse(&text, &axes()) {
                 let _ = formula.holds(&[pause, 3]);
             }
         }
 
         #[test]
-        fn nothing_made_of_its_words_makes_the_reader_panic(
+        fn arbitrary_tokens_do_not_panic(
             words in prop::collection::vec(
                 prop::sample::select(vec![
                     "pause", "ttl", "min(", "max(", "(", ")", ",", "+", "-", "*", "/", "<", ">=", "=",
@@ -225,7 +225,7 @@ mod tests {
         }
 
         #[test]
-        fn a_formula_written_out_says_the_same(
+        fn printing_and_parsing_round_trip(
             text in any_formula(), pause in 0..50_u16, ttl in 0..50_u16,
         ) {
             prop_assume!(text.len() <= MAX_LENGTH);

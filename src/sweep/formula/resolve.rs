@@ -37,7 +37,7 @@ impl Resolver<'_> {
             | ExprKind::Negative(_)
             | ExprKind::Arithmetic(..)
             | ExprKind::Extreme(..) => {
-                let title = "a number is not a statement that a cell could agree with";
+                let title = "expected a condition, found a number";
                 let error = error_at(self.text, expr.span.clone(), title, "a number");
                 return Err(error.help(["compare it with something, as in `pause > 12`"]));
             }
@@ -61,7 +61,7 @@ impl Resolver<'_> {
                 IntExprKind::Extreme(*extreme, operands.collect::<Result<_, _>>()?)
             }
             ExprKind::Comparison(..) | ExprKind::Not(_) | ExprKind::And(..) | ExprKind::Or(..) => {
-                let title = "a number is needed here, and this is a statement";
+                let title = "expected a number, found a condition";
                 return Err(error_at(
                     self.text,
                     expr.span.clone(),

@@ -94,7 +94,7 @@ fn colour_only_where_it_is_wanted() {
     assert!(stdout(&forced).contains('\u{1b}'));
 }
 
-/// Ctrl-C keeps what is done, and says so in the exit code.
+/// Ctrl-C keeps finished cells, and says so in the exit code.
 #[cfg(unix)]
 #[test]
 fn ctrl_c_keeps_what_is_done() {

@@ -47,11 +47,14 @@ fn mistakes_are_told_once_with_what_is_allowed() {
         ),
         (
             &["tll=1..2"],
-            &["`tll` is no number of a model", "did you mean `ttl`"],
+            &[
+                "`tll` is not a numeric key of a model",
+                "did you mean `ttl`",
+            ],
         ),
         (
             &["resource.fencing=1..2"],
-            &["`resource.fencing` is no number"],
+            &["`resource.fencing` is not a numeric key"],
         ),
         (&["ttl=1"], &["KEY=FROM..TO"]),
         (

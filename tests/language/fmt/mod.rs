@@ -225,7 +225,7 @@ fn a_file_is_written_anew_and_then_stays() {
     let directory = directory(&[("messy.toml", MESSY), ("neat.toml", NEAT)]);
     let output = run_in(&directory, &["fmt", "messy.toml", "neat.toml"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    assert_eq!(stdout(&output), "messy.toml is written anew\n");
+    assert_eq!(stdout(&output), "messy.toml was reformatted\n");
     let text = fs::read_to_string(directory.path().join("messy.toml")).unwrap();
     assert_eq!(text, NEAT);
     let output = run_in(&directory, &["fmt", "--check"]);
@@ -274,7 +274,7 @@ fn a_directory_is_searched_for_code_and_nothing_else() {
     let output = run_in(&directory, &["fmt"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let shown = stdout(&output).replace('\\', "/");
-    assert_eq!(shown, "deep/down/messy.toml is written anew\n");
+    assert_eq!(shown, "deep/down/messy.toml was reformatted\n");
     for (name, text) in untouched {
         let now = fs::read_to_string(directory.path().join(name)).unwrap();
         assert_eq!(now, text, "{name}");
@@ -311,7 +311,10 @@ fn what_is_not_there_is_an_error() {
     let cases: [(&[&str], &str); 3] = [
         (&["fmt", "nowhere"], "there is no such file or directory"),
         (&["fmt", "."], "the directory has no code in it"),
-        (&["fmt", "-", "notes.txt"], "no other path beside it"),
+        (
+            &["fmt", "-", "notes.txt"],
+            "cannot be combined with other paths",
+        ),
     ];
     for (arguments, message) in cases {
         let output = run_in(&directory, arguments);
