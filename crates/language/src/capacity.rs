@@ -223,7 +223,7 @@ fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> 
 }
 
 /// The minimum number of servers called.
-fn min_targets(program: &Program, call: &Call) -> u8 {
+pub(super) fn min_targets(program: &Program, call: &Call) -> u8 {
     let servers = program.services[usize::from(call.service)].servers;
     match call.to {
         CallTarget::All => servers,

@@ -116,6 +116,44 @@ impl Program {
         self.compares_stored(|ty| matches!(ty, Type::Copy(_)), &|_, _| false)
     }
 
+    /// Whether a write can happen while a snapshot or version is in an operation's deferred `send` or pending
+    /// reply, where the write does not outdate it.
+    pub fn has_buffered_snapshots(&self) -> bool {
+        let has_snapshot =
+            |ty: &Type| ty.count(|it| matches!(it, Type::Copy(_) | Type::Version(_)), self) > 0;
+        let code = |id: CodeId| &self.codes[usize::from(id)];
+        let is_write = |line: &Instruction| matches!(line, Instruction::Write(..));
+        let sends_write = |line: &Instruction| match line {
+            Instruction::Send(call) if self.network.delay(call.service).is_none() => {
+                let codes = self.with_callees([self.callee(call).code].into());
+                codes.iter().flat_map(|it| &code(*it).lines).any(is_write)
+            }
+            _ => false,
+        };
+        let sends_snapshot = |line: &Instruction| match line {
+            Instruction::Send(call) => {
+                let parameters = &code(self.callee(call).code).locals[..call.args.len()];
+                parameters.iter().any(|it| has_snapshot(&it.ty))
+            }
+            _ => false,
+        };
+        let mut operations = self.services.iter().flat_map(|it| &it.operations);
+        operations.any(|operation| {
+            let lines = &code(operation.code).lines;
+            let can_follow = |first: &dyn Fn(&Instruction) -> bool,
+                              second: &dyn Fn(&Instruction) -> bool| {
+                let reached = super::holding::reach(lines, first, &|_| false);
+                lines
+                    .iter()
+                    .zip(reached)
+                    .any(|(line, is_reached)| is_reached && second(line))
+            };
+            operation.answers.iter().any(has_snapshot) && lines.iter().any(sends_write)
+                || can_follow(&sends_snapshot, &is_write)
+                || can_follow(&sends_write, &sends_snapshot)
+        })
+    }
+
     /// Whether a kept snapshot that is served or written from can be of one of several values: the entries of a
     /// table, or the replicas on several servers.
     pub fn has_ambiguous_snapshots(&self) -> bool {

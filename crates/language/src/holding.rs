@@ -148,7 +148,7 @@ impl Program {
 }
 
 /// For each line, whether a path leads there from an opening line without passing a closing one.
-fn reach(
+pub(super) fn reach(
     lines: &[Instruction],
     opens: &dyn Fn(&Instruction) -> bool,
     closes: &dyn Fn(&Instruction) -> bool,

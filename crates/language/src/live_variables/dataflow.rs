@@ -115,6 +115,12 @@ impl LiveSets<'_> {
                 let mut live = positive;
                 live.add(&negative);
                 call.into.iter().for_each(|place| live.set(place));
+                // The indices of the results are evaluated when the reply arrives.
+                let mut indices = Vec::new();
+                for place in &call.into {
+                    visit::in_place(place, &mut |expr| used(expr, &mut indices));
+                }
+                indices.into_iter().for_each(|base| live.use_base(base));
                 let before = &self.lines[at];
                 live.reads.extend(&before.reads);
                 live.grants.extend(&before.grants);
@@ -246,7 +252,10 @@ impl Flow<'_> {
     /// The live sets after a successful and after a failed call.
     fn outcomes(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
         let has_delay = self.program.network.delay(call.service).is_some();
-        let always = self.effect(call).always_positive && !has_delay && !self.can_lose_reply(call);
+        let always = self.effect(call).always_positive
+            && !has_delay
+            && !self.can_lose_reply(call)
+            && call.enough <= crate::capacity::min_targets(self.program, call);
         let never = Live::default;
         let Some(positive_if) = self.tested(at, call) else {
             let after = self.after(at, lines);
@@ -263,8 +272,12 @@ impl Flow<'_> {
             (not_so, so)
         };
         let at_line = |line: usize| lines.get(line).cloned().unwrap_or_default();
-        let negative = if always { never() } else { at_line(negative) };
-        (at_line(positive), negative)
+        let (mut positive, negative) = (at_line(positive), at_line(negative));
+        // A positive answer can carry `none`, and then takes the branch of a failure.
+        if call.answer != ReplyMode::YesNo {
+            positive.add(&negative);
+        }
+        (positive, if always { never() } else { negative })
     }
 
     /// If the next instruction branches on the call's success, the condition's value on success.

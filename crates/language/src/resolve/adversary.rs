@@ -80,12 +80,20 @@ pub(super) fn adversary(
                 found.map(to_id)
             }
         };
-        adversary.losses.push(LossRule {
-            service: to_id(service),
-            operation,
-            what: rule.what,
-            budget: rule.budget,
+        // The first matching budget is spent, so an operation's rule precedes its service's.
+        let at = adversary.losses.iter().position(|it| {
+            (it.service, it.operation, it.what) == (to_id(service), None, rule.what)
+                && it.budget.is_some()
         });
+        adversary.losses.insert(
+            at.unwrap_or(adversary.losses.len()),
+            LossRule {
+                service: to_id(service),
+                operation,
+                what: rule.what,
+                budget: rule.budget,
+            },
+        );
     }
     adversary
 }
@@ -122,11 +130,18 @@ pub(super) fn crashes(decl: &ModelDecl, env: &Env<'_>, report: &mut Diagnostics)
         }
         of.sort_unstable();
         of.dedup();
-        rules.push(CrashRule {
-            of,
-            stays_down: rule.stays_down,
-            count: rule.count,
+        // The first matching budget is spent, so a rule precedes those that cover more machines.
+        let at = rules.iter().position(|it: &CrashRule| {
+            it.stays_down == rule.stays_down && of.iter().all(|machine| it.of.contains(machine))
         });
+        rules.insert(
+            at.unwrap_or(rules.len()),
+            CrashRule {
+                of,
+                stays_down: rule.stays_down,
+                count: rule.count,
+            },
+        );
     }
     rules
 }

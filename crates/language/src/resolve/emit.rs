@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::ast::Span;
 use crate::limits;
-use crate::program::{Instruction, Pc};
+use crate::program::{Expr, Instruction, Pc};
 
 /// A symbolic jump target.
 pub(super) type Mark = Pc;
@@ -78,15 +78,25 @@ impl Emitter {
         });
     }
 
-    /// A thread suspended at a call or timed await has already started it. One that begins with
-    /// either therefore needs a yield point in front.
+    /// A thread suspended at a call, a timed await or a wait of variable length has already started
+    /// it. One that begins with any of these therefore needs a yield point in front.
     pub(super) fn yield_at_entry(&mut self) {
-        let Some(first) = self.lines.first() else {
+        let next = |at: &usize| match self.lines.get(*at)?.line {
+            Instruction::Jump(mark) => *self.marks.get(usize::from(mark))?,
+            _ => None,
+        };
+        let entry = std::iter::successors(Some(0), next)
+            .take(self.lines.len())
+            .last();
+        let Some(first) = entry.and_then(|at| self.lines.get(at)) else {
             return;
         };
         let has_to_ask = match &first.line {
             Instruction::Call(_) => true,
             Instruction::Await { within, .. } => within.is_some(),
+            Instruction::Wait { least, most } => {
+                !matches!(least, Expr::Value(_)) || most.as_ref().is_some_and(|most| most != least)
+            }
             _ => false,
         };
         if !has_to_ask {

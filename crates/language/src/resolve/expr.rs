@@ -160,6 +160,21 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// The constant `within` of a notice or rule; 0 if there is none, or after an error.
+    pub(super) fn max_delay(&mut self, within: Option<&SpannedExpr>) -> u16 {
+        let Some((ticks, span)) = within.and_then(|it| Some((self.constant(it)?, &it.span))) else {
+            return 0;
+        };
+        u16::try_from(ticks).unwrap_or_else(|_| {
+            if !self.dead {
+                self.report
+                    .error(span, format!("a duration cannot be negative: {ticks}"))
+                    .help("write `within 0` for no delay");
+            }
+            0
+        })
+    }
+
     pub(super) fn ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, u16)> {
         let (value, low, high) = self.number(expr)?;
         if high < 0 || (low < 0 && low == high) {

@@ -780,14 +780,7 @@ impl Lower<'_, '_> {
         let condition = all
             .reduce(|one, other| Expr::And(Box::new(one), Box::new(other)))
             .unwrap_or(always);
-        let within = match within {
-            None => 0,
-            Some(within) => {
-                let ticks = self.constant(within).unwrap_or(0);
-                u16::try_from(ticks).unwrap_or(0)
-            }
-        };
-        (domains, condition, within)
+        (domains, condition, self.max_delay(within))
     }
 
     fn domain_of(&mut self, ty: &Type, of: &ast::SpannedExpr) -> Option<Domain> {

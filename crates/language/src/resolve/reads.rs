@@ -157,15 +157,14 @@ pub(super) fn answer_with_snapshot(code: &mut Code, data: &DataPlace) {
         .lines
         .iter()
         .skip_while(|line| !matches!(line, Instruction::Read(_)));
-    let writes = code
-        .lines
-        .iter()
-        .any(|line| matches!(line, Instruction::Write(..)));
-    if !writes
-        && after_read
-            .any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
-    {
-        // The value may be replaced while the operation waits. The answer is what was read.
+    if after_read.any(|line| match line {
+        Instruction::Wait { .. } | Instruction::WaitUntil(_) => true,
+        Instruction::Set(..) | Instruction::Push(..) | Instruction::Remove(..) => {
+            data.index.is_some()
+        }
+        _ => false,
+    }) {
+        // The value or its index may change before the reply. The answer is what was last read or written.
         let local = u16::try_from(code.locals.len()).expect("the number of locals is limited");
         let ty = Type::Copy(data.first);
         code.locals.push(Variable {
@@ -179,10 +178,18 @@ pub(super) fn answer_with_snapshot(code: &mut Code, data: &DataPlace) {
             path: Vec::new(),
             ty,
         };
+        let keep = Instruction::Set(kept.clone(), snapshot);
         code.insert_before(|_, line| match line {
-            Instruction::Read(_) => vec![Instruction::Set(kept.clone(), snapshot.clone())],
+            Instruction::Read(it) | Instruction::Write(it, _) if it == data => vec![keep.clone()],
             _ => Vec::new(),
         });
+        // The snapshot of a write is taken after it.
+        for at in (1..code.lines.len()).rev() {
+            if code.lines[at - 1] == keep && matches!(&code.lines[at], Instruction::Write(..)) {
+                code.lines.swap(at - 1, at);
+                code.spans.swap(at - 1, at);
+            }
+        }
         snapshot = Expr::Load(kept);
     }
     for line in &mut code.lines {

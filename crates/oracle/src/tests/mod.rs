@@ -66,6 +66,44 @@ fn small_models_get_their_known_verdicts() {
     assert!(checked >= 45, "{checked}");
 }
 
+/// A model with one service and one client.
+fn with_code(service: &str, client: &str) -> Result<Model, String> {
+    model(&format!(
+        "name = 'm'\nsummary = 'm'\n[service.s]\ncode = '''\n{service}\n'''\n[client.c]\ncopies = 1\ncode = '''\n{client}\n'''"
+    ))
+}
+
+#[test]
+fn a_negative_within_is_an_error() {
+    for service in [
+        "operation ask\n  notify caller of ready within 0 - 1",
+        "state\n  x: yes/no\noperation ask\n  x = yes\nwhen x within 0 - 1\n  x = no",
+    ] {
+        let error = with_code(service, "s.ask").err().unwrap();
+        assert!(
+            error.contains("a duration cannot be negative: -1"),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn a_belief_timer_with_a_variable_index_prevents_proofs() {
+    let program = with_code(
+        "state\n  owner: grant\noperation take\n  owner = caller",
+        "state\n  t: timer per 0..1\n  i: 0..1\ns.take\ni = 1\nstart t[i] for 2\nhold while t[i]",
+    )
+    .unwrap()
+    .program;
+    let asked = [Property::BeliefOverlap].into_iter().collect();
+    let (outcome, _) =
+        fencepost_search::explore_widened(&Reference, &program, asked, &Limits::default()).unwrap();
+    assert_eq!(
+        outcome.verdict(Property::BeliefOverlap, &[]).word(),
+        "unknown"
+    );
+}
+
 #[test]
 fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
     let model = ModelFile::parse("study-guide", catalogue::text("study-guide"))

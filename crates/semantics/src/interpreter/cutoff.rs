@@ -29,13 +29,17 @@ pub enum Cutoff {
     WaitingRead,
     /// Code reads a clock that drifts.
     ClockDrift,
+    /// A write can miss a snapshot in a deferred `send` or a pending reply.
+    BufferedSnapshot,
+    /// The timer of a `hold while` has a variable index.
+    TimerIndex,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 12] = [
+    pub const ALL: [Cutoff; 14] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -47,6 +51,8 @@ impl Cutoff {
         Cutoff::WaitingWrite,
         Cutoff::WaitingRead,
         Cutoff::ClockDrift,
+        Cutoff::BufferedSnapshot,
+        Cutoff::TimerIndex,
         Cutoff::LiveIds,
     ];
 
@@ -85,6 +91,12 @@ impl Cutoff {
             }
             Cutoff::ClockDrift => {
                 "a clock with a `rate` is read with `now`, and drifts without bound; use `offset` instead"
+            }
+            Cutoff::BufferedSnapshot => {
+                "an operation sends or returns a snapshot that a write in the same step may replace; write before the `send`, and give the receiving service a `delay`"
+            }
+            Cutoff::TimerIndex => {
+                "the timer of a `hold while` has a variable index; use a separate timer"
             }
             Cutoff::LiveIds => "a client has more than 7 live ids; use `--engine plain`",
         }

@@ -37,11 +37,15 @@ fn position(domain: &Domain, value: &Value) -> Option<usize> {
     }
 }
 
-impl Run<'_> {
+impl<'a> Run<'a> {
     pub(super) fn eval(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<Value> {
         Ok(match expr {
             Expr::Value(value) => from_value(self.program(), value, &untyped(value)),
-            Expr::Load(place) => self.load(frame, place)?,
+            Expr::Load(place) => match self.load(frame, place)? {
+                // In an expression, a lock stands for its holder.
+                Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
+                value => value,
+            },
             Expr::Caller | Expr::MeClient => self
                 .client_of(frame.executor)
                 .map_or(Value::None, Value::Client),
@@ -59,7 +63,7 @@ impl Run<'_> {
             }
             Expr::Is(one, other) => {
                 let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
-                Value::YesNo(is_same(&one, &other))
+                Value::YesNo(one == other)
             }
             Expr::Less(one, other) => {
                 let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
@@ -264,8 +268,21 @@ impl Run<'_> {
     pub(super) fn store(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Fallible<()> {
         let value = self.coerce(&place.ty, value)?;
         let path = self.path(frame, place)?;
+        let (program, mut ty) = (
+            self.program(),
+            self.declared(frame, place.base).map(|it| &it.ty),
+        );
         let mut stored = self.base_mut(frame, place.base);
         for step in &path {
+            // A record that matched nothing gets its initial fields.
+            if let (Value::None, Some(ty)) = (&*stored, ty) {
+                *stored = absent(program, ty);
+            }
+            ty = match ty {
+                Some(Type::Table(_, entry)) => Some(entry),
+                Some(Type::Record(fields)) => Some(&fields[*step].1),
+                _ => None,
+            };
             stored = match stored {
                 Value::Table(parts) | Value::Record(parts) => &mut parts[*step],
                 _ => return Ok(()),
@@ -293,8 +310,6 @@ impl Run<'_> {
             ) => Err(self.error(format!(
                 "`none` is put where a number has to be, such as {low}"
             ))),
-            // Storing a lock as a client keeps the holder and drops the lease.
-            (Type::Client, Value::Grant { to, .. }) => Ok(to.map_or(Value::None, Value::Client)),
             (Type::Instant { past, ahead }, Value::Instant(at)) => {
                 if *at > i32::from(*ahead) {
                     self.cut(Cutoff::InstantRange);
@@ -325,9 +340,7 @@ impl Run<'_> {
                     let index = self.eval(frame, index)?;
                     position(domain, &index).ok_or_else(|| {
                         self.error(match index {
-                            Value::None | Value::Grant { to: None, .. } => {
-                                "the index of a table is `none`".to_string()
-                            }
+                            Value::None => "the index of a table is `none`".to_string(),
                             _ => "the index of a table is outside its bounds".to_string(),
                         })
                     })?
@@ -357,13 +370,10 @@ impl Run<'_> {
         &variables[usize::from(at)..]
     }
 
-    pub(super) fn declared(&self, frame: &Frame, base: Base) -> Option<&Variable> {
+    pub(super) fn declared(&self, frame: &Frame, base: Base) -> Option<&'a Variable> {
         let program = self.program();
         let (variables, at) = match base {
-            Base::Local(local) => {
-                let (code, _) = self.taken.lines.last()?;
-                (&program.codes[usize::from(*code)].locals, local)
-            }
+            Base::Local(local) => (&program.codes[usize::from(frame.code)].locals, local),
             Base::Server(field) => (&program.services[server_of(frame.executor).0].state, field),
             Base::Shared(field) => (&program.services[server_of(frame.executor).0].shared, field),
             Base::Client(field) => {
@@ -443,18 +453,6 @@ pub(super) fn holder(stored: &Value) -> Option<ClientId> {
         Value::Client(client) => Some(*client),
         _ => None,
     }
-}
-
-/// Equality, where a lock equals its holder and `nobody` equals `none`.
-fn is_same(one: &Value, other: &Value) -> bool {
-    let plain = |stored: &Value| match stored {
-        Value::Grant {
-            to: Some(client), ..
-        } => Value::Client(*client),
-        Value::Grant { to: None, .. } => Value::None,
-        other => other.clone(),
-    };
-    plain(one) == plain(other)
 }
 
 fn left_of(stored: &Value) -> Value {

@@ -147,9 +147,7 @@ impl Run<'_> {
                 Instruction::NoAnswer => return Ok(Outcome::Silence),
                 Instruction::End => return Ok(Outcome::Yes(Vec::new())),
                 Instruction::Return(values) => {
-                    let values = values
-                        .iter()
-                        .map(|value| self.eval(frame, value).map(answered));
+                    let values = values.iter().map(|value| self.eval(frame, value));
                     return Ok(Outcome::Yes(values.collect::<Fallible<_>>()?));
                 }
                 Instruction::Send(call) => {
@@ -264,13 +262,5 @@ fn looks_at_timer(condition: &fencepost_language::program::Expr) -> Option<bool>
         Expr::IsRunning(_) => Some(true),
         Expr::Not(inner) => looks_at_timer(inner).map(|runs| !runs),
         _ => None,
-    }
-}
-
-/// A returned lock is reduced to its holder.
-fn answered(value: Value) -> Value {
-    match value {
-        Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
-        value => value,
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::ast::{self, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
-use crate::program::{Instruction, Ticks, Type};
+use crate::program::{Instruction, Type};
 use crate::resolve::env::NotificationEnv;
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
@@ -22,11 +22,7 @@ impl Lower<'_, '_> {
         }
         let client = self.expected(client, &Type::Client);
         let value = value.map(|value| (value, self.expr(value, None)));
-        let within = match within.map(|within| self.constant(within)) {
-            None => 0,
-            Some(Some(ticks)) => Ticks::try_from(ticks).unwrap_or(0),
-            Some(None) => return,
-        };
+        let within = self.max_delay(within);
         let ty = value.as_ref().map(|(_, typed)| typed.ty.clone());
         let number = self.declare_notification(notice, ty, span);
         if let Some(client) = client {
