@@ -1,127 +1,122 @@
-//! Clients: their threads, what their calls have at servers, what they are told and believe.
+//! Allocates the slots of nodes and clients: variables, threads, pending calls, mailboxes and beliefs.
+//!
+//! A local gets slots only if it is live at some control location.
 
 use std::collections::BTreeMap;
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Code, Domain, Expr, Instruction, Machine, PathStep, Pc, Place, Program,
+    Base, ClientId, Code, Domain, Expr, Instruction, Machine, Operation, PathStep, Pc, Place,
+    ThreadId,
 };
-use fencepost_semantics::next_state::SlotType;
+use fencepost_semantics::next_state::Owner;
 
-use super::{
-    Belief, Belongs, CALL_NONE, CALL_WAITS, CallSlots, Lay, NoticeSlots, ThreadSlots,
-    codes_of_client, empty, first_rest, optional, server_name,
-};
-use crate::bounds::longest_wait;
-use crate::value::Shape;
+use super::allocator::{Allocator, Ownership, indexed, to_u16};
+use super::durations::max_wait;
+use super::services::server_name;
+use super::shape::Shape;
+use super::slots::{Belief, Continuation, Mailbox, Storage, ThreadSlots, mailbox, status};
+use crate::inspect::client_lines;
+use crate::ir::TimerKind;
 
-impl Lay<'_> {
+impl Allocator<'_> {
     pub(super) fn clients(&mut self) -> Result<(), String> {
-        for (number, node) in (0u8..).zip(&self.program.nodes) {
-            let belongs = self.belongs_to_node(number);
-            let mut variables = Vec::new();
-            self.runs_on(ClockOwner::Node(number));
-            for variable in &node.state {
-                let name = format!("{}.{}", node.name, variable.name);
-                variables.push(self.variable(&name, variable, belongs, false)?);
-            }
-            self.layout.nodes.push(variables);
+        for (node, declared) in (0..).zip(&self.program.nodes) {
+            self.use_clock(ClockOwner::Node(node));
+            let state = self.variables(
+                &declared.name,
+                &declared.state,
+                self.owner_of(Machine::Node(node)),
+                false,
+            )?;
+            self.layout.nodes.push(state);
         }
-        for (number, client) in (0u8..).zip(&self.program.clients) {
-            let (belongs, kind) = (
-                Belongs::client(number),
-                &self.program.kinds[usize::from(client.kind)],
+        for (client, declared) in (0..).zip(&self.program.clients) {
+            let (kind, owner) = (
+                &self.program.kinds[usize::from(declared.kind)],
+                Some(Owner::Client(client)),
             );
-            let mut variables = Vec::new();
-            self.runs_on(ClockOwner::Node(client.node));
-            for variable in &kind.state {
-                let name = format!("{}.{}", client.name, variable.name);
-                variables.push(self.variable(&name, variable, belongs, false)?);
+            self.use_clock(ClockOwner::Node(declared.node));
+            let state = self.variables(&declared.name, &kind.state, owner, false)?;
+            self.layout.clients.push(state);
+            for (thread, it) in declared.threads.clone().zip(&kind.threads) {
+                self.thread(thread, it.stopped, owner)?;
             }
-            self.layout.clients.push(variables);
-            for thread in client.threads.clone() {
-                self.thread(thread)?;
-            }
-            self.on = None;
-            self.notices_of(number)?;
-            self.beliefs_of(number)?;
+            self.clock = None;
+            let notices = (0..).take(self.program.notices.len());
+            let mailboxes = notices.map(|it| self.mailbox(client, it, owner)).collect();
+            self.layout.mailboxes.push(mailboxes);
+            self.beliefs(client, owner)?;
         }
         Ok(())
     }
 
-    pub(super) fn thread(&mut self, number: u8) -> Result<(), String> {
-        let thread = &self.program.threads[usize::from(number)];
-        let client = &self.program.clients[usize::from(thread.client)];
-        let kind = &self.program.kinds[usize::from(client.kind)];
-        let code = &self.program.codes[usize::from(thread.code)];
-        let (belongs, name) = (
-            Belongs::client(thread.client),
-            self.program.thread_name(number),
+    fn thread(
+        &mut self,
+        thread: ThreadId,
+        starts_stopped: bool,
+        owner: Ownership,
+    ) -> Result<(), String> {
+        let program = self.program;
+        let (code, name, node) = (
+            program.thread_code(thread),
+            program.thread_name(thread),
+            program.node_of(thread),
         );
-        let rests = u16::try_from(code.rests.len()).unwrap_or(u16::MAX);
-        let stopped = kind
-            .threads
-            .get(usize::from(thread.number))
-            .is_some_and(|kind| kind.stopped);
-        let first = if stopped { rests } else { first_rest(code)? };
-        let most = if can_stop(self.program, number) {
-            rests
-        } else {
-            rests - 1
-        };
-        let pc = self.slot(
+        let declared = &program.threads[usize::from(thread)];
+        let can_stop = starts_stopped
+            || program.adversary.can_be_down(Machine::Node(node))
+            || code
+                .lines
+                .iter()
+                .any(|it| matches!(it, Instruction::Stop | Instruction::End))
+            || client_lines(program, declared.client)
+                .any(|(_, it)| *it == Instruction::StopThread(declared.number));
+        let entry = location_at(code, code.rests_first())
+            .ok_or_else(|| format!("`{}` does not start at a control location", code.name))?;
+        let stopped = to_u16(code.rests.len());
+        self.use_clock(ClockOwner::Node(node));
+        let location = self.slot(
             format!("{name}: step"),
-            most,
-            belongs,
-            SlotType::Plain,
-            first,
+            stopped - u16::from(!can_stop),
+            owner,
         );
-        let acted = self.slot(format!("{name}: has acted"), 1, belongs, SlotType::Plain, 0);
-        let left = match longest_wait(code, self.program.adversary.clocks.set_back())? {
-            0 => None,
-            most => {
-                let first = if stopped { 0 } else { code.waits_first() };
-                let name = format!("{name}: waits");
-                let most = self.longest(most);
-                let left = self.slot(name, most, belongs, SlotType::Plain, first);
-                self.runs(left, 0, None);
-                Some(left)
-            }
-        };
+        let stepped = self.slot(format!("{name}: has acted"), 1, owner);
+        let wait = self.wait_timer(format!("{name}: waits"), max_wait(program, code)?, owner);
+        self.initialise(Some(location), if starts_stopped { stopped } else { entry });
+        self.initialise(wait.filter(|_| !starts_stopped), code.waits_first());
         let mut locals = Vec::new();
-        for (local, variable) in (0u16..).zip(&code.locals) {
-            let lives = !code
+        for (index, variable) in (0..).zip(&code.locals) {
+            let is_live = code
                 .rests
                 .iter()
-                .all(|rest| rest.forget.locals.contains(&local));
-            let name = format!("{name}.{}", variable.name);
-            locals.push(match lives {
-                true => Some(self.variable(&name, variable, belongs, true)?),
-                false => None,
-            });
+                .any(|it| !it.forget.locals.contains(&index));
+            locals.push(
+                is_live
+                    .then(|| self.variable(&name, variable, owner, true))
+                    .transpose()?,
+            );
         }
-        let on = self.on;
-        let calls = self.calls(&name, belongs, code)?;
-        self.on = on;
+        let calls = self.waiting_calls(&name, code, owner)?;
         self.layout.threads.push(ThreadSlots {
-            pc,
-            left,
-            acted,
+            location,
+            entry,
+            wait,
+            stepped,
             locals,
             calls,
         });
         Ok(())
     }
 
-    /// What calls of operations that wait have at servers.
-    pub(super) fn calls(
+    fn waiting_calls(
         &mut self,
-        name: &str,
-        belongs: Belongs,
+        thread: &str,
         code: &Code,
-    ) -> Result<BTreeMap<Pc, Vec<CallSlots>>, String> {
-        let mut calls = BTreeMap::new();
-        for (pc, line) in (0u16..).zip(&code.lines) {
+        owner: Ownership,
+    ) -> Result<BTreeMap<Pc, Vec<Continuation>>, String> {
+        let mut calls = BTreeMap::<_, Vec<_>>::new();
+        for (pc, line) in (0..).zip(&code.lines) {
             let Instruction::Call(call) = line else {
                 continue;
             };
@@ -132,110 +127,105 @@ impl Lay<'_> {
             }
             if call.within.is_some() {
                 return Err(format!(
-                    "{name}: a call `within` a time of `{}`, which waits, needs messages",
+                    "{thread}: `{}` waits, so calling it with `within` needs a network delay",
                     operation.name
                 ));
             }
-            let mut servers = Vec::new();
+            let callee = &self.program.codes[usize::from(operation.code)];
+            let waiting = status::WAITING..status::WAITING + to_u16(callee.rests.len());
             for server in 0..service.servers {
-                let at = server_name(&service.name, service.servers, server, &operation.name);
-                let belongs = belongs.at(&Domain::Server(call.service), server);
-                self.runs_on(ClockOwner::Server(call.service, server));
-                servers.push(self.call(&format!("{name}: {at}"), belongs, operation)?);
+                let name = format!(
+                    "{thread}: {}",
+                    server_name(&service.name, service.servers, server, &operation.name)
+                );
+                let owner = indexed(owner, &Domain::Server(call.service), server);
+                self.use_clock(ClockOwner::Server(call.service, server));
+                calls.entry(pc).or_default().push(Continuation {
+                    code: operation.code,
+                    stage: self.slot(name.clone(), waiting.end - 1, owner),
+                    waiting: waiting.clone(),
+                    wait: self.wait_timer(
+                        format!("{name} waits"),
+                        max_wait(self.program, callee)?,
+                        owner,
+                    ),
+                    locals: self.variables(&name, &callee.locals, owner, true)?,
+                    results: self.results(&name, operation, owner),
+                });
             }
-            calls.insert(pc, servers);
         }
         Ok(calls)
     }
 
-    pub(super) fn call(
+    pub(super) fn results(
         &mut self,
         name: &str,
-        belongs: Belongs,
-        operation: &fencepost_language::program::Operation,
-    ) -> Result<CallSlots, String> {
-        let code = &self.program.codes[usize::from(operation.code)];
-        let rests = u16::try_from(code.rests.len()).unwrap_or(u16::MAX);
-        let most = CALL_WAITS + rests.saturating_sub(1);
-        let state = self.slot(name.into(), most, belongs, SlotType::Plain, CALL_NONE);
-        let left = match longest_wait(code, self.program.adversary.clocks.set_back())? {
-            0 => None,
-            most => {
-                let most = self.longest(most);
-                let left = self.slot(format!("{name} waits"), most, belongs, SlotType::Plain, 0);
-                self.runs(left, 0, None);
-                Some(left)
-            }
-        };
-        let locals = self.carried(name, operation, belongs)?;
-        let answers = self.brought(name, operation, belongs)?;
-        Ok(CallSlots {
-            state,
-            left,
-            locals,
-            answers,
+        operation: &Operation,
+        owner: Ownership,
+    ) -> Vec<Storage> {
+        (1..)
+            .zip(&operation.answers)
+            .map(|(index, ty)| self.optional(&format!("answer {index} of {name}"), ty, owner))
+            .collect()
+    }
+
+    fn mailbox(&mut self, client: ClientId, notice: u8, owner: Ownership) -> Option<Mailbox> {
+        let (delay, declared) = (
+            self.program.notice_delay(client, notice)?,
+            &self.program.notices[usize::from(notice)],
+        );
+        let name = format!(
+            "{}: {}",
+            self.program.clients[usize::from(client)].name,
+            declared.name
+        );
+        Some(Mailbox {
+            state: match delay {
+                0 => self.slot(name.clone(), mailbox::DELIVERED, owner),
+                _ => self.timer(
+                    name.clone(),
+                    TimerKind::Notification,
+                    delay,
+                    owner,
+                    Vec::new(),
+                ),
+            },
+            value: declared
+                .value
+                .as_ref()
+                .map(|ty| self.optional(&format!("{name} value"), ty, owner)),
+            is_delayed: delay > 0,
         })
     }
 
-    pub(super) fn notices_of(&mut self, number: u8) -> Result<(), String> {
-        let client = &self.program.clients[usize::from(number)];
-        let mut boxes = Vec::new();
-        for (notice, known) in (0u8..).zip(&self.program.notices) {
-            let Some(within) = self.program.notice_delay(number, notice) else {
-                boxes.push(None);
-                continue;
-            };
-            let name = format!("{}: {}", client.name, known.name);
-            let belongs = Belongs::client(number);
-            let most = if within > 0 { 2 + within } else { 1 };
-            let state = self.slot(name.clone(), most, belongs, SlotType::Plain, 0);
-            let value = match &known.value {
-                Some(ty) => {
-                    let ty = optional(ty);
-                    let value = empty(&self.shapes.of(&ty, true));
-                    Some(self.place(&format!("{name} value"), &ty, &value, belongs, true)?)
-                }
-                None => None,
-            };
-            boxes.push(Some(NoticeSlots {
-                state,
-                value,
-                within,
-            }));
-        }
-        self.layout.notices.push(boxes);
-        Ok(())
-    }
-
-    /// The beliefs of a client that end with timers.
-    pub(super) fn beliefs_of(&mut self, number: u8) -> Result<(), String> {
-        let mut timers: BTreeMap<u8, Vec<u16>> = BTreeMap::new();
-        for (code, thread) in codes_of_client(self.program, number) {
-            for line in &self.program.codes[usize::from(code)].lines {
-                if let Instruction::Hold {
-                    lock,
-                    while_: Some(place),
-                    ..
-                } = line
-                {
-                    let slot = self.timer_of(number, thread, place)?;
-                    let known = timers.entry(*lock).or_default();
-                    if !known.contains(&slot) {
-                        known.push(slot);
-                    }
+    fn beliefs(&mut self, client: ClientId, owner: Ownership) -> Result<(), String> {
+        let program = self.program;
+        let mut by_lock = BTreeMap::<_, Vec<u16>>::new();
+        for (thread, line) in client_lines(program, client) {
+            if let Instruction::Hold {
+                lock,
+                while_: Some(place),
+                ..
+            } = line
+            {
+                let timer = self.fixed_slot(client, thread, place).ok_or(
+                    "`hold while` needs a timer that outlives the step and has no variable index",
+                )?;
+                let timers = by_lock.entry(*lock).or_default();
+                if !timers.contains(&timer) {
+                    timers.push(timer);
                 }
             }
         }
-        for (lock, timers) in timers {
+        for (lock, timers) in by_lock {
             let name = format!(
                 "{} believes in {} while",
-                self.program.clients[usize::from(number)].name,
-                self.program.locks[usize::from(lock)].name
+                program.clients[usize::from(client)].name,
+                program.locks[usize::from(lock)].name
             );
-            let most = u16::try_from(timers.len()).unwrap_or(u16::MAX);
-            let slot = self.slot(name, most, Belongs::client(number), SlotType::Plain, 0);
+            let slot = self.slot(name, to_u16(timers.len()), owner);
             self.layout.beliefs.push(Belief {
-                client: number,
+                client,
                 lock,
                 slot,
                 timers,
@@ -244,65 +234,33 @@ impl Lay<'_> {
         Ok(())
     }
 
-    /// The slot of a timer on which a belief depends.
-    pub(super) fn timer_of(
-        &self,
-        client: u8,
-        thread: Option<u8>,
-        place: &Place,
-    ) -> Result<u16, String> {
-        use fencepost_language::program::Base;
+    /// The slot of a place in client code, if it is always the same.
+    fn fixed_slot(&self, client: ClientId, thread: Option<ThreadId>, place: &Place) -> Option<u16> {
         let node = self.program.clients[usize::from(client)].node;
-        let var = match place.base {
-            Base::Client(variable) => {
-                self.layout.clients[usize::from(client)].get(usize::from(variable))
+        let storage = match place.base {
+            Base::Client(index) => &self.layout.clients[usize::from(client)][usize::from(index)],
+            Base::Node(index) => &self.layout.nodes[usize::from(node)][usize::from(index)],
+            Base::Local(index) => {
+                self.layout.threads[usize::from(thread?)].locals[usize::from(index)].as_ref()?
             }
-            Base::Node(variable) => self.layout.nodes[usize::from(node)].get(usize::from(variable)),
-            Base::Local(local) => thread
-                .and_then(|thread| self.layout.threads.get(usize::from(thread)))
-                .and_then(|thread| thread.locals.get(usize::from(local)))
-                .and_then(Option::as_ref),
-            Base::Server(_) | Base::Shared(_) => None,
+            Base::Server(_) | Base::Shared(_) => return None,
         };
-        let var = var.ok_or("`hold while` needs a timer that lives between steps")?;
-        let (mut at, mut shape) = (var.at, &*var.shape);
+        let (mut slot, mut shape) = (storage.first, &*storage.shape);
         for step in &place.path {
-            match (step, shape) {
-                (PathStep::Field(field), _) => {
-                    let (offset, inner) = shape
-                        .field((*field).into())
-                        .ok_or("a record without this field")?;
-                    (at, shape) = (at + offset, inner);
-                }
+            let (offset, part) = match (step, shape) {
+                (PathStep::Field(field), _) => shape.field((*field).into())?,
                 (PathStep::Index(Expr::MeClient, _), Shape::Table(_, element)) => {
-                    (at, shape) = (at + u16::from(client) * element.size(), element);
+                    (u16::from(client) * element.size(), &**element)
                 }
-                _ => return Err("`hold while` needs a timer without a changing index".into()),
-            }
+                _ => return None,
+            };
+            (slot, shape) = (slot + offset, part);
         }
-        Ok(at)
+        Some(slot)
     }
 }
 
-fn can_stop(program: &Program, number: u8) -> bool {
-    let thread = &program.threads[usize::from(number)];
-    let stops = |line: &Instruction| matches!(line, Instruction::Stop | Instruction::End);
-    let code = &program.codes[usize::from(thread.code)];
-    let client = &program.clients[usize::from(thread.client)];
-    let kind = &program.kinds[usize::from(client.kind)];
-    let is_stopped = |line: &Instruction| *line == Instruction::StopThread(thread.number);
-    program.adversary.can_be_down(Machine::Node(client.node))
-        || kind
-            .threads
-            .get(usize::from(thread.number))
-            .is_some_and(|kind| kind.stopped)
-        || code.lines.iter().any(stops)
-        || codes_of_client(program, thread.client)
-            .iter()
-            .any(|(code, _)| {
-                program.codes[usize::from(*code)]
-                    .lines
-                    .iter()
-                    .any(is_stopped)
-            })
+/// The index of the control location at a line.
+pub(crate) fn location_at(code: &Code, pc: Pc) -> Option<u16> {
+    code.rests.iter().position(|it| it.pc == pc).map(to_u16)
 }

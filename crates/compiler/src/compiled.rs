@@ -1,0 +1,373 @@
+//! Implements the next-state interface (after LTSmin's PINS) by evaluating the IR.
+//!
+//! Group `i` is command `i`. Apart from the findings, which only grow, a compiled program is immutable.
+
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+
+use fencepost_language::program::{Program, ThreadId};
+use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
+use fencepost_semantics::interpreter::may_stop_time;
+use fencepost_semantics::interpreter::signal::Activity;
+use fencepost_semantics::next_state::{
+    AcceptanceCondition, Group, NextState, Slot, SlotSet, Slots, TickPart, TransitionLabel,
+};
+use fencepost_semantics::property::{Property, PropertySet, marks};
+
+use crate::ir::{Analysis, Evaluator, Findings, Query, System, unite};
+use crate::{Coverage, Options, lower, symmetry, tick};
+
+/// A program as a state vector and transition groups.
+#[derive(Debug)]
+pub struct Compiled {
+    system: System,
+    findings: Findings,
+    parts: Vec<TickPart>,
+    part_updates: Vec<Vec<usize>>,
+    urgent_reads: Vec<SlotSet>,
+    tick_reads: SlotSet,
+    acceptance: Vec<AcceptanceCondition>,
+    symmetric_clients: Vec<Vec<u8>>,
+    symmetric_services: Vec<u8>,
+    derived: Vec<u16>,
+    lists: Vec<Range<u16>>,
+}
+
+impl Compiled {
+    /// Compiles a program together with the monitors of some properties.
+    ///
+    /// # Errors
+    /// If the program has no finite state vector, for example because a duration has no bound.
+    pub fn new(
+        program: &Arc<Program>,
+        asked: PropertySet,
+        options: Options,
+    ) -> Result<Compiled, String> {
+        let system = lower(program, asked, options)?;
+        let mut analysis = Analysis::new(&system, &system.derived);
+        let urgent_reads: Vec<_> = system
+            .urgent
+            .iter()
+            .map(|it| analysis.reads(&it.condition))
+            .collect();
+        let mut tick_reads = Vec::new();
+        unite(&mut tick_reads, &urgent_reads.concat());
+        let (parts, part_updates) = tick::partition(&system);
+        let mut acceptance = system.monitors.loops();
+        for condition in &mut acceptance {
+            condition
+                .fair
+                .extend(weak_fairness(&system).map(|(mark, fact, _)| (mark, fact)));
+        }
+        let first = system.monitor_slots.start;
+        Ok(Compiled {
+            findings: Findings::new(&system.program),
+            symmetric_clients: symmetry::clients(&system.program),
+            symmetric_services: symmetry::services(&system.program),
+            derived: system.derived.iter().map(|it| it.slot).collect(),
+            lists: system
+                .monitors
+                .lists()
+                .iter()
+                .map(|it| first + it.start..first + it.end)
+                .collect(),
+            parts,
+            part_updates,
+            urgent_reads,
+            tick_reads,
+            acceptance,
+            system,
+        })
+    }
+
+    /// The program after merging servers.
+    #[must_use]
+    pub fn program(&self) -> &Arc<Program> {
+        &self.system.program
+    }
+
+    /// The lines executed so far.
+    #[must_use]
+    pub fn coverage(&self) -> &Coverage {
+        &self.findings.coverage
+    }
+
+    /// The bounds that have been reached so far.
+    pub fn cutoffs(&self) -> &Cutoffs {
+        &self.findings.cutoffs
+    }
+
+    /// Whether a counter below the maximum of its class was raised. If so, all results so far are invalid,
+    /// and the search must restart with [`Compiled::bounded`].
+    #[must_use]
+    pub fn has_lagged(&self) -> bool {
+        self.findings.lags.iter().any(|it| it.load(Relaxed))
+    }
+
+    /// The program with bounded integers instead of ranks for the counter classes that have lagged.
+    #[must_use]
+    pub fn bounded(&self, program: &Program) -> Program {
+        let mut bounded = program.clone();
+        for (class, lagged) in bounded.classes.iter_mut().zip(&self.findings.lags) {
+            class.ranks &= !lagged.load(Relaxed);
+        }
+        bounded
+    }
+
+    /// Whether a promise has differed from its grant field. If so, all results so far are invalid, and the
+    /// search must restart without [`Options::derives_promises`].
+    #[must_use]
+    pub fn is_underived(&self) -> bool {
+        self.findings.underived.load(Relaxed)
+    }
+
+    /// The flag of each speculation, with its bit in the set that processes exchange.
+    fn speculations(&self) -> impl Iterator<Item = (u32, &AtomicBool)> {
+        (0..u64::BITS).zip(
+            [&self.findings.underived]
+                .into_iter()
+                .chain(&self.findings.lags),
+        )
+    }
+
+    fn evaluator<'a>(&'a self, source: &'a Slots, target: &'a mut Slots) -> Evaluator<'a> {
+        Evaluator::new(&self.system, &self.findings, source, target)
+    }
+
+    /// A query that fails counts as true. A guard evaluates the same condition and reports the error.
+    fn holds(&self, query: &Query, state: &Slots) -> bool {
+        self.evaluator(state, &mut []).holds(query).unwrap_or(true)
+    }
+
+    /// Visits the transitions of a group. Returns whether a fault-free one was discarded.
+    fn transitions(
+        &self,
+        index: usize,
+        state: &Slots,
+        visit: &mut dyn FnMut(TransitionLabel, &Slots),
+    ) -> Result<bool, String> {
+        let (group, command) = (&self.system.groups[index], &self.system.commands[index]);
+        let locate = |error: &str| format!("{}: {error}", group.label);
+        if !self
+            .evaluator(state, &mut [])
+            .holds(&command.guard)
+            .map_err(locate)?
+        {
+            return Ok(false);
+        }
+        self.evaluator(state, &mut state.to_vec())
+            .fire(command, visit)
+            .map_err(locate)
+    }
+
+    fn activity(&self, thread: ThreadId, state: &Slots) -> Activity {
+        let (status, code) = (
+            &self.system.threads[usize::from(thread)],
+            self.program().thread_code(thread),
+        );
+        match code
+            .rests
+            .get(usize::from(state[usize::from(status.location)]))
+        {
+            None => Activity::Stopped,
+            Some(_) if self.holds(&status.paused, state) => Activity::Paused,
+            Some(_) if self.holds(&status.blocked, state) => Activity::Blocked,
+            Some(location) => code
+                .retry_before(location.pc)
+                .map_or(Activity::Active, Activity::Retrying),
+        }
+    }
+}
+
+/// For each thread with `pace = "any"`: the mark of its steps, and the fact and query that say it is idle.
+fn weak_fairness(system: &System) -> impl Iterator<Item = (u32, u64, &Query)> {
+    let threads = (0..)
+        .zip(&system.threads)
+        .filter_map(|(thread, it)| marks::acted(thread).zip(it.idle.as_ref()));
+    threads
+        .zip(system.monitors.facts_used()..64)
+        .map(|((mark, idle), bit)| (mark, 1 << bit, idle))
+}
+
+impl NextState for Compiled {
+    fn slots(&self) -> &[Slot] {
+        &self.system.slots
+    }
+
+    fn groups(&self) -> &[Group] {
+        &self.system.groups
+    }
+
+    fn parts(&self) -> &[TickPart] {
+        &self.parts
+    }
+
+    fn tick_reads(&self) -> &SlotSet {
+        &self.tick_reads
+    }
+
+    fn initial(&self) -> Vec<u16> {
+        self.system.initial.clone()
+    }
+
+    fn fire(
+        &self,
+        group: usize,
+        state: &Slots,
+        visit: &mut dyn FnMut(TransitionLabel, &Slots),
+    ) -> Result<(), String> {
+        self.transitions(group, state, visit).map(|_| ())
+    }
+
+    fn is_cut(&self, state: &Slots) -> bool {
+        (0..self.groups().len())
+            .any(|group| self.transitions(group, state, &mut |_, _| {}) == Ok(true))
+    }
+
+    fn recurring_dues(&self) -> Vec<usize> {
+        let (urgent, may_stop) = (&self.system.urgent, may_stop_time(self.program()));
+        (0..urgent.len())
+            .filter(|it| may_stop && urgent[*it].recurs)
+            .collect()
+    }
+
+    fn can_tick(&self, state: &Slots) -> bool {
+        !self
+            .system
+            .urgent
+            .iter()
+            .any(|it| self.holds(&it.condition, state))
+    }
+
+    fn dues(&self) -> &[SlotSet] {
+        &self.urgent_reads
+    }
+
+    fn is_due(&self, index: usize, state: &Slots) -> bool {
+        self.holds(&self.system.urgent[index].condition, state)
+    }
+
+    fn tick(&self, part: usize, state: &mut Slots) {
+        let mut evaluator = self.evaluator(&[], state);
+        self.part_updates[part]
+            .iter()
+            .for_each(|it| evaluator.update(&self.system.tick[*it]));
+    }
+
+    fn tick_kind(&self) -> TransitionLabel {
+        TransitionLabel {
+            faults: 0,
+            marks: marks::TICK,
+        }
+    }
+
+    fn violated(&self) -> Option<(u16, Vec<Property>)> {
+        self.system.violated.clone()
+    }
+
+    fn facts(&self, state: &Slots) -> u64 {
+        let System {
+            program,
+            threads,
+            monitors,
+            monitor_slots,
+            ..
+        } = &self.system;
+        let is_running = |client: u8| {
+            let mut own = program.clients[usize::from(client)].threads.clone();
+            !own.all(|it| self.holds(&threads[usize::from(it)].paused, state))
+        };
+        let memory = &state[monitor_slots.start.into()..monitor_slots.end.into()];
+        let facts =
+            monitors.facts_with(memory, &is_running, &|thread| self.activity(thread, state));
+        let idle = weak_fairness(&self.system).filter(|(_, _, idle)| self.holds(idle, state));
+        idle.fold(facts, |facts, (_, fact, _)| facts | fact)
+    }
+
+    fn fact_reads(&self) -> SlotSet {
+        let system = &self.system;
+        let mut analysis = Analysis::new(system, &system.derived);
+        let mut reads: SlotSet = system
+            .monitors
+            .facts_read()
+            .iter()
+            .map(|it| system.monitor_slots.start + it)
+            .collect();
+        for thread in &system.threads {
+            reads.push(thread.location);
+            for query in [&thread.paused, &thread.blocked]
+                .into_iter()
+                .chain(&thread.idle)
+            {
+                unite(&mut reads, &analysis.reads(query));
+            }
+        }
+        reads
+    }
+
+    fn loops(&self) -> &[AcceptanceCondition] {
+        &self.acceptance
+    }
+
+    fn like_clients(&self) -> &[Vec<u8>] {
+        &self.symmetric_clients
+    }
+
+    fn like_servers(&self) -> &[u8] {
+        &self.symmetric_services
+    }
+
+    fn derived(&self) -> &[u16] {
+        &self.derived
+    }
+
+    fn derive(&self, state: &mut Slots) {
+        self.evaluator(&[], state).derive();
+    }
+
+    fn lists(&self) -> &[Range<u16>] {
+        &self.lists
+    }
+
+    fn asked(&self) -> PropertySet {
+        self.system.monitors.asked()
+    }
+
+    fn subject(&self) -> String {
+        format!("{:?}", self.program())
+    }
+
+    fn doubts(&self) -> u64 {
+        self.speculations()
+            .map(|(bit, failed)| u64::from(failed.load(Relaxed)) << bit)
+            .sum()
+    }
+
+    fn doubt(&self, bits: u64) {
+        for (bit, failed) in self.speculations() {
+            failed.fetch_or(bits >> bit & 1 != 0, Relaxed);
+        }
+    }
+
+    fn executed(&self) -> Vec<u8> {
+        [
+            &self.cutoffs().bits().to_le_bytes()[..],
+            &self.coverage().to_bytes(),
+        ]
+        .concat()
+    }
+
+    fn execute(&self, executed: &[u8]) {
+        if let Some((cutoffs, lines)) = executed.split_first_chunk() {
+            self.cutoffs().merge(u16::from_le_bytes(*cutoffs));
+            self.coverage().merge(lines);
+        }
+    }
+
+    fn note_live_ids(&self, count: usize) {
+        if count >= self.system.fresh_id.into() {
+            self.cutoffs().note(Cutoff::LiveIds);
+        }
+    }
+}

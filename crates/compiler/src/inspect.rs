@@ -1,0 +1,122 @@
+//! Syntactic queries over a program, by plain traversal. Unreachable code counts too.
+
+use fencepost_language::program::{
+    Base, ClientId, CodeId, Domain, Expr, Instruction, Literal, Place, Program, ThreadId, Type,
+    Variable,
+};
+use fencepost_language::resolve::visit::each_expr;
+
+/// All lines that a client executes, each with its thread unless it is in a handler.
+pub(crate) fn client_lines(
+    program: &Program,
+    client: ClientId,
+) -> impl Iterator<Item = (Option<ThreadId>, &Instruction)> {
+    let client = &program.clients[usize::from(client)];
+    let threads = client
+        .threads
+        .clone()
+        .map(|it| (Some(it), program.threads[usize::from(it)].code));
+    let handlers = program.kinds[usize::from(client.kind)]
+        .other_codes()
+        .map(|code| (None, code));
+    threads
+        .chain(handlers)
+        .flat_map(|(thread, code)| lines(program, code).map(move |line| (thread, line)))
+}
+
+pub(crate) fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &Instruction> {
+    program.codes[usize::from(code)].lines.iter()
+}
+
+/// The place that a line of server code modifies.
+pub(crate) fn assigned_place(line: &Instruction) -> Option<&Place> {
+    match line {
+        Instruction::Set(place, _)
+        | Instruction::Grant { place, .. }
+        | Instruction::Clear(place)
+        | Instruction::Revoke(place)
+        | Instruction::Raise(place)
+        | Instruction::StartTimer(place, _)
+        | Instruction::Push(place, _)
+        | Instruction::Remove(place, _) => Some(place),
+        _ => None,
+    }
+}
+
+/// Whether a line of server code has an effect outside its server.
+pub(crate) fn affects_others(line: &Instruction) -> bool {
+    matches!(
+        line,
+        Instruction::Send(_) | Instruction::Notify { .. } | Instruction::Write(..)
+    ) || assigned_place(line).is_some_and(|it| matches!(it.base, Base::Shared(_)))
+}
+
+pub(crate) fn code_has_expr(program: &Program, code: CodeId, test: impl Fn(&Expr) -> bool) -> bool {
+    let mut found = false;
+    lines(program, code).for_each(|line| each_expr(line, &mut |it| found |= test(it)));
+    found
+}
+
+pub(crate) fn has_expr(program: &Program, test: impl Fn(&Expr) -> bool) -> bool {
+    let mut found = false;
+    program.each_expression(&mut |_, it| found |= test(it));
+    found
+}
+
+fn variables(program: &Program) -> impl Iterator<Item = &Variable> {
+    let services = program
+        .services
+        .iter()
+        .flat_map(|it| it.state.iter().chain(&it.shared));
+    let clients = program.kinds.iter().flat_map(|it| &it.state);
+    let nodes = program.nodes.iter().flat_map(|it| &it.state);
+    services
+        .chain(clients)
+        .chain(nodes)
+        .chain(program.codes.iter().flat_map(|it| &it.locals))
+}
+
+/// Whether a type or one of its parts passes a test.
+pub(crate) fn contains(ty: &Type, test: &dyn Fn(&Type) -> bool) -> bool {
+    test(ty)
+        || match ty {
+            Type::Queue(member, _) | Type::Set(member, _) | Type::Table(_, member) => {
+                contains(member, test)
+            }
+            Type::Record(fields) => fields.iter().any(|(_, ty)| contains(ty, test)),
+            _ => false,
+        }
+}
+
+pub(crate) fn has_type(program: &Program, test: impl Fn(&Type) -> bool) -> bool {
+    variables(program).any(|it| contains(&it.ty, &test))
+}
+
+pub(crate) fn has_literal(program: &Program, test: fn(&Literal) -> bool) -> bool {
+    fn within(value: &Literal, test: fn(&Literal) -> bool) -> bool {
+        match value {
+            Literal::Record(fields) => fields.iter().any(|it| within(it, test)),
+            Literal::Each(it) => within(it, test),
+            _ => test(value),
+        }
+    }
+    variables(program).any(|it| within(&it.initial, test))
+        || has_expr(
+            program,
+            |it| matches!(it, Expr::Value(value) if within(value, test)),
+        )
+}
+
+/// Whether a table, a parameter or a choice ranges over a domain.
+pub(crate) fn has_domain(program: &Program, domain: &Domain) -> bool {
+    has_type(
+        program,
+        |ty| matches!(ty, Type::Table(it, _) if it == domain),
+    ) || has_expr(
+        program,
+        |expr| matches!(expr, Expr::AnyOf(it, _) if it == domain),
+    ) || program.services.iter().any(|service| {
+        service.acts.iter().any(|it| it.binders.contains(domain))
+            || service.faults.iter().any(|it| it.binders.contains(domain))
+    })
+}

@@ -1,0 +1,306 @@
+//! The bump allocator of slots. It flattens variables, names their slots and declares timers.
+//!
+//! Every slot records its owner, which symmetry reduction needs in order to permute it.
+
+use std::sync::Arc;
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{Domain, Machine, Program, Type, Variable};
+use fencepost_semantics::next_state::{Owner, Slot, SlotType};
+use fencepost_semantics::property::Monitors;
+
+use super::shape::{Scalar, Shape, Sort};
+use super::slots::{Layout, Storage};
+use super::types::{MAX_RAISES, Shapes};
+use crate::ir::{Timer, TimerDecl, TimerKind};
+
+/// The clients and servers by which a slot is indexed; `None` if [`Owner`] cannot express them.
+pub(super) type Ownership = Option<Owner>;
+
+pub(super) const GLOBAL: Ownership = Some(Owner::World);
+
+/// The ownership of one element of a table.
+pub(super) fn indexed(owner: Ownership, domain: &Domain, index: u8) -> Ownership {
+    Some(match (owner?, domain) {
+        (Owner::World, Domain::Client) => Owner::Client(index),
+        (Owner::World, Domain::Server(service)) => Owner::Server(*service, index),
+        (Owner::Client(client), Domain::Client) => Owner::Clients(client, index),
+        (Owner::Client(client), Domain::Server(service)) => {
+            Owner::ServerOfClient(*service, index, client)
+        }
+        (Owner::Server(service, server), Domain::Client) => {
+            Owner::ServerOfClient(service, server, index)
+        }
+        (_, Domain::Client | Domain::Server(_)) => return None,
+        (owner, _) => owner,
+    })
+}
+
+pub(super) fn member_name(program: &Program, domain: &Domain, index: u8) -> String {
+    match domain {
+        Domain::Client => program.clients[usize::from(index)].name.clone(),
+        Domain::Server(_) => (index + 1).to_string(),
+        Domain::Number(low, _) => (low + i32::from(index)).to_string(),
+        Domain::Choice(_) => index.to_string(),
+        Domain::YesNo => if index == 0 { "no" } else { "yes" }.into(),
+    }
+}
+
+pub(super) fn to_u16(count: usize) -> u16 {
+    u16::try_from(count).expect("the front end limits the size of a program")
+}
+
+pub(super) struct Allocator<'a> {
+    pub(super) program: &'a Program,
+    pub(super) shapes: Shapes<'a>,
+    pub(super) layout: Layout,
+    /// The clock of the machine being laid out, if it can deviate from true time.
+    pub(super) clock: Option<u8>,
+}
+
+impl Allocator<'_> {
+    pub(super) fn next_slot(&self) -> u16 {
+        to_u16(self.layout.slots.len())
+    }
+
+    /// A slot for `0..=max`, initially 0.
+    pub(super) fn slot(&mut self, name: String, max: u16, owner: Ownership) -> u16 {
+        self.typed_slot(name, max, owner, SlotType::Plain)
+    }
+
+    fn typed_slot(&mut self, name: String, max: u16, owner: Ownership, meaning: SlotType) -> u16 {
+        self.layout.slots.push(Slot {
+            name,
+            most: max,
+            owner: owner.unwrap_or(Owner::World),
+            meaning,
+        });
+        self.layout.initial.push(0);
+        self.next_slot() - 1
+    }
+
+    pub(super) fn initialise(&mut self, slot: Option<u16>, value: u16) {
+        if let Some(slot) = slot {
+            self.layout.initial[usize::from(slot)] = value;
+        }
+    }
+
+    pub(super) fn use_clock(&mut self, owner: ClockOwner) {
+        let clocks = &self.program.adversary.clocks;
+        let clock = clocks.of(owner).filter(|it| !clocks.keeps_time(*it));
+        self.clock = clock.and_then(|it| u8::try_from(it).ok());
+    }
+
+    /// A timer for up to `max` ticks, which zeroes the slots in `clears` when it expires.
+    pub(super) fn timer(
+        &mut self,
+        name: String,
+        kind: TimerKind,
+        max: u16,
+        owner: Ownership,
+        mut clears: Vec<u16>,
+    ) -> u16 {
+        let (base, clock) = match kind {
+            TimerKind::Variable | TimerKind::Lease | TimerKind::Wait => (0, self.clock),
+            TimerKind::Deadline => (1, self.clock),
+            TimerKind::Delay => (0, None),
+            TimerKind::Outage | TimerKind::Instant => (1, None),
+            TimerKind::Notification => (2, None),
+        };
+        let slot = self.slot(name, base + max, owner);
+        clears.extend((kind == TimerKind::Outage).then_some(slot));
+        if max > 0 {
+            self.layout.timers.insert(
+                slot,
+                TimerDecl {
+                    timer: Timer { slot, base },
+                    kind,
+                    clock,
+                    clears,
+                },
+            );
+        }
+        slot
+    }
+
+    /// The timer of code that waits for up to `max` ticks, if it waits at all.
+    pub(super) fn wait_timer(&mut self, name: String, max: u16, owner: Ownership) -> Option<u16> {
+        (max > 0).then(|| {
+            self.timer(
+                name,
+                TimerKind::Wait,
+                self.shapes.stretched(max),
+                owner,
+                Vec::new(),
+            )
+        })
+    }
+
+    /// A node belongs to its client if it has only one.
+    pub(super) fn owner_of(&self, machine: Machine) -> Ownership {
+        match machine {
+            Machine::Server(service, server) => Some(Owner::Server(service, server)),
+            Machine::Node(node) => match self.program.inhabitants(node).collect::<Vec<_>>()[..] {
+                [client] => Some(Owner::Client(client)),
+                _ => GLOBAL,
+            },
+        }
+    }
+
+    pub(super) fn variables(
+        &mut self,
+        prefix: &str,
+        variables: &[Variable],
+        owner: Ownership,
+        local: bool,
+    ) -> Result<Vec<Storage>, String> {
+        variables
+            .iter()
+            .map(|it| self.variable(prefix, it, owner, local))
+            .collect()
+    }
+
+    pub(super) fn variable(
+        &mut self,
+        prefix: &str,
+        variable: &Variable,
+        owner: Ownership,
+        local: bool,
+    ) -> Result<Storage, String> {
+        let storage = self.storage(
+            &format!("{prefix}.{}", variable.name),
+            &variable.ty,
+            owner,
+            local,
+        );
+        let value = self.shapes.constant(&variable.initial, Some(&variable.ty));
+        match storage
+            .shape
+            .encode(&value, &mut self.layout.initial[storage.first.into()..])
+        {
+            Some(()) => Ok(storage),
+            None => Err(format!(
+                "the initial value of `{}` does not fit its type",
+                storage.name
+            )),
+        }
+    }
+
+    /// Space for a value that may be absent.
+    pub(super) fn optional(&mut self, name: &str, ty: &Type, owner: Ownership) -> Storage {
+        let mut ty = ty.clone();
+        if let Type::Number { optional, .. } | Type::Choice { optional, .. } = &mut ty {
+            *optional = true;
+        }
+        self.storage(name, &ty, owner, true)
+    }
+
+    fn storage(&mut self, name: &str, ty: &Type, owner: Ownership, local: bool) -> Storage {
+        let (first, shape) = (self.next_slot(), self.shapes.of(ty, local));
+        self.flatten(name, ty, &shape, owner);
+        Storage {
+            name: name.into(),
+            first,
+            shape: Arc::new(shape),
+        }
+    }
+
+    fn flatten(&mut self, name: &str, ty: &Type, shape: &Shape, owner: Ownership) {
+        match (ty, shape) {
+            (_, Shape::Scalar(scalar)) => {
+                self.scalar(name.into(), scalar, owner);
+            }
+            (_, Shape::Grant { holder, max_lease }) => {
+                let holder = self.scalar(name.into(), holder, owner);
+                if *max_lease > 0 {
+                    self.timer(
+                        format!("left of {name}"),
+                        TimerKind::Lease,
+                        *max_lease,
+                        owner,
+                        vec![holder],
+                    );
+                }
+            }
+            (_, Shape::ClientSet { clients, .. }) => {
+                self.typed_slot(
+                    name.into(),
+                    to_u16((1 << clients) - 1),
+                    owner,
+                    SlotType::Clients,
+                );
+            }
+            (
+                Type::Queue(ty, _) | Type::Set(ty, _),
+                Shape::Queue(member, capacity) | Shape::Set(member, capacity),
+            ) => {
+                self.slot(format!("length of {name}"), *capacity, owner);
+                (1..=*capacity)
+                    .for_each(|it| self.flatten(&format!("{name}({it})"), ty, member, owner));
+            }
+            (Type::Record(types), Shape::Record { optional, fields }) => {
+                if *optional {
+                    self.slot(format!("{name} is there"), 1, owner);
+                }
+                for ((field, ty), shape) in types.iter().zip(fields) {
+                    self.flatten(&format!("{name}.{field}"), ty, shape, owner);
+                }
+            }
+            (Type::Table(domain, ty), Shape::Table(count, element)) => {
+                for index in 0..*count {
+                    let index = u8::try_from(index).expect("a domain has at most 256 values");
+                    let name = format!("{name}[{}]", member_name(self.program, domain, index));
+                    self.flatten(&name, ty, element, indexed(owner, domain, index));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn scalar(&mut self, name: String, scalar: &Scalar, owner: Ownership) -> u16 {
+        let slot = match (scalar.sort, scalar.meaning) {
+            (Sort::Timer, _) => {
+                self.timer(name, TimerKind::Variable, scalar.max(), owner, Vec::new())
+            }
+            (Sort::Instant, _) => self.timer(
+                name,
+                TimerKind::Instant,
+                scalar.max() - 1,
+                owner,
+                Vec::new(),
+            ),
+            // Freshly raised values are normalised before a state is stored.
+            (_, SlotType::Rank(..)) => {
+                self.typed_slot(name, scalar.max() - MAX_RAISES, owner, scalar.meaning)
+            }
+            _ => self.typed_slot(name, scalar.max(), owner, scalar.meaning),
+        };
+        match scalar.sort {
+            Sort::Instant if -scalar.low > scalar.high => {
+                self.layout.ordered_instants.push((slot, *scalar))
+            }
+            Sort::Copy(data) | Sort::Version(data) => {
+                self.layout.snapshots.entry(data).or_default().push(slot)
+            }
+            _ => {}
+        }
+        slot
+    }
+
+    pub(super) fn monitors(&mut self, monitors: &Monitors, safety: usize) {
+        let first = self.next_slot();
+        for mut slot in monitors.slots().iter().cloned() {
+            if let SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) = slot.meaning
+            {
+                slot.most = slot
+                    .most
+                    .min(offset + self.shapes.limits.ranks[usize::from(class)].max(1) - 1);
+            }
+            self.layout.slots.push(slot);
+        }
+        self.layout.initial.extend(monitors.initial());
+        self.layout.monitors = first..self.next_slot();
+        self.layout.violated =
+            (safety > 0).then(|| self.slot("violated".into(), to_u16((1 << safety) - 1), GLOBAL));
+    }
+}

@@ -1,0 +1,184 @@
+//! Lowers a service's internal actions and declared faults, with one command per server and binding.
+//!
+//! An action is urgent as soon as its condition holds or, with `within`, when its deadline expires. As in a
+//! time Petri net, the deadline runs exactly while the condition holds.
+
+use fencepost_language::program::{CodeId, Domain, Expr as Source, InternalAction, Machine};
+use fencepost_semantics::interpreter::observation::Observation;
+
+use super::builder::{Builder, Key};
+use super::command::Priority;
+use super::scope::Actor;
+use super::value::Value;
+use crate::ir::{Expr, FALSE, TRUE, any};
+use crate::layout::{ActionSlots, Instance, instances, lowest, server_name};
+
+impl<'a> Builder<'a> {
+    fn declaration(&self, action: &ActionSlots) -> &'a InternalAction {
+        &self.program.services[usize::from(action.instance.service)].acts[usize::from(action.index)]
+    }
+
+    /// Whether the instance's server, or any server of its service, is up and the condition holds.
+    fn is_enabled(
+        &mut self,
+        instance: &Instance,
+        code: CodeId,
+        condition: Option<&Source>,
+    ) -> Expr {
+        let servers = 0..self.program.services[usize::from(instance.service)].servers;
+        let servers = servers.filter(|it| !instance.per_server || *it == instance.server);
+        self.and_then(
+            any(servers.map(|it| self.is_up(Machine::Server(instance.service, it)))),
+            |b| {
+                let bound = arguments(instance).into_iter().enumerate();
+                let bound: Vec<_> = bound
+                    .map(|(index, it)| b.constant_argument(code, index, &it))
+                    .collect();
+                let scope = b.read_only_scope(
+                    code,
+                    Actor::of_server(instance.service, instance.server),
+                    &bound,
+                );
+                condition.map_or(TRUE, |it| b.condition(&scope, it))
+            },
+        )
+    }
+
+    fn is_urgent(&mut self, action: &ActionSlots) -> Expr {
+        let declared = self.declaration(action);
+        match action.deadline {
+            Some(deadline) => self.get(deadline).is(1),
+            None => self.is_enabled(&action.instance, declared.code, Some(&declared.condition)),
+        }
+    }
+
+    pub(super) fn is_any_action_urgent(&mut self) -> Expr {
+        self.shared_condition(&Key::IsActionUrgent, |b| {
+            b.layout.actions.iter().fold(FALSE, |earlier, action| {
+                b.or_else(earlier, |b| b.is_urgent(action))
+            })
+        })
+    }
+
+    /// For each deadline, its slot and the procedure that starts or cancels it.
+    pub(super) fn deadline_updates(&mut self) -> Vec<(u16, usize)> {
+        let layout = self.layout;
+        let define = |action: &ActionSlots| {
+            let (slot, declared) = (action.deadline?, self.declaration(action));
+            let procedure = self.define(&Key::UpdateDeadline(slot), |b| {
+                let enabled =
+                    b.is_enabled(&action.instance, declared.code, Some(&declared.condition));
+                b.branch(
+                    enabled.not(),
+                    |b| b.set(slot, 0),
+                    |b| {
+                        b.when(b.get(slot).is(0), |b| b.set(slot, declared.within + 1));
+                    },
+                );
+                Vec::new()
+            });
+            Some((slot, procedure))
+        };
+        layout.actions.iter().filter_map(define).collect()
+    }
+
+    pub(super) fn action_commands(&mut self) {
+        for action in &self.layout.actions {
+            let (declared, instance) = (self.declaration(action), &action.instance);
+            let Instance {
+                service, server, ..
+            } = *instance;
+            // Before its deadline, it can happen in the tick that enables it or at the start of a later one.
+            let early = action.deadline.map_or(FALSE, |slot| {
+                let is_time = self
+                    .all_hold(&self.start_of_tick())
+                    .or(self.get(slot).is(declared.within + 1));
+                self.get(slot)
+                    .gt(1)
+                    .and(is_time)
+                    .and(self.all_hold(&self.no_urgent_delivery()))
+            });
+            let guard = |b: &mut Self| {
+                b.is_urgent(action)
+                    .or(b.and_then(early, |b| b.is_any_action_urgent().not()))
+            };
+            self.command(
+                self.label(&declared.name, instance),
+                Priority::Action,
+                Vec::new(),
+                guard,
+                |b| {
+                    b.observe(Observation::Acted {
+                        service,
+                        server,
+                        act: action.index,
+                    });
+                    b.start(
+                        declared.code,
+                        Actor::of_server(service, server),
+                        &arguments(instance),
+                        |_| true,
+                    );
+                },
+            );
+            self.urgent(true, |b| b.is_urgent(action));
+        }
+    }
+
+    pub(super) fn declared_fault_commands(&mut self) {
+        for (service, budgets) in (0..).zip(&self.layout.fault_budgets) {
+            let faults = (0..).zip(&self.program.services[usize::from(service)].faults);
+            for (fault, declared) in faults.filter(|(_, it)| it.budget != Some(0)) {
+                let budget = budgets[usize::from(fault)];
+                for instance in &instances(
+                    &self.layout.shapes(self.program),
+                    service,
+                    declared.of_each_server,
+                    &declared.binders,
+                ) {
+                    let guard = |b: &mut Self| {
+                        b.and_then(b.has_budget(budget), |b| {
+                            b.is_enabled(instance, declared.code, declared.condition.as_ref())
+                        })
+                    };
+                    self.command(
+                        self.label(&declared.name, instance),
+                        Priority::Environment,
+                        Vec::new(),
+                        guard,
+                        |b| {
+                            let server = instance.server;
+                            b.charge(budget);
+                            b.observe(Observation::Faulted {
+                                service,
+                                server,
+                                fault,
+                            });
+                            b.start(
+                                declared.code,
+                                Actor::of_server(service, server),
+                                &arguments(instance),
+                                |_| true,
+                            );
+                        },
+                    );
+                }
+            }
+        }
+    }
+
+    fn label(&self, name: &str, instance: &Instance) -> String {
+        let service = &self.program.services[usize::from(instance.service)];
+        let servers = if instance.per_server {
+            service.servers
+        } else {
+            1
+        };
+        server_name(&service.name, servers, instance.server, name) + &instance.suffix(self.program)
+    }
+}
+
+fn arguments(instance: &Instance) -> Vec<Value> {
+    let value = |(domain, index): &(Domain, u8)| Value::int(lowest(domain) + i32::from(*index));
+    instance.binding.iter().map(value).collect()
+}

@@ -1,0 +1,110 @@
+//! Declares guarded commands and urgency conditions, and adds the priority rules to every guard.
+//!
+//! Priority is encoded as in timed automata with committed locations: a command is disabled while something
+//! of higher priority is pending.
+
+use fencepost_language::program::ClientId;
+use fencepost_semantics::cancel;
+use fencepost_semantics::next_state::Group;
+
+use super::builder::Builder;
+use crate::ir::{Command, Expr, Stmt, TRUE, Urgent, all};
+
+/// Highest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Priority {
+    /// The choice of the initial values.
+    Initial,
+    /// An internal action of a server. Waits for the initial values.
+    Action,
+    /// A delivery or most faults. Also waits for urgent internal actions.
+    Environment,
+    /// Also waits for urgent deliveries.
+    Normal,
+}
+
+/// A conjunction of `slot == value` tests.
+pub(super) type Equalities = Vec<(u16, u16)>;
+
+impl Builder<'_> {
+    /// Appends a command that is enabled where `equalities` and `guard` hold. The search indexes commands by
+    /// their equalities, the first of which should concern the command's owner.
+    pub(super) fn command(
+        &mut self,
+        label: String,
+        priority: Priority,
+        mut equalities: Equalities,
+        guard: impl FnOnce(&mut Self) -> Expr,
+        body: impl FnOnce(&mut Self),
+    ) -> &mut Command {
+        cancel::checkpoint_now();
+        if priority == Priority::Normal {
+            equalities.extend(self.no_urgent_delivery());
+        }
+        let guard = self.query(|b| {
+            let initialised = b
+                .is_zero(b.layout.uninitialised)
+                .or(priority == Priority::Initial);
+            let enabled = b.and_then(b.all_hold(&equalities).and(initialised), guard);
+            match priority > Priority::Action {
+                true => b.and_then(enabled, |b| b.is_any_action_urgent().not()),
+                false => enabled,
+            }
+        });
+        let (body, index) = (self.procedure(body), self.out.commands.len());
+        self.out.groups.push(Group {
+            label,
+            needs: equalities,
+            reads: Vec::new(),
+            writes: Vec::new(),
+        });
+        self.out.commands.push(Command {
+            guard,
+            body,
+            marks: 0,
+        });
+        &mut self.out.commands[index]
+    }
+
+    /// Appends a condition that blocks the tick.
+    pub(super) fn urgent(&mut self, recurs: bool, condition: impl FnOnce(&mut Self) -> Expr) {
+        let condition = self.query(condition);
+        self.out.urgent.push(Urgent { condition, recurs });
+    }
+
+    pub(super) fn all_hold(&self, equalities: &[(u16, u16)]) -> Expr {
+        all(equalities
+            .iter()
+            .map(|(slot, value)| self.get(*slot).is(*value)))
+    }
+
+    /// No thread has stepped in this tick.
+    pub(super) fn start_of_tick(&self) -> Equalities {
+        self.layout
+            .threads
+            .iter()
+            .map(|it| (it.stepped, 0))
+            .collect()
+    }
+
+    pub(super) fn no_urgent_delivery(&self) -> Equalities {
+        self.layout.links.iter().map(|it| (it.urgent, 0)).collect()
+    }
+
+    /// Whether a fault budget is unlimited (`None`) or not yet used up.
+    pub(super) fn has_budget(&self, budget: Option<u16>) -> Expr {
+        budget.map_or(TRUE, |slot| self.get(slot).gt(0))
+    }
+
+    /// Counts one fault against a budget.
+    pub(super) fn charge(&mut self, budget: Option<u16>) {
+        if let Some(slot) = budget {
+            self.set(slot, self.get(slot).minus(1));
+        }
+        self.emit(Stmt::CountFault);
+    }
+
+    pub(super) fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
+        (0..).take(self.program.clients.len())
+    }
+}

@@ -1,0 +1,282 @@
+//! Lowers message delivery on the delayed network, with one command for each entry of a link.
+//!
+//! A message moves through the stages request, waiting at the server, reply and received. Messages arrive
+//! before any thread steps in a tick. Requests on one connection are FIFO unless the network reorders.
+
+use fencepost_language::program::{Instruction, LossKind, Machine};
+use fencepost_semantics::interpreter::observation::Observation;
+
+use super::builder::Builder;
+use super::command::Priority;
+use super::rpc::Reply;
+use super::scope::Actor;
+use crate::ir::{Expr, FALSE, any};
+use crate::layout::{Continuation, MessageSlots, role, stage, status};
+
+impl Builder<'_> {
+    pub(super) fn delivery_command(&mut self, message: &MessageSlots) {
+        let label = format!(
+            "{} goes on",
+            self.layout.slots[usize::from(message.stage)].name
+        );
+        self.command(
+            label,
+            Priority::Environment,
+            Vec::new(),
+            |b| b.can_deliver(message, false),
+            |b| b.deliver(message),
+        );
+        if message.operations.values().any(|it| !it.waiting.is_empty()) {
+            self.urgent(true, |b| b.can_deliver(message, true));
+        }
+    }
+
+    fn receiver(&self, message: &MessageSlots, operation: u8) -> Actor {
+        let link = self.link_of(message);
+        Actor {
+            server: Some((link.service, link.server)),
+            operation: Some(operation),
+            ..Actor::of_client(self.program.client_of(link.from.thread), Some(message.id))
+        }
+    }
+
+    /// Whether a message can advance or, if `urgently`, must do so in this tick.
+    fn can_deliver(&mut self, message: &MessageSlots, urgently: bool) -> Expr {
+        let (delay, remaining) = (self.delay_of(message.link), self.get(message.delay));
+        let is_time = match urgently {
+            true => remaining.is(0).and(!delay.endless),
+            false => remaining.gt(delay.most - delay.least).not(),
+        };
+        let in_order = self.is_queued(message).not().or(delay.reorders);
+        let in_flight = self
+            .is_reply(message)
+            .or(self.is_request(message).and(in_order));
+        let arrives = in_flight
+            .and(is_time)
+            .and(self.all_hold(&self.start_of_tick()));
+        let operations = message.operations.iter();
+        arrives.or(any(operations.map(|(it, state)| {
+            self.can_resume(self.receiver(message, *it), state, urgently)
+        })))
+    }
+
+    /// Whether an earlier request is in flight on the same connection. Duplicates are unordered.
+    fn is_queued(&self, message: &MessageSlots) -> Expr {
+        if let Some(sequence) = message.sequence {
+            return self.get(sequence).gt(1);
+        }
+        let is_original = |it| self.has_role(it, role::DUPLICATE).not();
+        let earlier = self
+            .layout
+            .messages_on(message.link)
+            .iter()
+            .take_while(|it| it.id < message.id);
+        is_original(message).and(earlier.fold(FALSE, |queued, it| {
+            self.has_role(it, role::LAST)
+                .not()
+                .and(queued.or(is_original(it).and(self.is_request(it))))
+        }))
+    }
+
+    fn deliver(&mut self, message: &MessageSlots) {
+        self.when(self.is_zero(message.sequence).not(), |b| {
+            for slot in b.layout.sequence_slots(message.link) {
+                b.set(slot, b.get(slot).minus(1).max(0));
+            }
+        });
+        let link = self.link_of(message);
+        let server = Machine::Server(link.service, link.server);
+        let connected = self.are_connected(self.program.origin(link.from), server);
+        let (current, outcome) = (self.get(message.stage), self.variable(status::SILENCE));
+        let operations: Vec<_> = message.operations.iter().collect();
+        let belongs: Vec<_> = operations
+            .iter()
+            .map(|(_, state)| current.lt(state.waiting.end))
+            .collect();
+        let serve = |b: &mut Self, (operation, state): (&u8, &Continuation)| {
+            let actor = b.receiver(message, *operation);
+            let finish = |b: &mut Self, reply: Reply| {
+                b.assign(outcome, &reply.status);
+                b.when(b.has_role(message, role::AWAITED), |b| {
+                    b.store_results(state, &reply)
+                });
+            };
+            let start = |b: &mut Self| {
+                let reachable = b.is_up(server).and(&connected);
+                let lost = b.lose_message(
+                    message,
+                    &(*operation).into(),
+                    LossKind::Request,
+                    reachable.clone(),
+                );
+                b.when(reachable.and(lost.not()), |b| {
+                    b.with_duplicate(message, *operation, |b| {
+                        let reply = b.start(state.code, actor, &[], |_| false);
+                        finish(b, reply);
+                    });
+                });
+            };
+            b.branch(current.is(state.request_stage()), start, |b| {
+                b.resume(actor, state, finish)
+            });
+            b.when(outcome.get().lt(status::WAITING), |b| {
+                state.locals.iter().for_each(|it| b.reset(it.slots()))
+            });
+        };
+        self.branch(
+            current.lt(stage::FIRST_REQUEST),
+            |b| b.deliver_reply(message, &connected),
+            |b| {
+                b.first_match(&belongs, &mut |b, index| {
+                    index.into_iter().for_each(|it| serve(b, operations[it]))
+                });
+                b.send_reply(message, &outcome.get());
+            },
+        );
+        self.update_urgency(message.link);
+    }
+
+    fn lose_message(
+        &mut self,
+        message: &MessageSlots,
+        operation: &Expr,
+        what: LossKind,
+        at_risk: Expr,
+    ) -> Expr {
+        let link = self.link_of(message);
+        self.lose(
+            message.id,
+            link.service,
+            operation,
+            what,
+            &[(link.server, at_risk)],
+        )
+        .swap_remove(0)
+    }
+
+    /// Emits `serve`, which may leave a duplicate of the request in flight directly behind it.
+    fn with_duplicate(
+        &mut self,
+        message: &MessageSlots,
+        operation: u8,
+        serve: impl FnOnce(&mut Self),
+    ) {
+        let is_original = self.has_role(message, role::DUPLICATE).not();
+        let duplicated =
+            self.lose_message(message, &operation.into(), LossKind::Nothing, is_original);
+        let tail = self.tail(message);
+        let is_full = self.get(tail[tail.len() - 1].stage).gt(stage::FREE);
+        self.when(duplicated.and(is_full), |b| b.overflow(message.link));
+        let Some(copy) = tail.get(1) else {
+            return serve(self);
+        };
+        let saved = self.when(duplicated.clone(), |b| {
+            for pair in tail[1..].windows(2).rev() {
+                b.when(b.get(pair[0].stage).gt(stage::FREE), |b| {
+                    b.move_message(&pair[0], &pair[1])
+                });
+            }
+            b.copy(message.slots.clone(), copy.slots.clone());
+            b.set(copy.role, role::DUPLICATE);
+            b.set(copy.delay, b.delay_of(copy.link).most);
+            // The original's own write does not make the duplicate's snapshots stale.
+            let snapshots = b
+                .layout
+                .snapshots
+                .values()
+                .flatten()
+                .filter(|it| copy.slots.contains(*it));
+            snapshots
+                .map(|slot| (*slot, b.save(&b.get(*slot))))
+                .collect::<Vec<_>>()
+        });
+        serve(self);
+        self.when(duplicated, |b| {
+            saved
+                .into_iter()
+                .flatten()
+                .for_each(|(slot, value)| b.set(slot, value));
+            b.observe(Observation::Doubled {
+                letter: message.id,
+                copy: copy.id,
+            });
+        });
+    }
+
+    /// Advances a request whose operation has ended or suspended with this status.
+    fn send_reply(&mut self, message: &MessageSlots, outcome: &Expr) {
+        self.set(message.delay, 0);
+        let awaited = |b: &mut Self| {
+            b.when(outcome.is(status::SILENCE), |b| {
+                b.set(message.stage, stage::LOST)
+            });
+            for (status, stage) in [
+                (status::NO, stage::NO_IN_FLIGHT),
+                (status::YES, stage::YES_IN_FLIGHT),
+            ] {
+                b.when(outcome.is(status), |b| {
+                    b.set(message.stage, stage);
+                    b.set(message.delay, b.delay_of(message.link).most);
+                });
+            }
+        };
+        self.branch(self.has_role(message, role::AWAITED), awaited, |b| {
+            b.branch(
+                outcome.is(status::WAITING),
+                |b| b.set(message.role, role::DETACHED),
+                |b| b.remove_message(message),
+            );
+        });
+    }
+
+    fn deliver_reply(&mut self, message: &MessageSlots, connected: &Expr) {
+        // A reply does not name its operation, but the caller still waits at the call.
+        let thread = self.link_of(message).from.thread;
+        let code = self.program.thread_code(thread);
+        let operation = self.location(thread).select(code.rests.iter().map(|it| {
+            match code.lines.get(usize::from(it.pc)) {
+                Some(Instruction::Call(call)) => call.operation,
+                _ => 0,
+            }
+        }));
+        let lost = self.lose_message(message, &operation, LossKind::Answer, connected.clone());
+        let received = self
+            .get(message.stage)
+            .is(stage::YES_IN_FLIGHT)
+            .if_else(stage::YES, stage::NO);
+        self.branch(
+            connected.and(lost.not()),
+            |b| b.set(message.stage, received),
+            |b| b.mark_lost(message),
+        );
+        self.set(message.delay, 0);
+    }
+
+    fn mark_lost(&mut self, message: &MessageSlots) {
+        self.reset(
+            message
+                .operations
+                .values()
+                .flat_map(Continuation::payload)
+                .chain(message.wait),
+        );
+        self.set(message.stage, stage::LOST);
+    }
+
+    /// Aborts the operations that wait at the server of a link.
+    pub(super) fn abort_waiting(&mut self, link: usize) {
+        for message in self.layout.messages_on(link).iter().rev() {
+            let stages = message
+                .operations
+                .values()
+                .flat_map(|it| it.waiting.clone());
+            self.when(any(stages.map(|it| self.get(message.stage).is(it))), |b| {
+                b.branch(
+                    b.has_role(message, role::AWAITED),
+                    |b| b.mark_lost(message),
+                    |b| b.remove_message(message),
+                );
+            });
+        }
+    }
+}

@@ -1,0 +1,361 @@
+//! Lowers source expressions by syntax-directed translation.
+//!
+//! Checks and choices are emitted as statements, in the interpreter's evaluation order and under the same
+//! short-circuit conditions. They write no slots. What remains is a pure symbolic value.
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{Expr as Source, Literal, Place, Type};
+use fencepost_semantics::next_state::IDS_PER_POOL;
+
+use super::builder::{Builder, Scratch};
+use super::scope::{Actor, Cells, Scope};
+use super::value::{Item, Number, Value};
+use crate::ir::{Expr, TRUE, any, sum};
+use crate::layout::{MAX_FRESH_IDS, Shape, Sort, to_i32};
+
+/// A larger expression is saved in a local. Operands are duplicated, so nesting could otherwise cost exponential time.
+const MAX_NODES: usize = 100;
+
+/// A `where` clause: the local that names the member, and the condition.
+type Filter = Option<(u16, Box<Source>)>;
+
+impl Builder<'_> {
+    pub(super) fn condition(&mut self, scope: &Scope, source: &Source) -> Expr {
+        self.value(scope, source, None).is_true()
+    }
+
+    pub(super) fn duration(&mut self, scope: &Scope, source: &Source) -> Number {
+        let value = self.value(scope, source, None);
+        let ticks = self.require_number(&value, "a duration is `none`");
+        self.fail_if(
+            ticks.is_outside(0, u16::MAX.into()),
+            "a duration is out of range",
+        );
+        ticks
+    }
+
+    pub(super) fn literal(&self, literal: &Literal, ty: Option<&Type>) -> Value {
+        Value::constant(&self.layout.shapes(self.program).constant(literal, ty))
+    }
+
+    /// `ty` is the expected type, which some literals need.
+    pub(super) fn value(&mut self, scope: &Scope, source: &Source, ty: Option<&Type>) -> Value {
+        let value = stacker::maybe_grow(256 << 10, 4 << 20, || self.translate(scope, source, ty));
+        value.map(&mut |it| {
+            if it.fits(&mut { MAX_NODES }) {
+                it.clone()
+            } else {
+                self.save(it)
+            }
+        })
+    }
+
+    fn translate(&mut self, scope: &Scope, source: &Source, ty: Option<&Type>) -> Value {
+        let actor = scope.actor;
+        match source {
+            Source::Value(literal) => self.literal(literal, ty),
+            Source::Load(place) => self.load_place(scope, place),
+            Source::Caller | Source::MeClient => Value::int(self.client(actor)),
+            Source::MeServer => Value::int(self.server(actor).1),
+            Source::Now => self.now(actor),
+            Source::Not(inner) => Value::boolean(self.condition(scope, inner).not()),
+            Source::And(left, right) => {
+                let left = self.condition(scope, left);
+                Value::boolean(self.and_then(left, |b| b.condition(scope, right)))
+            }
+            Source::Or(left, right) => {
+                let left = self.condition(scope, left);
+                Value::boolean(self.or_else(left, |b| b.condition(scope, right)))
+            }
+            Source::Is(left, right) => {
+                let first = self.value(scope, left, type_of(right));
+                Value::boolean(first.equals(&self.value(scope, right, type_of(left))))
+            }
+            Source::Less(left, right) | Source::Plus(left, right) | Source::Minus(left, right) => {
+                let operands = [
+                    self.value(scope, left, type_of(right)),
+                    self.value(scope, right, type_of(left)),
+                ];
+                let [a, b] =
+                    operands.map(|it| self.require_number(&it, "`none` is used as a number"));
+                match source {
+                    Source::Less(..) => Value::boolean(a.expr.lt(b.expr)),
+                    Source::Plus(..) => Value::number(
+                        a.expr.plus(b.expr),
+                        a.low.saturating_add(b.low),
+                        a.high.saturating_add(b.high),
+                    ),
+                    _ => Value::number(
+                        a.expr.minus(b.expr),
+                        a.low.saturating_sub(b.high),
+                        a.high.saturating_sub(b.low),
+                    ),
+                }
+            }
+            Source::Choose(condition, then, otherwise) => {
+                let condition = self.condition(scope, condition);
+                let (mut yes, mut no) = (Value::None, Value::None);
+                self.branch(
+                    condition.clone(),
+                    |b| yes = b.value(scope, then, ty),
+                    |b| no = b.value(scope, otherwise, ty),
+                );
+                Value::select(&condition, &[&no, &yes])
+            }
+            Source::IsRunning(place) => {
+                let address = self.address(scope, place);
+                Value::boolean(self.cell(&address, 0).gt(0))
+            }
+            Source::LeftOf(place) => self.time_left(scope, place),
+            // A snapshot is abstracted to whether it is current.
+            Source::VersionOf(_) | Source::SnapshotOf(_) => Value::int(1),
+            Source::IsStopped(thread) => {
+                let thread = self.sibling(actor, *thread);
+                Value::boolean(self.is_stopped(thread))
+            }
+            Source::IsUp(server) => {
+                let (service, _) = self.server(actor);
+                let server = self.value(scope, server, Some(&Type::Server(service)));
+                Value::boolean(self.is_in_majority(service, &server))
+            }
+            Source::LengthOf(place) => {
+                let address = self.address(scope, place);
+                if let Shape::Queue(_, capacity) | Shape::Set(_, capacity) = *address.shape {
+                    return Value::number(self.cell(&address, 0), 0, capacity.into());
+                }
+                let value = self.load(&address);
+                Value::number(
+                    sum(value.items().iter().map(|it| &it.0)),
+                    0,
+                    to_i32(value.items().len()),
+                )
+            }
+            Source::In(member, place) => {
+                let member = self.value(scope, member, member_type(place));
+                let collection = self.load_place(scope, place);
+                Value::boolean(any(collection
+                    .items()
+                    .iter()
+                    .map(|(exists, it)| exists.and(it.equals(&member)))))
+            }
+            Source::First(place, filter) => {
+                let collection = self.load_place(scope, place);
+                self.first(scope, &collection, filter)
+            }
+            Source::Pick(place, filter) => {
+                let collection = self.load_place(scope, place);
+                self.pick(scope, collection.items(), filter)
+            }
+            Source::AnyOf(domain, filter) => {
+                let members = self.layout.shapes(self.program).members(domain);
+                self.pick(
+                    scope,
+                    Value::record(members.map(Value::int)).items(),
+                    filter,
+                )
+            }
+            Source::FreshId => self.fresh_id(actor),
+            Source::Record(fields) => {
+                Value::record(fields.iter().enumerate().map(|(index, field)| match ty {
+                    Some(Type::Record(types)) => {
+                        self.value(scope, field, types.get(index).map(|it| &it.1))
+                    }
+                    _ => self.value(scope, field, None),
+                }))
+            }
+        }
+    }
+
+    fn load_place(&mut self, scope: &Scope, place: &Place) -> Value {
+        let address = self.address(scope, place);
+        self.load(&address)
+    }
+
+    pub(super) fn client(&mut self, actor: Actor) -> u8 {
+        self.fail_if(actor.client.is_none().into(), "there is no client here");
+        actor.client.unwrap_or_default()
+    }
+
+    fn server(&mut self, actor: Actor) -> (u8, u8) {
+        self.fail_if(actor.server.is_none().into(), "there is no server here");
+        actor.server.unwrap_or_default()
+    }
+
+    /// The id of a thread of the executing client.
+    pub(super) fn sibling(&mut self, actor: Actor, thread: u8) -> u8 {
+        self.program.clients[usize::from(self.client(actor))]
+            .threads
+            .start
+            + thread
+    }
+
+    /// The executor's clock, as an offset from true time.
+    fn now(&mut self, actor: Actor) -> Value {
+        let owner = match actor.server {
+            Some((service, server)) => ClockOwner::Server(service, server),
+            None => ClockOwner::Node(self.program.clients[usize::from(self.client(actor))].node),
+        };
+        let clocks = &self.program.adversary.clocks;
+        clocks.of(owner).map_or(Value::int(0), |clock| {
+            let (low, high) = clocks.range(clock);
+            let offset = self.layout.clocks[clock].offset;
+            Value::number(
+                offset.map_or(0.into(), |it| self.get(it)).plus(low),
+                low,
+                high,
+            )
+        })
+    }
+
+    /// `left of`: 0 for a free lock, and `none` for a grant without expiry.
+    fn time_left(&mut self, scope: &Scope, place: &Place) -> Value {
+        let address = self.address(scope, place);
+        let Shape::Grant { max_lease, .. } = *address.shape else {
+            return self.load(&address);
+        };
+        let left = if max_lease > 0 {
+            self.cell(&address, 1)
+        } else {
+            0.into()
+        };
+        let lease = Value::number(left.clone(), 0, max_lease.into()).only_if(&left.gt(0));
+        Value::select(&self.cell(&address, 0).gt(0), &[&Value::int(0), &lease])
+    }
+
+    /// An id above all that a state can hold, so that no slot has to be read.
+    fn fresh_id(&mut self, actor: Actor) -> Value {
+        let pool = actor
+            .client
+            .map_or(to_i32(self.program.clients.len()), i32::from);
+        let first =
+            pool * i32::from(IDS_PER_POOL) + i32::from(self.layout.shapes(self.program).fresh_id());
+        let count = self.scratch(Scratch::FreshIds);
+        self.fail_if(
+            count.get().is(MAX_FRESH_IDS),
+            "too many new ids in one step",
+        );
+        let id = self.save(&count.get().plus(first));
+        self.increment(count, 1);
+        Value::number(id, first, first + i32::from(MAX_FRESH_IDS) - 1)
+    }
+
+    /// Evaluates a condition with a local bound to a value.
+    pub(super) fn condition_for(
+        &mut self,
+        scope: &Scope,
+        local: u16,
+        value: &Value,
+        condition: &Source,
+    ) -> Expr {
+        let mut scope = scope.clone();
+        let local = &mut scope.locals[usize::from(local)];
+        local.cells = Cells::Bound(self.encode(&local.name, &local.shape, value).into());
+        local.offset = 0;
+        self.condition(&scope, condition)
+    }
+
+    fn passes(&mut self, scope: &Scope, exists: Expr, member: &Value, filter: &Filter) -> Expr {
+        match filter {
+            Some((local, condition)) => self.and_then(exists, |b| {
+                b.condition_for(scope, *local, member, condition)
+            }),
+            None => exists,
+        }
+    }
+
+    fn first(&mut self, scope: &Scope, collection: &Value, filter: &Filter) -> Value {
+        if filter.is_none() && collection.is_dense() {
+            let (exists, head) = collection.item(0);
+            return head.only_if(exists);
+        }
+        let items = collection.items();
+        let found = self.variable(items.len());
+        for (index, (exists, member)) in items.iter().enumerate() {
+            let passes = self.passes(
+                scope,
+                found.get().is(items.len()).and(exists),
+                member,
+                filter,
+            );
+            self.when(passes, |b| b.assign(found, index));
+        }
+        member_at(&found.get(), items)
+    }
+
+    fn pick(&mut self, scope: &Scope, items: &[Item], filter: &Filter) -> Value {
+        let eligible: Vec<Expr> = items
+            .iter()
+            .map(|(exists, it)| self.passes(scope, exists.clone(), it, filter))
+            .collect();
+        if !items.is_empty() && eligible.iter().all(|it| *it == TRUE) {
+            let members: Vec<&Value> = items.iter().map(|it| &it.1).collect();
+            return Value::select(&self.choose(items.len()), &members);
+        }
+        let choice = self.choose(sum(&eligible).max(1));
+        let (skip, found) = (self.variable(choice), self.variable(items.len()));
+        for (index, eligible) in eligible.into_iter().enumerate() {
+            self.when(eligible, |b| {
+                b.when(skip.get().is(0), |b| b.assign(found, index));
+                b.increment(skip, -1);
+            });
+        }
+        member_at(&found.get(), items)
+    }
+
+    /// The scalar type of an expression, if it can be inferred.
+    pub(super) fn sort_of(&self, source: &Source) -> Option<Sort> {
+        match source {
+            Source::Value(Literal::Choice(_)) => Some(Sort::Choice),
+            Source::Value(Literal::Client(_)) | Source::Caller | Source::MeClient => {
+                Some(Sort::Client)
+            }
+            Source::FreshId => Some(Sort::Id),
+            Source::Value(Literal::Number(_))
+            | Source::Plus(..)
+            | Source::Minus(..)
+            | Source::LengthOf(_) => Some(Sort::Number),
+            Source::Value(Literal::YesNo(_))
+            | Source::Not(_)
+            | Source::And(..)
+            | Source::Or(..)
+            | Source::Is(..)
+            | Source::Less(..)
+            | Source::In(..)
+            | Source::IsRunning(_)
+            | Source::IsStopped(_)
+            | Source::IsUp(_) => Some(Sort::YesNo),
+            Source::Choose(_, a, b) => self.sort_of(a).or_else(|| self.sort_of(b)),
+            _ => match type_of(source)? {
+                Type::Grant(_) => Some(Sort::Client),
+                ty => self
+                    .layout
+                    .shapes(self.program)
+                    .scalar(ty)
+                    .map(|it| it.sort),
+            },
+        }
+    }
+}
+
+/// The member at an index, or `none` past the end.
+fn member_at(index: &Expr, items: &[Item]) -> Value {
+    let members: Vec<&Value> = items.iter().map(|it| &it.1).chain([&Value::None]).collect();
+    Value::select(index, &members)
+}
+
+/// The declared type of an expression that reads a variable.
+pub(super) fn type_of(source: &Source) -> Option<&Type> {
+    match source {
+        Source::Load(place) => Some(&place.ty),
+        Source::First(place, _) | Source::Pick(place, _) => member_type(place),
+        Source::Choose(_, a, b) => type_of(a).or_else(|| type_of(b)),
+        _ => None,
+    }
+}
+
+pub(super) fn member_type(place: &Place) -> Option<&Type> {
+    match &place.ty {
+        Type::Queue(member, _) | Type::Set(member, _) => Some(member),
+        _ => None,
+    }
+}

@@ -1,0 +1,214 @@
+//! Lowers the lock statements: a server's grants and releases, and a client's `hold` and `drop`.
+//!
+//! Each statement splits on the lock and the client, so that its observation is constant. A belief that
+//! depends on a timer is reported again at the end of any transition that starts or stops the timer.
+
+use std::sync::Arc;
+
+use fencepost_language::program::{ClientId, Expr as Source, LockId, Place, ServerId};
+use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
+
+use super::builder::{Builder, Flag, Key, Scratch};
+use super::scope::{Actor, Address, Scope};
+use crate::ir::{Event, Expr, FALSE, TRUE, sum};
+use crate::layout::Shape;
+
+impl Builder<'_> {
+    /// `durations` are the length of the lease and the length promised to the client.
+    pub(super) fn grant(
+        &mut self,
+        scope: &Scope,
+        place: &Place,
+        to: &Source,
+        durations: [&Option<Source>; 2],
+        joins: bool,
+    ) {
+        let to = self.value(scope, to, Some(&place.ty));
+        let [length, promised] = durations.map(|it| it.as_ref().map(|it| self.duration(scope, it)));
+        let lease = promised.or(length.clone()).map(|it| it.expr);
+        let releases = to
+            .is_none()
+            .or(length.as_ref().map_or(FALSE, |it| it.expr.is(0)));
+        let thread = scope
+            .actor
+            .caller()
+            .map(|_| scope.actor.thread(self.program));
+        let grant = |b: &mut Self, field: &Address, client| {
+            let (lock, server) = (field.lock, b.grantor(scope.actor, field.lock));
+            b.event(match joins {
+                true => Event::Fixed(Observation::Joined {
+                    lock,
+                    server,
+                    client,
+                }),
+                false => Event::Granted {
+                    lock,
+                    server,
+                    client,
+                    thread,
+                    lease: lease.clone(),
+                    is_new: b.completes_quorum(field, client),
+                },
+            });
+            if let (Some(length), Shape::Grant { max_lease, .. }) = (&length, &*field.shape) {
+                let too_long = length.is_outside(i32::MIN, (*max_lease).into());
+                b.fail_if(
+                    too_long,
+                    format_args!("the lease of `{}` exceeds its bound", field.name),
+                );
+            }
+            if field.shape.size() > 1 {
+                b.set(
+                    field.offset + 1,
+                    length.as_ref().map_or(0.into(), |it| it.expr.clone()),
+                );
+            }
+            b.set(field.offset, client + 1);
+        };
+        let field = self.address(scope, place);
+        self.with_target(&field, &mut |b, field| {
+            b.branch(
+                releases.clone(),
+                |b| b.release(scope.actor, field, false),
+                |b| {
+                    b.switch(to.number_or(-1), b.clients(), |b, client| {
+                        grant(b, field, client)
+                    })
+                },
+            );
+        });
+    }
+
+    fn completes_quorum(&self, field: &Address, client: ClientId) -> Expr {
+        let others = self
+            .layout
+            .grants
+            .iter()
+            .filter(|it| it.lock == field.lock && it.holder != field.offset);
+        let names_client = |slot| self.get(slot).is(client + 1);
+        let quorum = self.program.locks[usize::from(field.lock)].quorum.max(1);
+        names_client(field.offset)
+            .not()
+            .and(sum(others.map(|it| names_client(it.holder))).is(quorum - 1))
+    }
+
+    /// The server that the monitors see. A shared field belongs to server 0.
+    fn grantor(&self, actor: Actor, lock: LockId) -> ServerId {
+        let server = actor
+            .server
+            .filter(|_| !self.program.locks[usize::from(lock)].shared);
+        server.map_or(0, |(_, server)| server)
+    }
+
+    /// Clears a grant field at a constant address.
+    pub(super) fn release(&mut self, actor: Actor, field: &Address, revokes: bool) {
+        let (lock, server) = (field.lock, self.grantor(actor, field.lock));
+        let thread = actor.caller().map(|_| actor.thread(self.program));
+        let by = if revokes {
+            ClearedBy::Contract
+        } else {
+            actor.caller().map_or(ClearedBy::Nobody, ClearedBy::Client)
+        };
+        let holders = [None].into_iter().chain(self.clients().map(Some));
+        self.switch(self.get(field.offset), holders, |b, holder| {
+            match (holder, by) {
+                (Some(client), _) => b.observe(Observation::Cleared {
+                    lock,
+                    server,
+                    client,
+                    by,
+                    thread,
+                }),
+                (None, ClearedBy::Client(_)) => b.set_flag(Flag::ReleasedFreeLock(lock)),
+                (None, _) => {}
+            }
+        });
+        (0..field.shape.size()).for_each(|cell| self.set(field.offset + cell, 0));
+    }
+
+    /// A caller that releases a free lock still gives up its promise, when the operation ends.
+    pub(super) fn report_free_releases(&mut self, actor: Actor) {
+        let Some(client) = actor.caller() else { return };
+        for (lock, _) in (0..).zip(&self.program.locks) {
+            let (server, thread) = (self.grantor(actor, lock), actor.thread(self.program));
+            self.when(self.flag(Flag::ReleasedFreeLock(lock)), |b| {
+                b.observe(Observation::GivenBack {
+                    lock,
+                    server,
+                    client,
+                    thread,
+                })
+            });
+        }
+    }
+
+    pub(super) fn hold(
+        &mut self,
+        scope: &Scope,
+        lock: LockId,
+        timer: Option<&Place>,
+        token: Option<&Source>,
+    ) {
+        let client = self.client(scope.actor);
+        let token = token.map_or((-1).into(), |it| self.value(scope, it, None).number_or(-1));
+        let timer = timer
+            .map(|it| self.address(scope, it))
+            .map(|it| self.cell(&it, 0));
+        let now = timer.as_ref().map_or(TRUE, |it| it.gt(0));
+        self.event(Event::Held {
+            client,
+            lock,
+            token,
+            now,
+        });
+        self.set_belief(client, lock, timer.as_ref());
+    }
+
+    pub(super) fn drop_belief(&mut self, client: ClientId, lock: LockId) {
+        self.set_belief(client, lock, None);
+        self.observe(Observation::Dropped(client, lock));
+    }
+
+    fn set_belief(&mut self, client: ClientId, lock: LockId, timer: Option<&Expr>) {
+        for belief in self
+            .layout
+            .beliefs
+            .iter()
+            .filter(|it| (it.client, it.lock) == (client, lock))
+        {
+            let index = belief
+                .timers
+                .iter()
+                .position(|it| Some(&self.get(*it)) == timer);
+            self.set(belief.slot, index.map_or(0, |it| it + 1));
+            let new = self.scratch(Scratch::NewBelief(belief.slot));
+            self.assign(
+                new,
+                timer
+                    .zip(index)
+                    .map_or(FALSE, |(timer, index)| timer.gt(0).plus(1 + 2 * index)),
+            );
+        }
+    }
+
+    /// Reports the beliefs whose timer has started or stopped since `hold`, or else since the source state.
+    pub(super) fn update_beliefs(&mut self) {
+        self.shared(&Key::UpdateBeliefs, |b| {
+            for belief in &b.layout.beliefs {
+                let (client, lock) = (belief.client, belief.lock);
+                let new = b.scratch(Scratch::NewBelief(belief.slot)).get();
+                for (index, timer) in belief.timers.iter().enumerate() {
+                    let running = b.get(*timer).gt(0);
+                    let is_old = new.is(0).and(b.get(belief.slot).is(index + 1));
+                    let since_source = is_old.and(Expr::Changed(Arc::new(running.clone())));
+                    let since_hold = new.is(running.not().plus(1 + 2 * index));
+                    b.when(since_source.or(since_hold), |b| {
+                        b.switch(running, [false, true], |b, now| {
+                            b.observe(Observation::Believes { client, lock, now })
+                        });
+                    });
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,187 @@
+//! Lowers a program to the guarded-command IR, with one submodule for each feature of the language.
+//!
+//! Invariant: commands and choices come in the order in which the reference interpreter lists its events.
+//! Counterexamples and Explorer links are paths of such positions.
+
+mod action;
+mod builder;
+mod command;
+mod counter;
+mod crash;
+mod dead_variables;
+mod delivery;
+mod expression;
+mod initial;
+mod link;
+mod lock;
+mod loss;
+mod memory;
+mod notification;
+mod operation;
+mod partition;
+mod pause;
+mod promise;
+mod rpc;
+mod scope;
+mod statement;
+mod thread;
+mod time;
+mod value;
+
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::property::{Monitors, PropertySet};
+
+use self::builder::{Builder, Frame, Output};
+use crate::ir::{Analysis, Evaluator, Findings, Stmt, System, unite};
+use crate::layout::Layout;
+use crate::{Options, merge};
+
+/// Lowers a program together with the monitors of some properties.
+///
+/// # Errors
+/// If the program has no finite state vector, for example because a duration has no bound.
+pub fn lower(
+    program: &Arc<Program>,
+    asked: PropertySet,
+    options: Options,
+) -> Result<System, String> {
+    let (program, weights) = match options.merges_servers {
+        true => merge::merge_servers(program),
+        false => (program.clone(), vec![1; program.services.len()]),
+    };
+    let monitors = Monitors::new(&program, asked);
+    let safety: Vec<_> = asked.iter().filter(|it| !it.is_about_loops()).collect();
+    let layout = Layout::new(&program, &monitors, safety.len())?;
+    let mut builder = Builder {
+        program: &program,
+        layout: &layout,
+        options,
+        weights: &weights,
+        frame: Frame::default(),
+        out: Output::default(),
+    };
+    builder.commands();
+    builder.define_lag_checks();
+    let deadlines = builder.deadline_updates();
+    let mut system = System {
+        tick: builder.tick(monitors.parts().len()),
+        threads: (0..)
+            .take(program.threads.len())
+            .map(|it| builder.thread_status(it))
+            .collect(),
+        derived: builder.derived_promises(&monitors),
+        fresh_id: layout.shapes(&program).fresh_id(),
+        scratch: builder.out.scratch.len(),
+        procedures: builder.out.procedures,
+        commands: builder.out.commands,
+        groups: builder.out.groups,
+        urgent: builder.out.urgent,
+        slots: layout.slots,
+        initial: layout.initial,
+        timers: layout.timers.into_values().collect(),
+        monitor_slots: layout.monitors,
+        violated: layout.violated.map(|slot| (slot, safety)),
+        monitors,
+        program,
+    };
+    add_dependencies(&mut system, &deadlines);
+
+    let (mut initial, findings) = (system.initial.clone(), Findings::new(&system.program));
+    let mut evaluator = Evaluator::new(&system, &findings, &[], &mut initial);
+    evaluator.derive();
+    deadlines
+        .iter()
+        .for_each(|(_, it)| evaluator.update(&system.procedures[*it]));
+    system.initial = initial;
+    Ok(system)
+}
+
+impl Builder<'_> {
+    fn commands(&mut self) {
+        for (client, declared) in (0..).zip(&self.program.clients) {
+            let pauses = self.pauses_of(client);
+            pauses
+                .iter()
+                .for_each(|(target, it)| self.unpause_command(*target, it));
+            declared
+                .threads
+                .clone()
+                .for_each(|it| self.thread_commands(it));
+            self.handler_commands(client);
+            declared
+                .threads
+                .clone()
+                .for_each(|it| self.resume_commands(it));
+            for message in &self.layout.messages {
+                if declared
+                    .threads
+                    .contains(&self.link_of(message).from.thread)
+                {
+                    self.delivery_command(message);
+                }
+            }
+            pauses
+                .iter()
+                .for_each(|(target, it)| self.pause_command(*target, it));
+        }
+        for link in &self.layout.links {
+            self.urgent(false, |b| b.get(link.urgent));
+        }
+        self.clients().for_each(|it| self.arrival_commands(it));
+        self.action_commands();
+        self.declared_fault_commands();
+        self.program
+            .adversary
+            .machines()
+            .into_iter()
+            .for_each(|it| self.crash_commands(it));
+        self.partition_commands();
+        self.initial_command();
+        self.jump_commands();
+        // The search tests these in order, and it is usually a thread that blocks the tick.
+        self.out.urgent.sort_by_key(|it| it.recurs);
+    }
+}
+
+/// Computes each command's read and write sets, and makes it update the deadlines whose condition it can change.
+fn add_dependencies(system: &mut System, deadlines: &[(u16, usize)]) {
+    let mut analysis = Analysis::new(system, &system.derived);
+    let conditions: Vec<_> = deadlines
+        .iter()
+        .map(|(_, it)| {
+            analysis
+                .footprint(None, Some(&system.procedures[*it]))
+                .reads
+        })
+        .collect();
+    let footprints: Vec<_> = system
+        .commands
+        .iter()
+        .map(|it| analysis.footprint(Some(&it.guard), Some(&it.body)))
+        .collect();
+    for ((command, group), footprint) in system
+        .commands
+        .iter_mut()
+        .zip(&mut system.groups)
+        .zip(footprints)
+    {
+        (group.reads, group.writes) = (footprint.reads, footprint.writes);
+        for ((deadline, update), reads) in deadlines.iter().zip(&conditions) {
+            if reads
+                .iter()
+                .any(|it| it != deadline && group.writes.binary_search(it).is_ok())
+            {
+                // A body is a single block: source code is always in a procedure of its own.
+                command.body.blocks[0].push(Stmt::call(*update));
+                unite(&mut group.reads, reads);
+                unite(&mut group.writes, &[*deadline]);
+            }
+        }
+        unite(
+            &mut group.writes,
+            system.violated.as_ref().map(|it| it.0).as_slice(),
+        );
+    }
+}

@@ -1,0 +1,205 @@
+//! Lowers notifications from servers to clients, and their handlers.
+//!
+//! A client has a bounded FIFO queue of mailboxes for each kind of notification. A handler runs atomically,
+//! and blocks the tick while the head of its queue is delivered and its node is not paused.
+
+use fencepost_language::program::{
+    ClientId, ClientKind, CodeId, Handler, Instruction, Machine, PauseTarget,
+};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::interpreter::observation::Observation;
+
+use super::builder::{Builder, EXIT, Key};
+use super::command::Priority;
+use super::scope::{Actor, Address, Scope};
+use super::statement::Point;
+use super::value::Value;
+use crate::ir::{Expr, FALSE, Stmt, TRUE};
+use crate::layout::{Mailbox, mailbox};
+
+impl<'a> Builder<'a> {
+    pub(super) fn kind_of(&self, client: ClientId) -> &'a ClientKind {
+        &self.program.kinds[usize::from(self.program.clients[usize::from(client)].kind)]
+    }
+
+    fn mailbox(&self, client: ClientId, notice: u8) -> Option<&'a Mailbox> {
+        self.layout.mailboxes[usize::from(client)][usize::from(notice)].as_ref()
+    }
+
+    pub(super) fn has_notification(&self, client: ClientId, notice: u8) -> Expr {
+        self.mailbox(client, notice)
+            .map_or(FALSE, |it| self.get(it.state).is(mailbox::DELIVERED))
+    }
+
+    pub(super) fn notify(
+        &mut self,
+        scope: &Scope,
+        client: ClientId,
+        notice: u8,
+        delay: u16,
+        value: &Value,
+    ) {
+        let queue = self.program.notice_queue(client, notice);
+        let entries: Vec<_> = queue
+            .places
+            .iter()
+            .filter_map(|it| self.mailbox(client, *it))
+            .collect();
+        let session = queue
+            .session
+            .map(|it| self.get(self.layout.clients[usize::from(client)][usize::from(it)].first));
+        // An entry for an earlier session will be ignored, so it can be overwritten.
+        let is_free = |entry: &&Mailbox| {
+            let id = entry.value.as_ref().map(|it| self.get(it.first));
+            let is_stale = id
+                .zip(session.as_ref())
+                .map_or(FALSE, |(id, session)| id.gt(0).and(id.is(session).not()));
+            self.get(entry.state).is(mailbox::EMPTY).or(is_stale)
+        };
+        let free: Vec<_> = entries.iter().map(is_free).collect();
+        let node = Machine::Node(self.program.clients[usize::from(client)].node);
+        self.when(self.is_reachable(scope, node), |b| {
+            b.observe(Observation::Notified(client, notice));
+            b.first_match(&free, &mut |b, index| {
+                if index.is_none() && !queue.merges {
+                    b.emit(Stmt::Discard(Some(Cutoff::NoticeQueue)));
+                } else if let Some(entry) = index.map(|it| &entries[it]).or(entries.last()) {
+                    b.set(
+                        entry.state,
+                        if delay == 0 {
+                            mailbox::DELIVERED
+                        } else {
+                            mailbox::IN_FLIGHT + delay
+                        },
+                    );
+                    entry
+                        .value
+                        .iter()
+                        .for_each(|it| b.store(&Address::of(it), value));
+                }
+            });
+        });
+    }
+
+    /// Pops a delivered notification. One without a value yields `yes`.
+    pub(super) fn take_notification(
+        &mut self,
+        client: ClientId,
+        notice: u8,
+        into: Option<&Address>,
+    ) {
+        let Some(head) = self.mailbox(client, notice) else {
+            return;
+        };
+        self.observe(Observation::TookNotice(client, notice));
+        if let Some(into) = into {
+            let value = head
+                .value
+                .as_ref()
+                .map_or(Value::boolean(TRUE), |it| self.load(&Address::of(it)));
+            self.store(into, &value);
+        }
+        let queue = self.program.notice_queue(client, notice);
+        let entries: Vec<_> = queue
+            .places
+            .iter()
+            .filter_map(|it| self.mailbox(client, *it))
+            .collect();
+        entries
+            .windows(2)
+            .for_each(|pair| self.copy(pair[1].slots(), pair[0].slots()));
+        self.reset(entries.last().into_iter().flat_map(|it| it.slots()));
+    }
+
+    pub(super) fn can_handle(&self, client: ClientId, handler: &Handler) -> Expr {
+        let pause = self.layout.pauses.get(&PauseTarget::Node(
+            self.program.clients[usize::from(client)].node,
+        ));
+        self.has_notification(client, handler.notice)
+            .and(self.is_zero(pause.map(|it| it.state)))
+    }
+
+    pub(super) fn handler_commands(&mut self, client: ClientId) {
+        let declared = &self.program.clients[usize::from(client)];
+        for handler in &self.kind_of(client).handlers {
+            let label = format!(
+                "{}: on {}",
+                declared.name,
+                self.program.notices[usize::from(handler.notice)].name
+            );
+            let delivered = Vec::from_iter(
+                self.mailbox(client, handler.notice)
+                    .map(|it| (it.state, mailbox::DELIVERED)),
+            );
+            self.command(
+                label,
+                Priority::Normal,
+                delivered,
+                |b| b.can_handle(client, handler),
+                |b| {
+                    b.run_handler(client, handler.code, Some(handler));
+                    b.reset_dead(client, Some(declared.threads.start));
+                    b.update_beliefs();
+                },
+            );
+            self.urgent(true, |b| b.can_handle(client, handler));
+        }
+    }
+
+    /// Runs the code of a handler or, without one, of `on restart`.
+    pub(super) fn run_handler(
+        &mut self,
+        client: ClientId,
+        code: CodeId,
+        handler: Option<&Handler>,
+    ) {
+        self.shared(
+            &Key::Handler(client, code, handler.map(|it| it.notice)),
+            |b| {
+                let scope = &b.scope(code, Actor::of_client(client, None), &[]);
+                if let Some(handler) = handler {
+                    b.take_notification(
+                        client,
+                        handler.notice,
+                        scope.locals.first().filter(|_| handler.takes_value),
+                    );
+                }
+                b.lines(
+                    scope,
+                    Point {
+                        pc: 0,
+                        resumed: false,
+                        progressed: true,
+                    },
+                    &mut |b, point, line| match line {
+                        Instruction::Stop | Instruction::End => b.goto(EXIT),
+                        _ => b.statement(scope, point, line),
+                    },
+                );
+            },
+        );
+    }
+
+    /// The commands that deliver delayed notifications.
+    pub(super) fn arrival_commands(&mut self, client: ClientId) {
+        for (notice, declared) in (0..).zip(&self.program.notices) {
+            let Some(entry) = self.mailbox(client, notice).filter(|it| it.is_delayed) else {
+                continue;
+            };
+            let label = format!(
+                "{} hears {}",
+                self.program.clients[usize::from(client)].name,
+                declared.name
+            );
+            let state = self.get(entry.state);
+            self.command(
+                label,
+                Priority::Normal,
+                Vec::new(),
+                |_| state.gt(mailbox::DELIVERED),
+                |b| b.set(entry.state, mailbox::DELIVERED),
+            );
+            self.urgent(true, |_| state.is(mailbox::IN_FLIGHT));
+        }
+    }
+}

@@ -1,0 +1,369 @@
+//! Lowers server code: operations, internal actions, declared faults and `on restart`.
+//!
+//! Each entry point becomes a procedure that returns a [`Reply`]. An operation that waits is a stackless
+//! coroutine, whose state is a [`Continuation`]. A `send` is buffered until the code ends or waits, so server
+//! code is never interrupted.
+
+use fencepost_language::program::{Base, Code, CodeId, Expr as Source, Instruction, Pc, Type};
+use fencepost_semantics::interpreter::observation::Observation;
+
+use super::builder::{Builder, EXIT, Flag, Key, Scratch};
+use super::rpc::{Reply, Request};
+use super::scope::{Actor, Address, Scope, operation};
+use super::statement::Point;
+use super::value::Value;
+use crate::ir::{Expr, FALSE, MAX_LINES, Var, any};
+use crate::layout::{Constant, Continuation, Shape, location_at, status};
+
+const MAX_SEND_DEPTH: i32 = 64;
+
+/// The buffer of one `send` line.
+struct Outbox<'a> {
+    /// The oldest buffered request.
+    head: Request<'a>,
+    /// For each request, its 1-based position among all sends (0 if unused), then its operands.
+    rows: Vec<Vec<Var>>,
+}
+
+impl<'a> Builder<'a> {
+    /// Where an operation keeps its state between transitions, if anywhere.
+    pub(super) fn continuation(&self, actor: Actor) -> Option<&'a Continuation> {
+        let (thread, server) = (actor.thread?, actor.server?);
+        match self.layout.message(thread) {
+            Some(message) => {
+                let link = self.link_of(message);
+                let operations =
+                    (server == (link.service, link.server)).then_some(&message.operations)?;
+                operations.get(&actor.operation?)
+            }
+            None => self.layout.threads[usize::from(thread)]
+                .calls
+                .get(&actor.call?)?
+                .get(usize::from(server.1)),
+        }
+    }
+
+    /// The encoding of an argument, if it is a valid constant.
+    pub(super) fn constant_argument(
+        &self,
+        code: CodeId,
+        index: usize,
+        value: &Value,
+    ) -> Option<i32> {
+        let Shape::Scalar(scalar) =
+            self.local_shape(&self.program.codes[usize::from(code)].locals[index])
+        else {
+            return None;
+        };
+        let number = value.as_number().filter(|it| !it.optional)?;
+        scalar
+            .encode(&Constant::Int(number.expr.constant()?))
+            .map(i32::from)
+    }
+
+    /// Runs server code from its start, specialised for the constant arguments that `may_fold` accepts.
+    pub(super) fn start(
+        &mut self,
+        code: CodeId,
+        actor: Actor,
+        args: &[Value],
+        may_fold: impl Fn(usize) -> bool,
+    ) -> Reply {
+        let source = &self.program.codes[usize::from(code)];
+        let (mut constants, mut cells) = (Vec::new(), Vec::new());
+        for (index, (value, variable)) in args.iter().zip(&source.locals).enumerate() {
+            if let Some(storage) = self.persistent_local(actor, index) {
+                self.store(&Address::of(storage), value);
+                continue;
+            }
+            let constant = self
+                .constant_argument(code, index, value)
+                .filter(|_| may_fold(index) && !assigns(source, index));
+            if constant.is_none() {
+                cells.extend(self.encode(&variable.name, &self.local_shape(variable), value));
+            }
+            constants.push(constant);
+        }
+        self.run(code, actor, None, &constants, cells)
+    }
+
+    /// Resumes a waiting operation, and passes its reply to `finish`.
+    pub(super) fn resume(
+        &mut self,
+        actor: Actor,
+        state: &Continuation,
+        mut finish: impl FnMut(&mut Self, Reply),
+    ) {
+        let locations = &self.program.codes[usize::from(state.code)].rests;
+        self.switch(
+            self.get(state.stage).minus(state.waiting.start),
+            locations,
+            |b, location| {
+                let reply = b.run(state.code, actor, Some(location.pc), &[], Vec::new());
+                finish(b, reply);
+            },
+        );
+    }
+
+    /// Whether a waiting operation can resume or, if `urgently`, must do so in this tick.
+    pub(super) fn can_resume(
+        &mut self,
+        actor: Actor,
+        state: &Continuation,
+        urgently: bool,
+    ) -> Expr {
+        let code = &self.program.codes[usize::from(state.code)];
+        any(state
+            .waiting
+            .clone()
+            .zip(&code.rests)
+            .map(|(stage, location)| {
+                let is_here = self
+                    .get(state.stage)
+                    .is(stage)
+                    .and(self.is_zero(state.wait));
+                self.and_then(is_here, |b| {
+                    match code.lines.get(usize::from(location.pc)) {
+                        Some(Instruction::WaitUntil(condition)) => {
+                            let scope = b.read_only_scope(state.code, actor, &[]);
+                            b.condition(&scope, condition)
+                        }
+                        Some(Instruction::Wait { most, .. }) => {
+                            (!urgently || most.is_some()).into()
+                        }
+                        _ => FALSE,
+                    }
+                })
+            }))
+    }
+
+    fn run(
+        &mut self,
+        code: CodeId,
+        actor: Actor,
+        resume: Option<Pc>,
+        constants: &[Option<i32>],
+        args: Vec<Expr>,
+    ) -> Reply {
+        let key = Key::Operation(code, actor, resume, constants.to_vec());
+        let results = self.call(&key, args, |b| {
+            let scope = b.scope(code, actor, constants);
+            // Operations that send to each other nest as deeply as the program says.
+            stacker::maybe_grow(256 << 10, 4 << 20, || b.server_code(&scope, resume))
+        });
+        match &results[..] {
+            [status, values] => Reply {
+                status: status.number_or(0),
+                values: values.clone(),
+            },
+            _ => Reply::empty(status::SILENCE),
+        }
+    }
+
+    /// Returns the status and the values of the reply.
+    fn server_code(&mut self, scope: &Scope, resume: Option<Pc>) -> Vec<Value> {
+        let actor = scope.actor;
+        let declared = actor
+            .server
+            .zip(actor.operation)
+            .map(|(at, it)| operation(self.program, at.0, it));
+        let (outcome, return_site, sent) = (self.local(), self.local(), self.local());
+        let (mut returns, mut outboxes) = (Vec::new(), Vec::new());
+        let start = Point {
+            pc: resume.unwrap_or(0),
+            resumed: resume.is_some(),
+            progressed: true,
+        };
+        self.lines(scope, start, &mut |b, point, line| {
+            let status = match line {
+                Instruction::Refuse => status::NO,
+                Instruction::NoAnswer => status::SILENCE,
+                Instruction::End | Instruction::Return(_) => {
+                    let sources = if let Instruction::Return(sources) = line {
+                        &sources[..]
+                    } else {
+                        &[]
+                    };
+                    let types = declared.iter().flat_map(|it| &it.answers).enumerate();
+                    let values = Value::record(types.map(|(index, ty)| {
+                        sources
+                            .get(index)
+                            .map_or(Value::None, |it| b.value(scope, it, Some(ty)))
+                    }));
+                    if !returns.is_empty() {
+                        b.assign(return_site, returns.len());
+                    }
+                    returns.push(b.save_value(&values));
+                    status::YES
+                }
+                Instruction::Wait { .. } | Instruction::WaitUntil(_) if point.resumed => {
+                    return b.goto_line(point.pc + 1, true);
+                }
+                Instruction::Wait { .. } | Instruction::WaitUntil(_) => {
+                    b.suspend(scope, point.pc, line);
+                    status::WAITING
+                }
+                Instruction::Send(call) => {
+                    let request = b.request(scope, call);
+                    let capacity =
+                        max_executions(&b.program.codes[usize::from(scope.code)], point.pc);
+                    outboxes.push(b.buffer(&request, sent, capacity));
+                    return b.goto_line(point.pc + 1, true);
+                }
+                _ => return b.statement(scope, point, line),
+            };
+            b.assign(outcome, status);
+            b.goto(EXIT);
+        });
+        self.report_free_releases(actor);
+        if let Some(declared) = declared {
+            let thread = actor.thread(self.program);
+            let reads = declared
+                .can_read
+                .iter()
+                .map(|it| (*it, Flag::Read(*it), Observation::ReadRefused(thread, *it)));
+            let writes = declared.can_write.iter().map(|it| {
+                (
+                    *it,
+                    Flag::Wrote(*it),
+                    Observation::WriteRefused(thread, *it),
+                )
+            });
+            for (data, done, refusal) in reads.chain(writes) {
+                let home = self.program.data[usize::from(data)].server;
+                let is_here = home.is_none() || home == actor.server.map(|it| it.1);
+                let ended = outcome.get().lt(status::WAITING).or(!declared.waits);
+                self.when(ended.and(is_here).and(self.flag(done).not()), |b| {
+                    b.observe(refusal)
+                });
+            }
+        }
+        self.flush(scope, &outboxes, sent);
+        let values = match returns.is_empty() {
+            true => Value::None,
+            false => Value::select(&return_site.get(), &returns.iter().collect::<Vec<_>>()),
+        };
+        vec![
+            Value::number(outcome.get(), 0, status::WAITING.into()),
+            values,
+        ]
+    }
+
+    fn suspend(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
+        let ticks = match line {
+            Instruction::Wait { least, most } => self.wait_length(scope, least, most.as_ref()),
+            _ => 0.into(),
+        };
+        let code = &self.program.codes[usize::from(scope.code)];
+        let (Some(state), Some(location)) = (self.continuation(scope.actor), location_at(code, pc))
+        else {
+            return self.fail("an operation waits, but no thread waits for its reply");
+        };
+        self.set(state.wait, ticks);
+        self.set(state.stage, state.waiting.start + location);
+        for local in &code.rests[usize::from(location)].forget.locals {
+            self.reset(state.locals[usize::from(*local)].slots());
+        }
+    }
+
+    fn buffer(&mut self, request: &Request<'a>, sent: Var, capacity: usize) -> Outbox<'a> {
+        let (mut operands, mut first) = (vec![sent.get()], vec![self.local()]);
+        let head = request.map(&mut |operand| {
+            let local = self.local();
+            operands.push(operand.clone());
+            first.push(local);
+            local.get()
+        });
+        let mut rows = vec![first];
+        rows.resize_with(capacity, || operands.iter().map(|_| self.local()).collect());
+        let used = self.local();
+        self.fail_if(used.get().is(capacity), "a loop that sends has no bound");
+        self.increment(sent, 1);
+        self.switch(used.get(), &rows, |b, row| {
+            row.iter()
+                .zip(&operands)
+                .for_each(|(var, it)| b.assign(*var, it))
+        });
+        self.increment(used, 1);
+        Outbox { head, rows }
+    }
+
+    /// Sends the buffered requests in the order in which they were buffered.
+    fn flush(&mut self, scope: &Scope, outboxes: &[Outbox<'a>], sent: Var) {
+        if outboxes.is_empty() {
+            return;
+        }
+        let send = |b: &mut Self, outbox: &Outbox<'a>| {
+            let depth = b.scratch(Scratch::SendDepth);
+            b.fail_if(
+                depth.get().is(MAX_SEND_DEPTH),
+                "servers send to each other endlessly",
+            );
+            b.increment(depth, 1);
+            b.send(scope, &outbox.head);
+            b.increment(depth, -1);
+            for (row, next) in outbox.rows.iter().zip(&outbox.rows[1..]) {
+                row.iter()
+                    .zip(next)
+                    .for_each(|(to, from)| b.assign(*to, *from));
+            }
+        };
+        let code = &self.program.codes[usize::from(scope.code)];
+        if back_edges(code).next().is_none() {
+            for outbox in outboxes {
+                self.when(outbox.rows[0][0].get().gt(0), |b| send(b, outbox));
+            }
+            return;
+        }
+        let position = self.local();
+        self.repeat_while(position.get().lt(sent), |b| {
+            b.increment(position, 1);
+            for outbox in outboxes {
+                b.when(outbox.rows[0][0].get().is(position), |b| send(b, outbox));
+            }
+        });
+    }
+}
+
+fn assigns(code: &Code, local: usize) -> bool {
+    let mut places = code.lines.iter().filter_map(crate::inspect::assigned_place);
+    places.any(|place| matches!(place.base, Base::Local(it) if usize::from(it) == local))
+}
+
+/// The source and target of each backward jump.
+fn back_edges(code: &Code) -> impl Iterator<Item = (Pc, Pc)> {
+    (0..).zip(&code.lines).flat_map(|(pc, line)| {
+        let targets = match line {
+            Instruction::Jump(target) | Instruction::Branch(_, target) => {
+                std::slice::from_ref(target)
+            }
+            Instruction::Either(targets) => targets,
+            _ => &[],
+        };
+        targets
+            .iter()
+            .filter(move |it| **it <= pc)
+            .map(move |it| (pc, *it))
+    })
+}
+
+/// How often a line can run in one transition. The only loop that need not wait is `for each` over a
+/// collection, whose head tests the collection's length.
+fn max_executions(code: &Code, pc: Pc) -> usize {
+    let heads = back_edges(code).filter(|(end, head)| (head..=end).contains(&&pc));
+    let heads: std::collections::BTreeSet<Pc> = heads.map(|(_, head)| head).collect();
+    let mut count = 1_usize;
+    for head in heads {
+        fencepost_language::resolve::visit::each_expr(
+            &code.lines[usize::from(head)],
+            &mut |expr| {
+                if let Source::LengthOf(place) = expr
+                    && let Type::Queue(_, capacity) | Type::Set(_, capacity) = place.ty
+                {
+                    count = count.saturating_mul(capacity.into());
+                }
+            },
+        );
+    }
+    count.min(MAX_LINES as usize)
+}

@@ -1,0 +1,127 @@
+//! Lowers pauses of nodes and threads.
+//!
+//! A pause starts only where it can matter: before a ready step or handler or, if it is unbounded, while a
+//! holder idles. It ends at the start of a tick, at the latest when its timer expires.
+
+use fencepost_language::program::{ClientId, PauseTarget, ThreadId};
+use fencepost_semantics::interpreter::observation::Observation;
+
+use super::builder::Builder;
+use super::command::{Equalities, Priority};
+use crate::ir::{Expr, FALSE, any};
+use crate::layout::{PauseSlots, pause_name};
+
+impl<'a> Builder<'a> {
+    /// Neither the thread nor its node is paused.
+    pub(super) fn unpaused(&self, thread: ThreadId) -> Equalities {
+        let targets = [
+            PauseTarget::Node(self.program.node_of(thread)),
+            PauseTarget::Thread(thread),
+        ];
+        targets
+            .iter()
+            .filter_map(|it| Some((self.layout.pauses.get(it)?.state, 0)))
+            .collect()
+    }
+
+    /// The pause of a client's node, if it is the first client there, then those of its threads.
+    pub(super) fn pauses_of(&self, client: ClientId) -> Vec<(PauseTarget, &'a PauseSlots)> {
+        let declared = &self.program.clients[usize::from(client)];
+        let is_first = self.program.inhabitants(declared.node).next() == Some(client);
+        let targets = is_first
+            .then_some(PauseTarget::Node(declared.node))
+            .into_iter();
+        let targets = targets.chain(declared.threads.clone().map(PauseTarget::Thread));
+        targets
+            .filter_map(|it| Some((it, self.layout.pauses.get(&it)?)))
+            .collect()
+    }
+
+    pub(super) fn unpause_command(&mut self, target: PauseTarget, pause: &PauseSlots) {
+        let is_flag = self.layout.slots[usize::from(pause.state)].most == 1;
+        let equalities = is_flag
+            .then_some((pause.state, 1))
+            .into_iter()
+            .chain(self.start_of_tick())
+            .collect();
+        let label = format!("{} goes on", pause_name(self.program, target));
+        self.command(
+            label,
+            Priority::Normal,
+            equalities,
+            |b| b.get(pause.state).gt(0),
+            |b| {
+                b.set(pause.state, 0);
+                b.observe(Observation::Resumed(target));
+            },
+        );
+    }
+
+    pub(super) fn pause_command(&mut self, target: PauseTarget, pause: &PauseSlots) {
+        let program = self.program;
+        let (mut threads, mut handlers) = (Vec::new(), Vec::new());
+        match target {
+            PauseTarget::Thread(thread) => threads.push(thread),
+            PauseTarget::Node(node) => {
+                for client in program.inhabitants(node) {
+                    threads.extend(program.clients[usize::from(client)].threads.clone());
+                    handlers.extend(
+                        self.kind_of(client)
+                            .handlers
+                            .iter()
+                            .map(|it| self.can_handle(client, it)),
+                    );
+                }
+            }
+        }
+        let idles = any(threads
+            .iter()
+            .map(|it| self.by_location(*it, |_, pc| program.may_idle_as_holder(*it, pc).into())));
+        let mut equalities = vec![(pause.state, 0)];
+        if let ([thread], []) = (&threads[..], &handlers[..])
+            && idles == FALSE
+        {
+            equalities.extend(self.schedulable(*thread));
+        }
+        let length = |rule: usize| program.adversary.pauses[rule].length;
+        let affordable: Vec<Expr> = pause
+            .rules
+            .iter()
+            .map(|it| self.has_budget(self.layout.pause_budgets[*it]))
+            .collect();
+        let rules = pause.rules.iter().zip(&affordable);
+        let is_unbounded = rules.rfold(FALSE, |later, (rule, applies)| {
+            applies.if_else(length(*rule).is_none(), later)
+        });
+        let matters = |b: &mut Self| {
+            let ready = threads.iter().fold(is_unbounded.and(idles), |found, it| {
+                b.or_else(found, |b| b.is_ready(*it))
+            });
+            ready.or(any(handlers))
+        };
+        let label = format!("{} pauses", pause_name(program, target));
+        self.command(
+            label,
+            Priority::Normal,
+            equalities,
+            |b| b.and_then(any(affordable.clone()), matters),
+            |b| {
+                // A thread that had to step loses this tick.
+                for &thread in &threads {
+                    let must_step =
+                        b.and_then((!b.has_any_pace(thread)).into(), |b| b.is_ready(thread));
+                    b.when(must_step, |b| {
+                        b.set(b.layout.threads[usize::from(thread)].stepped, 1)
+                    });
+                }
+                b.first_match(&affordable, &mut |b, index| {
+                    if let Some(rule) = index.map(|it| pause.rules[it]) {
+                        b.set(pause.state, 1 + length(rule).unwrap_or(0));
+                        b.charge(b.layout.pause_budgets[rule]);
+                    }
+                });
+                b.observe(Observation::Paused(target));
+            },
+        );
+    }
+}

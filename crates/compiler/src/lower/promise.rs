@@ -1,0 +1,68 @@
+//! Finds the monitors' promise slots that mirror a grant field, and so need not be stored.
+//!
+//! This is a syntactic guess. The evaluator validates it on every transition, and the search restarts
+//! without it if it fails.
+
+use fencepost_language::program::{Instruction, Type};
+use fencepost_semantics::property::Monitors;
+
+use super::builder::Builder;
+use crate::ir::{Derived, TRUE};
+use crate::layout::GrantField;
+
+impl Builder<'_> {
+    pub(super) fn derived_promises(&self, monitors: &Monitors) -> Vec<Derived> {
+        let mut derived = Vec::new();
+        for field in self
+            .layout
+            .grants
+            .iter()
+            .filter(|it| self.options.derives_promises && self.mirrors_promise(it))
+        {
+            for client in self.clients() {
+                let key = (field.holder, u16::from(client) + 1);
+                let define = |slot, value| Derived {
+                    slot: self.layout.monitors.start + slot,
+                    key,
+                    value,
+                };
+                match (
+                    monitors.promise(field.lock, field.server, client),
+                    field.lease,
+                ) {
+                    (Some((active, None)), _) => derived.push(define(active, TRUE)),
+                    (Some((active, Some(remaining))), Some(lease)) => {
+                        derived.extend([define(active, TRUE), define(remaining, self.get(lease))])
+                    }
+                    _ => {}
+                }
+            }
+        }
+        derived
+    }
+
+    /// A promise runs in true time and outlives a crash. It also differs after `joins` and `promised`.
+    fn mirrors_promise(&self, field: &GrantField) -> bool {
+        let differs = |line: &Instruction| match line {
+            Instruction::Grant {
+                place,
+                promised,
+                joins,
+                ..
+            } if *joins || promised.is_some() => {
+                matches!(place.ty, Type::Grant(first) if first == field.lock || first < field.lock && !place.path.is_empty())
+            }
+            _ => false,
+        };
+        !field.can_be_lost
+            && field
+                .lease
+                .is_none_or(|it| self.layout.timers[&it].clock.is_none())
+            && !self
+                .program
+                .codes
+                .iter()
+                .flat_map(|it| &it.lines)
+                .any(differs)
+    }
+}

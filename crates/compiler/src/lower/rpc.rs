@@ -1,0 +1,360 @@
+//! Lowers remote calls: choosing servers, calling them on the instant network, and combining replies.
+//!
+//! Everything is unrolled over the servers in order, with one [`Reply`] for each. If an operation waits,
+//! all replies of its call are kept in the caller's slots until the caller resumes.
+
+use fencepost_language::program::{
+    Call, CallTarget, DataId, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode,
+    ServerId, ThreadId, Type,
+};
+
+use super::builder::Builder;
+use super::command::Priority;
+use super::scope::{Actor, Address, Scope, operation};
+use super::value::Value;
+use crate::ir::{Event, Expr, all, any, sum};
+use crate::layout::{Continuation, status, to_i32};
+
+/// A call with its operands evaluated.
+pub(super) struct Request<'a> {
+    pub(super) call: &'a Call,
+    pub(super) args: Vec<Value>,
+    /// Whether each server is addressed.
+    pub(super) targets: Vec<Expr>,
+}
+
+impl Request<'_> {
+    /// As [`Value::map`].
+    pub(super) fn map(&self, replace: &mut dyn FnMut(&Expr) -> Expr) -> Self {
+        Request {
+            call: self.call,
+            args: self.args.iter().map(|it| it.map(replace)).collect(),
+            targets: self
+                .targets
+                .iter()
+                .map(|it| it.constant().map_or_else(|| replace(it), Expr::Const))
+                .collect(),
+        }
+    }
+}
+
+/// The outcome of a call at one server.
+pub(super) struct Reply {
+    /// One of [`status`].
+    pub(super) status: Expr,
+    /// A record of the results, meaningful only if the status is [`status::YES`].
+    pub(super) values: Value,
+}
+
+impl Reply {
+    pub(super) fn empty(status: u16) -> Reply {
+        Reply {
+            status: status.into(),
+            values: Value::None,
+        }
+    }
+
+    pub(super) fn is_answer(&self) -> Expr {
+        self.status.is(status::YES).or(self.status.is(status::NO))
+    }
+}
+
+impl<'a> Builder<'a> {
+    pub(super) fn is_delayed(&self, call: &Call) -> bool {
+        self.program.network.delay(call.service).is_some()
+    }
+
+    pub(super) fn request<'c>(&mut self, scope: &Scope, call: &'c Call) -> Request<'c> {
+        let code = &self.program.codes
+            [usize::from(operation(self.program, call.service, call.operation).code)];
+        let args = call
+            .args
+            .iter()
+            .zip(&code.locals)
+            .map(|(arg, it)| self.value(scope, arg, Some(&it.ty)))
+            .collect();
+        let servers = 0..self.program.services[usize::from(call.service)].servers;
+        let only = |index: Expr| servers.clone().map(|it| index.is(it)).collect();
+        let targets = match &call.to {
+            CallTarget::All => servers.map(|_| true.into()).collect(),
+            CallTarget::Others => servers
+                .map(|it| (scope.actor.server != Some((call.service, it))).into())
+                .collect(),
+            CallTarget::AnyOne => only(self.choose(servers.end)),
+            CallTarget::One(server) => {
+                let server = self.value(scope, server, Some(&Type::Server(call.service)));
+                only(
+                    self.require_number(&server, "the called server is `none`")
+                        .expr,
+                )
+            }
+            CallTarget::Those(local, condition) => servers
+                .map(|it| self.condition_for(scope, *local, &Value::int(it), condition))
+                .collect(),
+        };
+        Request {
+            call,
+            args,
+            targets,
+        }
+        .map(&mut |it| self.save(it))
+    }
+
+    /// Sends a request without waiting for replies.
+    pub(super) fn send(&mut self, scope: &Scope, request: &Request<'_>) {
+        let call = request.call;
+        if self.is_delayed(call) {
+            return self.enqueue(scope.actor, request, false);
+        }
+        let tracks_reads = !operation(self.program, call.service, call.operation)
+            .can_write
+            .is_empty();
+        self.invoke(scope, request, None, tracks_reads);
+        if tracks_reads {
+            self.end_reads(scope.actor, call, &[]);
+        }
+    }
+
+    /// Executes a request on the instant network. `line` is given if the caller can wait there.
+    pub(super) fn invoke(
+        &mut self,
+        scope: &Scope,
+        request: &Request<'_>,
+        line: Option<Pc>,
+        tracks_reads: bool,
+    ) -> Vec<Reply> {
+        let (caller, call) = (scope.actor, request.call);
+        let thread = caller.thread(self.program);
+        let at_risk = |it: &Expr| it.and(caller.server.is_none());
+        let sent: Vec<_> = (0..).zip(request.targets.iter().map(at_risk)).collect();
+        let lost = self.lose(
+            thread,
+            call.service,
+            &call.operation.into(),
+            LossKind::Request,
+            &sent,
+        );
+        for data in self
+            .instant_reads(caller, call)
+            .iter()
+            .filter(|_| tracks_reads)
+        {
+            self.event(Event::ReadBegins(thread, *data));
+        }
+        let code = operation(self.program, call.service, call.operation).code;
+        // Folding computed arguments would unroll a recursion that counts.
+        let may_fold = |index| {
+            !matches!(
+                call.args[index],
+                Source::Plus(..) | Source::Minus(..) | Source::Choose(..)
+            )
+        };
+        let mut replies = Vec::new();
+        for ((server, is_target), lost) in (0..).zip(&request.targets).zip(lost) {
+            let reachable = self.is_reachable(scope, Machine::Server(call.service, server));
+            let arrives = is_target.and(lost.not()).and(reachable);
+            let reply = self.when(arrives.clone(), |b| {
+                b.start(
+                    code,
+                    callee(caller, call, server, line),
+                    &request.args,
+                    may_fold,
+                )
+            });
+            let reply = reply.unwrap_or(Reply::empty(status::NONE));
+            let status = arrives.if_else(
+                &reply.status,
+                is_target.if_else(status::SILENCE, status::NONE),
+            );
+            replies.push(Reply { status, ..reply });
+        }
+        if caller.server.is_none() {
+            self.lose_replies(thread, call, 0, &mut replies);
+        }
+        replies
+    }
+
+    /// `replies` are those of consecutive servers from `first`.
+    fn lose_replies(
+        &mut self,
+        thread: ThreadId,
+        call: &Call,
+        first: ServerId,
+        replies: &mut [Reply],
+    ) {
+        let sent: Vec<_> = (first..)
+            .zip(replies.iter().map(Reply::is_answer))
+            .collect();
+        let lost = self.lose(
+            thread,
+            call.service,
+            &call.operation.into(),
+            LossKind::Answer,
+            &sent,
+        );
+        for (reply, lost) in replies.iter_mut().zip(lost) {
+            reply.status = lost.if_else(status::SILENCE, &reply.status);
+        }
+    }
+
+    /// The protected values that a client's call can read on the instant network.
+    fn instant_reads(&self, caller: Actor, call: &Call) -> &'a [DataId] {
+        match self.is_delayed(call) || caller.server.is_some() {
+            true => &[],
+            false => &operation(self.program, call.service, call.operation).can_read,
+        }
+    }
+
+    fn end_reads(&mut self, caller: Actor, call: &Call, replies: &[Reply]) {
+        for data in self.instant_reads(caller, call) {
+            let home = self.program.data[usize::from(*data)].server;
+            let relevant = (0..)
+                .zip(replies)
+                .filter(|(server, _)| home.is_none_or(|it| it == *server));
+            self.event(Event::ReadEnds(
+                caller.thread(self.program),
+                *data,
+                any(relevant.map(|(_, it)| it.is_answer())),
+            ));
+        }
+    }
+
+    /// Assigns the results of a call.
+    pub(super) fn finish_call(&mut self, scope: &Scope, call: &Call, replies: &[Reply]) {
+        self.end_reads(scope.actor, call, replies);
+        let positive: Vec<Expr> = replies.iter().map(|it| it.status.is(status::YES)).collect();
+        let has_quorum = sum(&positive).lt(call.enough).not();
+        let has_values = !operation(self.program, call.service, call.operation)
+            .answers
+            .is_empty();
+        for (index, place) in call.into.iter().enumerate() {
+            let values: Vec<_> = positive
+                .iter()
+                .zip(replies.iter().map(|it| it.values.item(index).1))
+                .collect();
+            let result = match call.answer {
+                ReplyMode::YesNo => Value::boolean(has_quorum.clone()),
+                ReplyMode::Count => {
+                    let weight = i32::from(self.weights[usize::from(call.service)]);
+                    Value::number(
+                        sum(positive.iter().map(|it| it.if_else(weight, 0))),
+                        0,
+                        weight * to_i32(replies.len()),
+                    )
+                }
+                ReplyMode::Each if has_values => {
+                    Value::record(values.iter().map(|(yes, it)| it.only_if(yes)))
+                }
+                ReplyMode::Each => Value::record(positive.iter().cloned().map(Value::boolean)),
+                ReplyMode::Value | ReplyMode::Highest | ReplyMode::Lowest | ReplyMode::Same => {
+                    self.combine(&call.answer, &values).only_if(&has_quorum)
+                }
+            };
+            let address = self.address(scope, place);
+            self.store(&address, &result);
+        }
+    }
+
+    /// The first, highest, lowest or common value of the positive replies.
+    fn combine(&mut self, rule: &ReplyMode, values: &[(&Expr, &Value)]) -> Value {
+        let mut best = Value::None;
+        for (positive, value) in values.iter().rev() {
+            let wins = match rule {
+                ReplyMode::Highest => best.precedes(value),
+                ReplyMode::Lowest => value
+                    .is_none()
+                    .not()
+                    .and(best.is_none().or(value.precedes(&best))),
+                _ => true.into(),
+            };
+            best = self.save_value(&Value::select(&positive.and(wins), &[&best, value]));
+        }
+        match rule {
+            ReplyMode::Same => best.only_if(&all(values
+                .iter()
+                .map(|(positive, it)| positive.not().or(it.equals(&best))))),
+            _ => best,
+        }
+    }
+
+    /// Keeps a reply for a caller that waits on the instant network.
+    pub(super) fn record_reply(&mut self, state: &Continuation, reply: &Reply) {
+        self.when(reply.status.lt(status::WAITING), |b| {
+            b.reset(state.slots());
+            b.set(state.stage, &reply.status);
+            b.store_results(state, reply);
+        });
+    }
+
+    pub(super) fn store_results(&mut self, state: &Continuation, reply: &Reply) {
+        for (storage, (_, value)) in state.results.iter().zip(reply.values.items()) {
+            self.when(
+                reply.status.is(status::YES).and(value.is_none().not()),
+                |b| b.store(&Address::of(storage), value),
+            );
+        }
+    }
+
+    pub(super) fn load_results(&self, state: &Continuation) -> Value {
+        Value::record(state.results.iter().map(|it| self.load(&Address::of(it))))
+    }
+
+    /// Takes the recorded replies, and abandons operations that still wait.
+    pub(super) fn take_replies(&mut self, states: &[Continuation]) -> Vec<Reply> {
+        let take = |state: &Continuation| {
+            let reply = Reply {
+                status: self.save(&self.get(state.stage)),
+                values: self.save_value(&self.load_results(state)),
+            };
+            self.reset(state.slots());
+            reply
+        };
+        states.iter().map(take).collect()
+    }
+
+    /// The commands that resume the operations which a thread has called on the instant network.
+    pub(super) fn resume_commands(&mut self, thread: ThreadId) {
+        let program = self.program;
+        for (pc, states) in &self.layout.threads[usize::from(thread)].calls {
+            let Instruction::Call(call) = &program.thread_code(thread).lines[usize::from(*pc)]
+            else {
+                continue;
+            };
+            for (server, state) in (0..).zip(states) {
+                let actor = callee(self.thread_actor(thread), call, server, Some(*pc));
+                let name = &program.codes[usize::from(state.code)].name;
+                let label = format!(
+                    "{name} goes on at server {} for {}",
+                    server + 1,
+                    program.thread_name(thread)
+                );
+                let finish = |b: &mut Self, mut reply: Reply| {
+                    let connected = b
+                        .are_connected(Machine::Server(call.service, server), program.home(thread));
+                    reply.status = connected
+                        .or(reply.status.is(status::WAITING))
+                        .if_else(&reply.status, status::SILENCE);
+                    b.lose_replies(thread, call, server, std::slice::from_mut(&mut reply));
+                    b.record_reply(state, &reply);
+                };
+                self.command(
+                    label,
+                    Priority::Normal,
+                    Vec::new(),
+                    |b| b.can_resume(actor, state, false),
+                    |b| b.resume(actor, state, finish),
+                );
+                self.urgent(true, |b| b.can_resume(actor, state, true));
+            }
+        }
+    }
+}
+
+fn callee(caller: Actor, call: &Call, server: ServerId, line: Option<Pc>) -> Actor {
+    Actor {
+        server: Some((call.service, server)),
+        operation: Some(call.operation),
+        call: line,
+        ..caller
+    }
+}

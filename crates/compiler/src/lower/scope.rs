@@ -1,0 +1,130 @@
+//! The static context of source code: who executes it, and where its variables are stored.
+//!
+//! Code is specialised for each executor (partial evaluation), so `me` and `caller` are constants.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use fencepost_language::program::{
+    ClientId, CodeId, LockId, Machine, Operation, Pc, Program, ServerId, ServiceId, ThreadId,
+};
+
+use crate::ir::Expr;
+use crate::layout::{Shape, Storage};
+
+/// Who executes code.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Actor {
+    /// The executing or calling client.
+    pub(super) client: Option<ClientId>,
+    /// The executing or calling thread, or the message that carried the request.
+    pub(super) thread: Option<ThreadId>,
+    pub(super) server: Option<(ServiceId, ServerId)>,
+    pub(super) operation: Option<u8>,
+    /// The line of the call, if the operation can wait and the network is instant.
+    pub(super) call: Option<Pc>,
+}
+
+impl Actor {
+    pub(super) fn of_client(client: ClientId, thread: Option<ThreadId>) -> Actor {
+        Actor {
+            client: Some(client),
+            thread,
+            ..Actor::default()
+        }
+    }
+
+    pub(super) fn of_server(service: ServiceId, server: ServerId) -> Actor {
+        Actor {
+            server: Some((service, server)),
+            ..Actor::default()
+        }
+    }
+
+    /// The thread to which observations are attributed. A handler counts as its client's first thread.
+    pub(super) fn thread(self, program: &Program) -> ThreadId {
+        self.thread.unwrap_or_else(|| {
+            program.clients[usize::from(self.client.unwrap_or(0))]
+                .threads
+                .start
+        })
+    }
+
+    /// The client whose call is being served.
+    pub(super) fn caller(self) -> Option<ClientId> {
+        self.operation.and(self.client)
+    }
+}
+
+pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> &Operation {
+    &program.services[usize::from(service)].operations[usize::from(operation)]
+}
+
+#[derive(Clone)]
+pub(super) struct Scope {
+    pub(super) actor: Actor,
+    pub(super) code: CodeId,
+    pub(super) locals: Vec<Address>,
+}
+
+impl Scope {
+    /// The executing machine; `None` for a service as a whole, which no partition cuts off.
+    pub(super) fn machine(&self, program: &Program) -> Option<Machine> {
+        match self.actor.server {
+            Some((service, _)) if program.is_of_all_servers(service, self.code) => None,
+            Some((service, server)) => Some(Machine::Server(service, server)),
+            None => Some(program.home(self.actor.thread(program))),
+        }
+    }
+}
+
+/// The address space of a variable.
+#[derive(Clone)]
+pub(super) enum Cells {
+    Slots,
+    /// Locals, from this one on.
+    Locals(usize),
+    /// Read-only: a constant argument, or the member that a `where` clause tests.
+    Bound(Rc<[Expr]>),
+}
+
+/// A variable or a part of one.
+#[derive(Clone)]
+pub(super) struct Address {
+    pub(super) name: Arc<str>,
+    pub(super) shape: Arc<Shape>,
+    pub(super) cells: Cells,
+    /// The first cell when all indices are 0.
+    pub(super) offset: u16,
+    pub(super) indices: Vec<Index>,
+    /// For a grant field, its lock when all indices are 0.
+    pub(super) lock: LockId,
+}
+
+/// A table index in `0..count`.
+#[derive(Clone)]
+pub(super) struct Index {
+    pub(super) value: Expr,
+    pub(super) count: u16,
+    pub(super) stride: u16,
+}
+
+impl Address {
+    pub(super) fn new(name: Arc<str>, shape: Arc<Shape>, cells: Cells) -> Address {
+        Address {
+            name,
+            shape,
+            cells,
+            offset: 0,
+            indices: Vec::new(),
+            lock: 0,
+        }
+    }
+
+    pub(super) fn of(storage: &Storage) -> Address {
+        Address {
+            offset: storage.first,
+            ..Address::new(storage.name.clone(), storage.shape.clone(), Cells::Slots)
+        }
+    }
+}

@@ -1,0 +1,348 @@
+//! Lowers control flow, and the statements that mean the same in threads, handlers and operations.
+//!
+//! A worklist turns each reachable line into a block. Every block ends in a goto or a failure.
+
+use fencepost_language::program::{
+    Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
+};
+use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, Provenance};
+
+use super::builder::{Builder, EXIT, Flag};
+use super::expression::{member_type, type_of};
+use super::scope::Scope;
+use super::value::Value;
+use crate::ir::{Event, Expr, FALSE, Sort, Stmt, TRUE};
+
+/// A point in the execution of some code.
+#[derive(Clone, Copy)]
+pub(super) struct Point {
+    pub(super) pc: Pc,
+    /// Whether the transition resumes at this line, so that its wait is over.
+    pub(super) resumed: bool,
+    /// Whether a thread has had an effect or passed a label, so that the next label ends its step.
+    /// Always true in other code.
+    pub(super) progressed: bool,
+}
+
+impl<'a> Builder<'a> {
+    pub(super) fn goto_line(&mut self, pc: Pc, progressed: bool) {
+        self.goto(2 * usize::from(pc) + usize::from(progressed));
+    }
+
+    /// Lowers the lines reachable from `start`, once per procedure. What is emitted afterwards runs at [`EXIT`].
+    pub(super) fn lines(
+        &mut self,
+        scope: &Scope,
+        start: Point,
+        lower: &mut dyn FnMut(&mut Self, Point, &'a Instruction),
+    ) {
+        let lines = &self.program.codes[usize::from(scope.code)].lines;
+        let mut next = Some((EXIT - 1, start));
+        while let Some((label, point)) = next {
+            self.emit(Stmt::Line(scope.code, point.pc));
+            lower(
+                self,
+                point,
+                lines
+                    .get(usize::from(point.pc))
+                    .unwrap_or(&Instruction::End),
+            );
+            self.frame
+                .blocks
+                .push((label, std::mem::take(&mut self.frame.block)));
+            next = self.frame.pending.pop_first().map(|label| {
+                let pc = Pc::try_from(label / 2).expect("labels are made from lines");
+                (
+                    label,
+                    Point {
+                        pc,
+                        resumed: false,
+                        progressed: label % 2 == 1,
+                    },
+                )
+            });
+        }
+        // The analysis converges fastest when most jumps go forward.
+        self.frame.blocks[1..].sort_by_key(|(label, _)| (label / 2 <= start.pc.into(), *label));
+    }
+
+    /// Lowers a line that does not wait, with the jump to its successor.
+    pub(super) fn statement(&mut self, scope: &Scope, point: Point, line: &Instruction) {
+        let Point { pc, progressed, .. } = point;
+        match line {
+            Instruction::Jump(target) => self.goto_line(*target, progressed),
+            Instruction::Branch(condition, otherwise) => {
+                let condition = self.condition(scope, condition);
+                let side = |b: &mut Self, taken, target| {
+                    b.emit(Stmt::Side(scope.code, pc, taken));
+                    b.goto_line(target, progressed);
+                };
+                self.branch(
+                    condition,
+                    |b| side(b, true, pc + 1),
+                    |b| side(b, false, *otherwise),
+                );
+            }
+            Instruction::Either(targets) => {
+                let choice = self.choose(targets.len());
+                self.switch(choice, targets, |b, target| {
+                    b.goto_line(*target, progressed || targets.len() > 1)
+                });
+            }
+            _ => {
+                self.effect(scope, line);
+                self.goto_line(pc + 1, true);
+            }
+        }
+    }
+
+    fn effect(&mut self, scope: &Scope, line: &Instruction) {
+        let (actor, thread) = (scope.actor, scope.actor.thread(self.program));
+        match line {
+            Instruction::Step => {}
+            Instruction::Set(place, to) if matches!(place.ty, Type::Grant(_)) => {
+                self.grant(scope, place, to, [&None, &None], false)
+            }
+            Instruction::Grant {
+                place,
+                to,
+                length,
+                promised,
+                joins,
+            } => self.grant(scope, place, to, [length, promised], *joins),
+            Instruction::Clear(place) | Instruction::Revoke(place) => {
+                let field = self.address(scope, place);
+                self.with_target(&field, &mut |b, field| {
+                    b.release(actor, field, matches!(line, Instruction::Revoke(_)))
+                });
+            }
+            Instruction::Set(place, value) | Instruction::StartTimer(place, value) => {
+                let value = self.value(scope, value, Some(&place.ty));
+                let address = self.address(scope, place);
+                self.store(&address, &value);
+            }
+            Instruction::Raise(place) => self.raise(scope, place),
+            Instruction::Push(place, member) | Instruction::Remove(place, member) => {
+                let member = self.value(scope, member, member_type(place));
+                let address = self.address(scope, place);
+                let changed = match line {
+                    Instruction::Push(..) => pushed(&self.load(&address), &member),
+                    _ => self.removed(&self.load(&address), &member),
+                };
+                self.store(&address, &changed);
+            }
+            Instruction::Read(place) => self.with_data(scope, place, |b, data| {
+                b.set_flag(Flag::Read(data));
+                b.observe(Observation::Read(thread, data));
+            }),
+            Instruction::Write(place, basis) => {
+                self.with_data(scope, place, |b, data| b.write_data(scope, data, basis))
+            }
+            Instruction::Serve(Snapshot::LastRead(data)) => {
+                self.observe(Observation::Served(thread, *data, Provenance::LastRead))
+            }
+            Instruction::Serve(Snapshot::Copy(copy)) => {
+                let data = match (copy, type_of(copy)) {
+                    (Source::SnapshotOf(data), _) => data.first,
+                    (_, Some(Type::Copy(data))) => *data,
+                    _ => return self.fail("`serve` needs a snapshot"),
+                };
+                self.with_snapshot(scope, copy, |b, from| match from {
+                    Provenance::Nothing => b.fail("`serve` of a snapshot that is `none`"),
+                    from => b.observe(Observation::Served(thread, data, from)),
+                });
+            }
+            Instruction::Effect(effect, job) => self.external_effect(scope, *effect, job.as_ref()),
+            Instruction::Notify {
+                client,
+                notice,
+                value,
+                within,
+            } => {
+                let client = self.value(scope, client, Some(&Type::Client));
+                let value = value
+                    .as_ref()
+                    .map_or(Value::None, |it| self.value(scope, it, None));
+                self.switch(client.number_or(-1), self.clients(), |b, client| {
+                    b.notify(scope, client, *notice, *within, &value)
+                });
+            }
+            Instruction::Want(lock) => {
+                let client = self.client(actor);
+                self.observe(Observation::Wanted(client, *lock));
+            }
+            Instruction::Hold { lock, while_, with } => {
+                self.hold(scope, *lock, while_.as_ref(), with.as_ref())
+            }
+            Instruction::Drop(lock) => {
+                let client = self.client(actor);
+                self.drop_belief(client, *lock);
+            }
+            Instruction::StartThread(other) => {
+                let other = self.sibling(actor, *other);
+                self.start_thread(other);
+            }
+            Instruction::StopThread(other) => {
+                let other = self.sibling(actor, *other);
+                self.stop_thread(other);
+            }
+            Instruction::Send(call) => {
+                let request = self.request(scope, call);
+                self.send(scope, &request);
+            }
+            Instruction::Call(call) if actor.server.is_none() && !self.is_delayed(call) => {
+                let request = self.request(scope, call);
+                let replies = self.invoke(scope, &request, None, true);
+                self.finish_call(scope, call, &replies);
+            }
+            Instruction::Call(_)
+            | Instruction::Jump(_)
+            | Instruction::Branch(..)
+            | Instruction::Either(_)
+            | Instruction::Refuse
+            | Instruction::NoAnswer
+            | Instruction::Return(_)
+            | Instruction::Await { .. }
+            | Instruction::Wait { .. }
+            | Instruction::WaitUntil(_)
+            | Instruction::WaitAny
+            | Instruction::NextTick
+            | Instruction::Stop
+            | Instruction::End => {
+                self.fail("this statement is not allowed here");
+            }
+        }
+    }
+
+    /// The length of `wait min..max`, or `min` if there is no upper bound.
+    pub(super) fn wait_length(
+        &mut self,
+        scope: &Scope,
+        min: &Source,
+        max: Option<&Source>,
+    ) -> Expr {
+        let min = self.duration(scope, min).expr;
+        self.fail_if(
+            min.is(0).and(scope.actor.server.is_none()),
+            "a thread waits for 0 ticks",
+        );
+        match max.map(|it| self.duration(scope, it).expr) {
+            Some(max) if max != min => {
+                self.fail_if(max.lt(&min), "the range of a wait is empty");
+                min.plus(self.choose(max.minus(&min).plus(1)))
+            }
+            _ => min,
+        }
+    }
+
+    /// A collection without the first occurrence of a member.
+    fn removed(&mut self, collection: &Value, member: &Value) -> Value {
+        let (mut found, mut items) = (FALSE, Vec::new());
+        for (index, (exists, item)) in collection.items().iter().enumerate() {
+            items.push(if collection.is_dense() {
+                found = self.save(&found.or(item.equals(member)));
+                let (has_next, next) = collection
+                    .items()
+                    .get(index + 1)
+                    .map_or((&FALSE, item), |it| (&it.0, &it.1));
+                (
+                    found.if_else(has_next, exists),
+                    Value::select(&found, &[item, next]),
+                )
+            } else {
+                (exists.and(item.equals(member).not()), item.clone())
+            });
+        }
+        Value::collection(items, collection.is_dense())
+    }
+
+    /// Splits on which protected value a place denotes.
+    fn with_data(&mut self, scope: &Scope, place: &DataPlace, body: impl FnMut(&mut Self, DataId)) {
+        let server = scope.actor.server.filter(|_| place.of_each_server);
+        let first = place.first + server.map_or(0, |(_, server)| server * place.count);
+        let index = place
+            .index
+            .as_ref()
+            .map_or(Value::int(0), |it| self.value(scope, it, None));
+        let index = self.index(
+            &self.program.data[usize::from(first)].name,
+            &index,
+            0,
+            place.count.into(),
+        );
+        self.switch(index, (0..place.count).map(|it| first + it), body);
+    }
+
+    /// Splits on whether a snapshot is `none`, stale or current.
+    fn with_snapshot(
+        &mut self,
+        scope: &Scope,
+        snapshot: &Source,
+        body: impl FnMut(&mut Self, Provenance),
+    ) {
+        let index = self.value(scope, snapshot, None).number_or(-1).plus(1);
+        self.switch(
+            index,
+            [
+                Provenance::Nothing,
+                Provenance::Kept(false),
+                Provenance::Kept(true),
+            ],
+            body,
+        );
+    }
+
+    fn write_data(&mut self, scope: &Scope, data: DataId, basis: &Basis) {
+        let thread = scope.actor.thread(self.program);
+        let wrote = |b: &mut Self, from| b.observe(Observation::Wrote { thread, data, from });
+        match basis {
+            Basis::LastRead => wrote(self, Provenance::LastRead),
+            Basis::Blind => wrote(self, Provenance::Nothing),
+            Basis::Copy(snapshot) => self.with_snapshot(scope, snapshot, wrote),
+        }
+        self.set_flag(Flag::Wrote(data));
+        // Every stored snapshot of the value becomes stale.
+        for slot in self.layout.snapshots.get(&data).into_iter().flatten() {
+            self.set(*slot, self.get(*slot).min(1));
+        }
+    }
+
+    fn external_effect(&mut self, scope: &Scope, effect: u8, job: Option<&Source>) {
+        let thread = scope.actor.thread(self.program);
+        let sort = job.and_then(|it| self.sort_of(it)).unwrap_or(Sort::Number);
+        let job = job.map_or(Value::None, |it| self.value(scope, it, None));
+        let fixed = |job| {
+            Event::Fixed(Observation::Effect {
+                thread,
+                effect,
+                job,
+            })
+        };
+        let event = job
+            .as_number()
+            .map_or(fixed(ObservedValue::Whole), |it| Event::Effect {
+                thread,
+                effect,
+                job: it.expr.clone(),
+                sort,
+            });
+        self.branch(
+            job.is_none(),
+            |b| b.event(fixed(ObservedValue::None)),
+            |b| b.event(event),
+        );
+    }
+}
+
+/// A collection with a member appended.
+fn pushed(collection: &Value, member: &Value) -> Value {
+    let (mut items, mut previous) = (collection.items().to_vec(), TRUE);
+    if collection.is_dense() {
+        for (exists, item) in &mut items {
+            *item = Value::select(exists, &[member, item]);
+            std::mem::swap(exists, &mut previous);
+        }
+    }
+    items.push((previous, member.clone()));
+    Value::collection(items, collection.is_dense())
+}

@@ -1,0 +1,401 @@
+//! Lowers client threads, with one command for each control location.
+//!
+//! A step runs atomically from one location to the next, as between PlusCal labels. A thread steps at most
+//! once per tick, and a ready thread blocks the tick unless its pace is `any`.
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ThreadId};
+use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::property::marks;
+
+use super::builder::{Builder, EXIT, Key};
+use super::command::{Equalities, Priority};
+use super::rpc::Reply;
+use super::scope::{Actor, Scope};
+use super::statement::Point;
+use super::value::Value;
+use crate::ir::{Expr, FALSE, TRUE, ThreadStatus, ZERO, all, any, sum};
+use crate::layout::{Continuation, Storage, ThreadSlots, location_at, stage, status};
+
+impl<'a> Builder<'a> {
+    fn slots_of(&self, thread: ThreadId) -> &'a ThreadSlots {
+        &self.layout.threads[usize::from(thread)]
+    }
+
+    pub(super) fn thread_actor(&self, thread: ThreadId) -> Actor {
+        Actor::of_client(self.program.client_of(thread), Some(thread))
+    }
+
+    pub(super) fn location(&self, thread: ThreadId) -> Expr {
+        self.get(self.slots_of(thread).location)
+    }
+
+    pub(super) fn is_stopped(&self, thread: ThreadId) -> Expr {
+        self.location(thread)
+            .is(self.program.thread_code(thread).rests.len())
+    }
+
+    pub(super) fn has_any_pace(&self, thread: ThreadId) -> bool {
+        self.kind_of(self.program.client_of(thread)).any_pace
+    }
+
+    fn line_of(&self, thread: ThreadId, pc: Pc) -> &'a Instruction {
+        self.program
+            .thread_code(thread)
+            .lines
+            .get(usize::from(pc))
+            .unwrap_or(&Instruction::End)
+    }
+
+    /// The thread is not paused, and has not stepped in this tick.
+    pub(super) fn schedulable(&self, thread: ThreadId) -> Equalities {
+        [
+            vec![(self.slots_of(thread).stepped, 0)],
+            self.unpaused(thread),
+        ]
+        .concat()
+    }
+
+    pub(super) fn thread_commands(&mut self, thread: ThreadId) {
+        let mark = marks::acted(thread).filter(|_| self.has_any_pace(thread));
+        for (index, location) in (0..).zip(&self.program.thread_code(thread).rests) {
+            let name = location
+                .label
+                .clone()
+                .unwrap_or_else(|| format!("line {}", location.pc));
+            let label = format!("{}: {name}", self.program.thread_name(thread));
+            let equalities = [
+                vec![(self.slots_of(thread).location, index)],
+                self.schedulable(thread),
+            ]
+            .concat();
+            let command = self.command(
+                label,
+                Priority::Normal,
+                equalities,
+                |b| b.can_leave(thread, location.pc),
+                |b| {
+                    b.set(b.slots_of(thread).stepped, 1);
+                    b.shared(&Key::Step(thread, location.pc), |b| {
+                        b.step(thread, location.pc)
+                    });
+                    b.reset_dead(b.program.client_of(thread), Some(thread));
+                    b.update_beliefs();
+                },
+            );
+            command.marks = mark.unwrap_or(0);
+        }
+        if !self.has_any_pace(thread) {
+            self.urgent(false, |b| b.is_ready(thread));
+        }
+    }
+
+    /// A condition that depends on the line where a thread waits; false if it is stopped.
+    pub(super) fn by_location(
+        &mut self,
+        thread: ThreadId,
+        mut condition: impl FnMut(&mut Self, Pc) -> Expr,
+    ) -> Expr {
+        let (locations, mut results) = (&self.program.thread_code(thread).rests, Vec::new());
+        self.switch(self.location(thread), locations, |b, it| {
+            results.push(condition(b, it.pc))
+        });
+        self.location(thread)
+            .select(results.into_iter().chain([FALSE]))
+    }
+
+    /// Whether a thread can take a step that it may not postpone indefinitely.
+    pub(super) fn is_ready(&mut self, thread: ThreadId) -> Expr {
+        self.shared_condition(&Key::IsReady(thread), |b| {
+            b.and_then(b.all_hold(&b.schedulable(thread)), |b| {
+                b.by_location(thread, |b, pc| {
+                    if is_unbounded(b.line_of(thread, pc)) {
+                        FALSE
+                    } else {
+                        b.can_leave(thread, pc)
+                    }
+                })
+            })
+        })
+    }
+
+    fn has_timeout(&self, line: &Instruction) -> bool {
+        match line {
+            Instruction::Wait { .. }
+            | Instruction::Await {
+                within: Some(_), ..
+            } => true,
+            Instruction::Call(call) => call.within.is_some() && self.is_delayed(call),
+            _ => false,
+        }
+    }
+
+    /// Whether the wait at a line is over.
+    fn can_leave(&mut self, thread: ThreadId, pc: Pc) -> Expr {
+        let (line, slots) = (self.line_of(thread, pc), self.slots_of(thread));
+        let timed_out = self.is_zero(slots.wait).and(self.has_timeout(line));
+        timed_out.or(match (line, slots.calls.get(&pc)) {
+            (Instruction::Wait { .. }, _) => FALSE,
+            (Instruction::WaitUntil(condition), _) => {
+                let scope = self.read_only_scope(
+                    self.program.threads[usize::from(thread)].code,
+                    self.thread_actor(thread),
+                    &[],
+                );
+                self.condition(&scope, condition)
+            }
+            (Instruction::Await { notice, .. }, _) => {
+                self.has_notification(self.program.client_of(thread), *notice)
+            }
+            (Instruction::Call(call), Some(states)) => {
+                let ended = all(states
+                    .iter()
+                    .map(|it| self.get(it.stage).lt(status::WAITING)));
+                self.has_quorum(thread, pc, call).or(ended)
+            }
+            (Instruction::Call(call), _) if self.is_delayed(call) => self.is_decided(thread, call),
+            _ => TRUE,
+        })
+    }
+
+    /// Whether enough positive replies have arrived for the call at which a thread waits.
+    fn has_quorum(&self, thread: ThreadId, pc: Pc, call: &Call) -> Expr {
+        let positive = match self.slots_of(thread).calls.get(&pc) {
+            Some(states) => sum(states.iter().map(|it| self.get(it.stage).is(status::YES))),
+            None => self.count_replies(thread, call, stage::YES),
+        };
+        positive.lt(call.enough).not()
+    }
+
+    fn is_blocking(&self, thread: ThreadId, pc: Pc, call: &Call) -> bool {
+        self.is_delayed(call) || self.slots_of(thread).calls.contains_key(&pc)
+    }
+
+    pub(super) fn thread_status(&mut self, thread: ThreadId) -> ThreadStatus {
+        let unpaused = self.all_hold(&self.unpaused(thread));
+        let will_step = |b: &mut Self, pc| match b.line_of(thread, pc) {
+            line if is_unbounded(line) => FALSE,
+            line if b.has_timeout(line) => TRUE,
+            _ => b.can_leave(thread, pc),
+        };
+        let blocked = |b: &mut Self, pc| match (
+            b.line_of(thread, pc),
+            b.program.thread_code(thread).is_retry(pc),
+        ) {
+            (Instruction::Call(call), true) if b.is_blocking(thread, pc, call) => {
+                b.has_quorum(thread, pc, call).not()
+            }
+            (Instruction::Call(_), false) => will_step(b, pc).not(),
+            (_, is_retry) => is_retry.into(),
+        };
+        ThreadStatus {
+            location: self.slots_of(thread).location,
+            paused: self.query(|_| unpaused.not()),
+            blocked: self.query(|b| b.by_location(thread, blocked)),
+            idle: self.has_any_pace(thread).then(|| {
+                self.query(|b| {
+                    b.and_then(unpaused, |b| b.by_location(thread, will_step))
+                        .not()
+                })
+            }),
+        }
+    }
+
+    fn step(&mut self, thread: ThreadId, pc: Pc) {
+        let declared = &self.program.threads[usize::from(thread)];
+        let scope = &self.scope(declared.code, self.thread_actor(thread), &[]);
+        self.lines(
+            scope,
+            Point {
+                pc,
+                resumed: true,
+                progressed: false,
+            },
+            &mut |b, point, line| match line {
+                Instruction::Step if point.progressed => b.yield_at(thread, point.pc, ZERO),
+                Instruction::Wait { .. }
+                | Instruction::WaitUntil(_)
+                | Instruction::WaitAny
+                | Instruction::NextTick
+                    if point.resumed =>
+                {
+                    b.goto_line(point.pc + 1, false)
+                }
+                Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
+                    b.yield_at(thread, point.pc, ZERO)
+                }
+                Instruction::Wait { least, most } => {
+                    let ticks = b.wait_length(scope, least, most.as_ref());
+                    // `wait 1` means the next tick, however the node's clock runs.
+                    let clocks = &b.program.adversary.clocks;
+                    let drifts = clocks
+                        .of(ClockOwner::Node(b.program.node_of(thread)))
+                        .is_some_and(|it| !clocks.keeps_time(it));
+                    b.yield_at(thread, point.pc, ticks.is(1).and(drifts).if_else(0, &ticks));
+                }
+                Instruction::Await {
+                    notice,
+                    into,
+                    within,
+                } => {
+                    let arrived = b.has_notification(declared.client, *notice);
+                    b.when(arrived.not().and(!point.resumed), |b| {
+                        b.yield_with_timeout(scope, point.pc, within.as_ref())
+                    });
+                    let into = into.as_ref().map(|it| b.address(scope, it));
+                    b.branch(
+                        arrived,
+                        |b| b.take_notification(declared.client, *notice, into.as_ref()),
+                        |b| {
+                            into.iter().for_each(|it| {
+                                b.store(
+                                    it,
+                                    &Value::decode(&it.shape, &vec![ZERO; it.shape.size().into()]),
+                                )
+                            });
+                        },
+                    );
+                    b.goto_line(point.pc + 1, true);
+                }
+                Instruction::Call(call) if b.is_blocking(thread, point.pc, call) => {
+                    b.blocking_call(scope, point, call)
+                }
+                Instruction::StopThread(other) if *other != declared.number => {
+                    b.statement(scope, point, line)
+                }
+                Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
+                    b.stop_thread(thread);
+                    b.goto(EXIT);
+                }
+                _ => b.statement(scope, point, line),
+            },
+        );
+    }
+
+    fn blocking_call(&mut self, scope: &Scope, point: Point, call: &Call) {
+        let thread = scope.actor.thread(self.program);
+        let states = self.slots_of(thread).calls.get(&point.pc);
+        // A thread that waits at a call has made it, unless the thread starts there.
+        let is_pending = match states {
+            _ if !point.resumed => FALSE,
+            _ if self.program.thread_code(thread).rests_first() != point.pc => TRUE,
+            Some(states) => any(states.iter().map(|it| self.get(it.stage).gt(status::NONE))),
+            None => self.count_awaited(thread, call).gt(0),
+        };
+        let finish = |b: &mut Self, replies: &[Reply], progressed| {
+            b.finish_call(scope, call, replies);
+            b.goto_line(point.pc + 1, progressed);
+        };
+        let resume = |b: &mut Self| {
+            let replies = match states {
+                Some(states) => b.take_replies(states),
+                None => b.collect_replies(thread, call),
+            };
+            finish(b, &replies, false);
+        };
+        self.branch(is_pending, resume, |b| {
+            let request = b.request(scope, call);
+            if let Some(states) = states {
+                let replies = b.invoke(scope, &request, Some(point.pc), true);
+                b.when(
+                    any(replies.iter().map(|it| it.status.is(status::WAITING))),
+                    |b| {
+                        states
+                            .iter()
+                            .zip(&replies)
+                            .for_each(|(state, reply)| b.record_reply(state, reply));
+                        b.yield_at(thread, point.pc, ZERO);
+                    },
+                );
+                b.reset(states.iter().flat_map(Continuation::slots));
+                finish(b, &replies, true);
+            } else {
+                b.enqueue(scope.actor, &request, true);
+                let replies: Vec<_> = request
+                    .targets
+                    .iter()
+                    .map(|_| Reply::empty(status::NONE))
+                    .collect();
+                b.branch(
+                    any(request.targets),
+                    |b| b.yield_with_timeout(scope, point.pc, call.within.as_ref()),
+                    |b| finish(b, &replies, true),
+                );
+            }
+        });
+    }
+
+    fn yield_with_timeout(&mut self, scope: &Scope, pc: Pc, timeout: Option<&Source>) {
+        let ticks = timeout.map_or(ZERO, |it| self.duration(scope, it).expr);
+        self.yield_at(scope.actor.thread(self.program), pc, ticks);
+    }
+
+    /// Ends the step at a line, and resets the locals that are dead there.
+    fn yield_at(&mut self, thread: ThreadId, pc: Pc, ticks: Expr) {
+        let (code, slots) = (self.program.thread_code(thread), self.slots_of(thread));
+        let Some(location) = location_at(code, pc) else {
+            return self.fail("a step ends at a line that is not a control location");
+        };
+        self.set(slots.wait, ticks);
+        self.set(slots.location, location);
+        let dead = code.rests[usize::from(location)].forget.locals.iter();
+        self.reset(
+            dead.flat_map(|it| &slots.locals[usize::from(*it)])
+                .flat_map(Storage::slots),
+        );
+        if *self.line_of(thread, pc) == Instruction::WaitAny {
+            self.withdraw_wants(thread);
+        }
+        self.goto(EXIT);
+    }
+
+    fn withdraw_wants(&mut self, thread: ThreadId) {
+        if self
+            .program
+            .thread_code(thread)
+            .lines
+            .iter()
+            .any(|it| matches!(it, Instruction::Want(_)))
+        {
+            self.observe(Observation::Rests(self.program.client_of(thread)));
+        }
+    }
+
+    /// Starts a thread. Its first step is in the next tick.
+    pub(super) fn start_thread(&mut self, thread: ThreadId) {
+        let slots = self.slots_of(thread);
+        self.fail_if(self.is_stopped(thread).not(), "a running thread is started");
+        self.set(slots.location, slots.entry);
+        self.set(slots.stepped, 1);
+        self.set(slots.wait, self.program.thread_code(thread).waits_first());
+        self.observe(Observation::Started(thread));
+    }
+
+    pub(super) fn stop_thread(&mut self, thread: ThreadId) {
+        self.shared(&Key::Stop(thread), |b| {
+            b.when(b.is_stopped(thread).not(), |b| {
+                b.clear_thread(thread);
+                b.abandon_messages(thread);
+                b.observe(Observation::Stopped(thread));
+                b.withdraw_wants(thread);
+            });
+        });
+    }
+
+    /// Puts a thread's slots into the stopped state.
+    pub(super) fn clear_thread(&mut self, thread: ThreadId) {
+        let slots = self.slots_of(thread);
+        self.set(slots.location, self.program.thread_code(thread).rests.len());
+        self.set(slots.wait, 0);
+        self.reset(slots.locals.iter().flatten().flat_map(Storage::slots));
+        self.reset(slots.calls.values().flatten().flat_map(Continuation::slots));
+    }
+}
+
+/// Whether a thread may wait at this line for ever.
+fn is_unbounded(line: &Instruction) -> bool {
+    matches!(
+        line,
+        Instruction::WaitAny | Instruction::Wait { most: None, .. }
+    )
+}

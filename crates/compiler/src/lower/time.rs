@@ -1,0 +1,150 @@
+//! Lowers the passing of discrete time: the tick and clock jumps.
+//!
+//! Every timer counts down by the same rule, in [`Builder::elapse`]. An expired timer stays expired, even if
+//! its clock is set back. A drifting clock is a cycle of phases, each of which advances it by whole ticks.
+
+use fencepost_semantics::interpreter::observation::Observation;
+
+use super::builder::Builder;
+use super::command::Priority;
+use crate::ir::{Event, Expr, Procedure, Stmt, TimerDecl};
+use crate::layout::Scalar;
+
+impl Builder<'_> {
+    fn elapse(&mut self, declared: &TimerDecl, ticks: &Expr) {
+        let remaining = Expr::Remaining(declared.timer);
+        self.when(remaining.gt(0), |b| {
+            let next = remaining.minus(ticks);
+            b.emit(Stmt::SetTimer(
+                declared.timer,
+                if ticks.constant() == Some(1) {
+                    next
+                } else {
+                    next.max(0)
+                },
+            ));
+            b.when(remaining.is(0), |b| {
+                declared.clears.iter().for_each(|it| b.set(*it, 0))
+            });
+        });
+    }
+
+    fn phase(&self, clock: usize) -> Expr {
+        self.layout.clocks[clock]
+            .phase
+            .map_or(0.into(), |it| self.get(it))
+    }
+
+    /// The updates of one tick: first the timers, then everything that depends on them.
+    pub(super) fn tick(&mut self, monitor_parts: usize) -> Vec<Procedure> {
+        let (layout, clocks) = (self.layout, &self.program.adversary.clocks.all);
+        let deadlines = self.deadline_updates();
+        let mut updates = Vec::new();
+        let mut update = |body: &dyn Fn(&mut Self)| updates.push(self.procedure(body));
+        for part in 0..monitor_parts {
+            update(&|b| b.event(Event::Tick(part)));
+        }
+        for timer in layout.timers.values() {
+            update(&|b| {
+                let advance = |it: usize| {
+                    b.phase(it)
+                        .select(clocks[it].beats.iter().map(|it| it.moves))
+                };
+                b.elapse(
+                    timer,
+                    &timer.clock.map(usize::from).map_or(1.into(), advance),
+                );
+            });
+        }
+        if let Some((_, scalar)) = layout.ordered_instants.first() {
+            update(&|b| b.shrink_gaps(scalar));
+        }
+        for (index, clock) in clocks.iter().enumerate() {
+            update(&|b| {
+                b.set(
+                    layout.clocks[index].phase,
+                    b.phase(index).select(clock.beats.iter().map(|it| it.next)),
+                )
+            });
+        }
+        for belief in &layout.beliefs {
+            let ends = Observation::Believes {
+                client: belief.client,
+                lock: belief.lock,
+                now: false,
+            };
+            update(&|b| {
+                b.switch(b.get(belief.slot).minus(1), &belief.timers, |b, timer| {
+                    b.when(b.get(*timer).is(0), |b| b.observe(ends.clone()));
+                })
+            });
+        }
+        for thread in &layout.threads {
+            update(&|b| b.set(thread.stepped, 0));
+        }
+        for (_, procedure) in deadlines {
+            update(&|b| b.emit(Stmt::call(procedure)));
+        }
+        for link in 0..layout.links.len() {
+            update(&|b| b.update_urgency(link));
+        }
+        updates
+    }
+
+    /// Caps the distance between neighbouring past instants, newest first. Their order is preserved, and no
+    /// comparison in the program can see a gap wider than `scalar.high`.
+    fn shrink_gaps(&mut self, scalar: &Scalar) {
+        let slots = self.layout.ordered_instants.iter().map(|(slot, _)| *slot);
+        let now = 1 - scalar.low;
+        let (old, new) = (self.variable(now), self.variable(now));
+        self.repeat_while(old.get().gt(0), |b| {
+            let older = slots
+                .clone()
+                .map(|it| b.get(it).lt(old).if_else(b.get(it), 0));
+            let next = b.save(&older.fold(0.into(), |newest: Expr, it| newest.max(it)));
+            b.assign(
+                new,
+                new.get().minus(old.get().minus(&next).min(scalar.high)),
+            );
+            b.assign(old, &next);
+            for slot in slots {
+                b.when(next.gt(0).and(b.get(slot).is(&next)), |b| b.set(slot, new));
+            }
+        });
+    }
+
+    /// A clock jumps at the start of a tick. Forward jumps are enumerated first, shortest first.
+    pub(super) fn jump_commands(&mut self) {
+        let clocks = &self.program.adversary.clocks;
+        for (rule, budget) in clocks.jumps.iter().zip(&self.layout.jump_budgets) {
+            for &clock in rule.of.iter().filter(|_| rule.times != Some(0)) {
+                let label = format!("clock of {} jumps", clocks.all[usize::from(clock)].name);
+                let guard =
+                    |b: &mut Self| b.has_budget(*budget).and(b.all_hold(&b.start_of_tick()));
+                self.command(label, Priority::Environment, Vec::new(), guard, |b| {
+                    let choice = b
+                        .choose(i32::from(rule.ahead) + i32::from(rule.back))
+                        .plus(1);
+                    let ticks = b.save(
+                        &choice
+                            .gt(rule.ahead)
+                            .if_else(Expr::from(rule.ahead).minus(&choice), &choice),
+                    );
+                    b.charge(*budget);
+                    if let Some(offset) = b.layout.clocks[usize::from(clock)].offset {
+                        b.set(offset, b.get(offset).plus(&ticks));
+                    }
+                    for timer in b
+                        .layout
+                        .timers
+                        .values()
+                        .filter(|it| it.clock == Some(clock))
+                    {
+                        b.elapse(timer, &ticks);
+                    }
+                    b.update_beliefs();
+                });
+            }
+        }
+    }
+}

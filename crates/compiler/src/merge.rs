@@ -1,0 +1,118 @@
+//! Server merging: a source-to-source reduction that replaces replicas which always agree by one server.
+//!
+//! The argument is that of state machine replication: deterministic servers that start equal and receive
+//! the same calls stay equal. So every fault that can hit a single server must be excluded in [`always_agree`].
+
+use std::sync::Arc;
+
+use fencepost_language::program::{
+    Base, CallTarget, CodeId, Domain, Expr, Instruction, Machine, Program, ReplyMode, Service,
+    ServiceId, Type, Variable,
+};
+use fencepost_semantics::property::can_come_twice;
+
+use crate::inspect::{affects_others, assigned_place, code_has_expr, has_domain, has_type, lines};
+
+/// The reduced program and, for each service, how many servers each remaining server represents.
+pub(crate) fn merge_servers(program: &Arc<Program>) -> (Arc<Program>, Vec<u8>) {
+    let weight = |(id, it): (ServiceId, &Service)| {
+        if it.servers > 1 && always_agree(program, id, it) {
+            it.servers
+        } else {
+            1
+        }
+    };
+    let weights: Vec<u8> = (0..).zip(&program.services).map(weight).collect();
+    if weights.iter().all(|it| *it == 1) {
+        return (program.clone(), weights);
+    }
+    let mut merged = Program::clone(program);
+    for (service, weight) in merged.services.iter_mut().zip(&weights) {
+        service.servers /= weight;
+    }
+    for lock in &mut merged.locks {
+        lock.quorum = lock.quorum.div_ceil(weights[usize::from(lock.service)]);
+    }
+    for line in merged.codes.iter_mut().flat_map(|code| &mut code.lines) {
+        if let Instruction::Call(call) | Instruction::Send(call) = line {
+            call.enough = call.enough.div_ceil(weights[usize::from(call.service)]);
+        }
+    }
+    (Arc::new(merged), weights)
+}
+
+fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
+    let adversary = &program.adversary;
+    let can_diverge = service.acts.iter().any(|it| it.of_each_server)
+        || service
+            .faults
+            .iter()
+            .any(|it| it.of_each_server && it.budget != Some(0))
+        || service.state.iter().any(Variable::is_open)
+        || adversary.can_restart(Machine::Server(id, 0))
+        || program.can_be_split(id)
+        || adversary.clocks.all.iter().any(|it| it.of.is_of(id))
+        || adversary
+            .losses
+            .iter()
+            .any(|it| it.service == id && it.budget != Some(0));
+    let is_distinguished = program.data.iter().any(|it| it.service == id)
+        || has_domain(program, &Domain::Server(id))
+        || has_type(program, |ty| *ty == Type::Server(id));
+    let is_broadcast = |line: &Instruction| match line {
+        Instruction::Call(call) | Instruction::Send(call) if call.service == id => {
+            call.to == CallTarget::All && call.answer != ReplyMode::Each
+        }
+        _ => true,
+    };
+    let mut service_code = service
+        .acts
+        .iter()
+        .map(|it| it.code)
+        .chain(service.faults.iter().map(|it| it.code));
+    !can_diverge
+        && !is_distinguished
+        && program
+            .codes
+            .iter()
+            .flat_map(|it| &it.lines)
+            .all(is_broadcast)
+        && service
+            .operations
+            .iter()
+            .all(|it| !it.waits && is_replicable(program, it.code))
+        && service_code.all(|code| {
+            !lines(program, code)
+                .filter_map(assigned_place)
+                .any(|it| matches!(it.base, Base::Server(_)))
+                && !code_has_expr(program, code, |it| *it == Expr::MeServer)
+        })
+}
+
+/// Whether running an operation at each server in turn is the same as running it at all of them at once.
+fn is_replicable(program: &Program, code: CodeId) -> bool {
+    let varies = |it: &Expr| {
+        matches!(
+            it,
+            Expr::MeServer | Expr::IsUp(_) | Expr::Pick(..) | Expr::AnyOf(..) | Expr::FreshId
+        )
+    };
+    let is_visible = |it: &Instruction| {
+        affects_others(it)
+            || matches!(
+                it,
+                Instruction::Either(_)
+                    | Instruction::Call(_)
+                    | Instruction::Read(_)
+                    | Instruction::Wait { .. }
+                    | Instruction::WaitUntil(_)
+                    | Instruction::Effect(..)
+            )
+    };
+    // A grant that each server takes back before the next is called would form a quorum only when merged.
+    let changes_lock =
+        |it: &Instruction| assigned_place(it).is_some_and(|it| matches!(it.ty, Type::Grant(_)));
+    !code_has_expr(program, code, varies)
+        && !lines(program, code).any(is_visible)
+        && !can_come_twice(&program.codes[usize::from(code)], changes_lock)
+}
