@@ -1,11 +1,14 @@
-//! The compiled world beside the interpreter, step by step: the same transitions in the same order, which
-//! cost the same, tell the same and violate the same, from states that are as many.
+//! Differential test of the compiler against the reference interpreter.
+//!
+//! A depth-first search of both builds a bijection between their states. Paired states must have the same
+//! facts and the same transitions in the same order, with equal labels and violations.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::{Product, ProductState};
 use fencepost_semantics::next_state::{NextState, Slots};
 use fencepost_semantics::property::{Property, PropertySet};
@@ -18,41 +21,45 @@ pub fn all() -> PropertySet {
     Property::ALL.into_iter().collect()
 }
 
-/// Walks both, up to so many states. The answer is how many there were, or what differs and after which
-/// events. If a counter lags, what was seen means nothing: both begin again and bound it, as a search does.
+/// Compares up to `max_states` states, and returns their number or the first difference with its path.
+/// Like a search, it restarts with bounded counters if one lags.
 pub fn lockstep(
     program: &Arc<Program>,
     asked: PropertySet,
     options: Options,
-    most: usize,
+    max_states: usize,
 ) -> Result<usize, String> {
     let compiled = Compiled::new(program, asked, options)?;
-    let walked = side_by_side(&compiled, program, asked, most);
+    let result = compare(&compiled, program, asked, max_states);
     if compiled.has_lagged() {
         let bounded = Arc::new(compiled.bounded(program));
-        return lockstep(&bounded, asked, options, most);
+        return lockstep(&bounded, asked, options, max_states);
     }
-    walked
+    result
 }
 
-fn side_by_side(
+fn compare(
     compiled: &Compiled,
     program: &Arc<Program>,
     asked: PropertySet,
-    most: usize,
+    max_states: usize,
 ) -> Result<usize, String> {
-    let laid = SlotSpace { rules: compiled };
+    let lowered = SlotSpace { rules: compiled };
     let interpreted = InterpretedSpace::new(Product::new(program, asked));
 
-    let mut known = HashMap::from([(interpreted.initial(), laid.initial())]);
-    let mut back = HashMap::from([(laid.initial(), interpreted.initial())]);
-    let mut waiting = vec![(interpreted.initial(), laid.initial(), Vec::new())];
-    while let Some((node, state, path)) = waiting.pop() {
+    let mut forward = HashMap::from([(interpreted.initial(), lowered.initial())]);
+    let mut backward = HashMap::from([(lowered.initial(), interpreted.initial())]);
+    let mut stack = vec![(interpreted.initial(), lowered.initial(), Vec::new())];
+    while let Some((node, state, path)) = stack.pop() {
         let nodes = interpreted.transitions(&node);
-        let states = laid.transitions(&state);
-        let told = |what: String| {
+        let states = lowered.transitions(&state);
+        if compiled.cutoffs().contains(Cutoff::LiveIds) {
+            // A search would hand over to the interpreter here.
+            return Ok(forward.len());
+        }
+        let with_path = |message: String| {
             let mut node = interpreted.initial();
-            let mut text = what;
+            let mut text = message;
             for choice in &path {
                 let event = interpreted.checked.events(&node).swap_remove(*choice);
                 text += &format!("\n  {event:?}");
@@ -60,63 +67,67 @@ fn side_by_side(
             }
             text
         };
-        if interpreted.facts(&node) != laid.facts(&state) {
-            return Err(told("the facts differ".to_owned()));
+        if interpreted.facts(&node) != lowered.facts(&state) {
+            return Err(with_path("the facts differ".to_owned()));
         }
         for (choice, (one, other)) in nodes.iter().zip(&states).enumerate() {
-            let ((kind, next), (laid_kind, laid_next)) = match (one, other) {
+            let ((label, next), (lowered_label, lowered_next)) = match (one, other) {
                 (Ok(one), Ok(other)) => (one, other),
-                (Err(_), Err(_)) => return Ok(known.len()),
-                // How many ids a step can make is a limit of the compiled world alone, and it says so.
-                (Ok(_), Err(wrong)) if wrong.contains("too many new ids") => return Ok(known.len()),
+                (Err(_), Err(_)) => return Ok(forward.len()),
                 (one, other) => {
-                    let wrong = (one.as_ref().err(), other.as_ref().err());
-                    return Err(told(format!(
-                        "choice {choice} is a mistake of one only: {wrong:?}"
+                    let errors = (one.as_ref().err(), other.as_ref().err());
+                    return Err(with_path(format!(
+                        "choice {choice} fails on one side only: {errors:?}"
                     )));
                 }
             };
-            let seen = || {
+            let details = || {
                 let event = interpreted.checked.events(&node).swap_remove(choice);
-                let mut seen = Vec::new();
+                let mut details = Vec::new();
                 let _ = interpreted
                     .checked
-                    .step_for_people(&node, &event, &mut seen);
-                let slots = laid.rules.slots().iter().zip(&state);
+                    .step_for_people(&node, &event, &mut details);
+                let slots = lowered.rules.slots().iter().zip(&state);
                 let slots = slots.filter(|(_, value)| **value > 0);
                 let slots: Vec<_> = slots
                     .map(|(slot, value)| format!("{} {value}", slot.name))
                     .collect();
                 format!(
-                    "{event:?}\n  {seen:?}\n  {:?} {:?}\n  {slots:?}\nafter",
+                    "{event:?}\n  {details:?}\n  {:?} {:?}\n  {slots:?}\nafter",
                     node.memory, node.state.threads
                 )
             };
-            if kind != laid_kind {
-                return Err(told(format!("{kind:?} and {laid_kind:?}: {}", seen())));
+            if label != lowered_label {
+                return Err(with_path(format!(
+                    "{label:?} and {lowered_label:?}: {}",
+                    details()
+                )));
             }
-            let violated = (interpreted.violated(next), laid.violated(laid_next));
+            let violated = (interpreted.violated(next), lowered.violated(lowered_next));
             if violated.0 != violated.1 {
-                return Err(told(format!("violates {violated:?}: {}", seen())));
+                return Err(with_path(format!("violates {violated:?}: {}", details())));
             }
             let path = [&path[..], &[choice]].concat();
-            match known.entry(next.clone()) {
+            match forward.entry(next.clone()) {
                 Entry::Vacant(place) => {
-                    place.insert(laid_next.clone());
-                    if let Some(other) = back.insert(laid_next.clone(), next.clone()) {
-                        let parts = differing(&other, next);
-                        return Err(told(format!("two states are one: {parts}{}", seen())));
+                    place.insert(lowered_next.clone());
+                    if let Some(other) = backward.insert(lowered_next.clone(), next.clone()) {
+                        let parts = differences(&other, next);
+                        return Err(with_path(format!(
+                            "two states share a vector: {parts}{}",
+                            details()
+                        )));
                     }
-                    waiting.push((next.clone(), laid_next.clone(), path));
+                    stack.push((next.clone(), lowered_next.clone(), path));
                 }
-                Entry::Occupied(place) if place.get() != laid_next => {
-                    let slots = laid.rules.slots().iter();
-                    let differ = slots.zip(place.get().iter().zip(laid_next));
+                Entry::Occupied(place) if place.get() != lowered_next => {
+                    let slots = lowered.rules.slots().iter();
+                    let differ = slots.zip(place.get().iter().zip(lowered_next));
                     let differ: Vec<_> = differ
                         .filter(|(_, (one, other))| one != other)
                         .map(|(slot, (one, other))| format!("{} {one} or {other}", slot.name))
                         .collect();
-                    return Err(told(format!(
+                    return Err(with_path(format!(
                         "choice {choice} leads to a state with {}",
                         differ.join(", ")
                     )));
@@ -126,22 +137,22 @@ fn side_by_side(
         }
         if nodes.len() != states.len() {
             let events = interpreted.checked.events(&node);
-            return Err(told(format!(
+            return Err(with_path(format!(
                 "{} transitions and {}: {events:?} and {:?}",
                 nodes.len(),
                 states.len(),
-                fired(laid.rules, &state)
+                fired(lowered.rules, &state)
             )));
         }
-        if known.len() > most {
-            return Ok(known.len());
+        if forward.len() > max_states {
+            return Ok(forward.len());
         }
     }
-    Ok(known.len())
+    Ok(forward.len())
 }
 
-/// What stands in one state and not in the other.
-fn differing(one: &ProductState, other: &ProductState) -> String {
+/// The first differences between two interpreter states.
+fn differences(one: &ProductState, other: &ProductState) -> String {
     let [one, other] = [one, other].map(|node| format!("{node:#?}"));
     let lines = one.lines().zip(other.lines());
     let lines = lines.filter(|(one, other)| one != other).take(6);
@@ -149,7 +160,7 @@ fn differing(one: &ProductState, other: &ProductState) -> String {
     lines.collect()
 }
 
-/// The labels of the groups that fire, and how often each.
+/// The label and the number of transitions of each enabled group.
 fn fired(rules: &dyn NextState, state: &Slots) -> Vec<(String, usize)> {
     let mut fired = Vec::new();
     for (number, group) in rules.groups().iter().enumerate() {
@@ -162,7 +173,7 @@ fn fired(rules: &dyn NextState, state: &Slots) -> Vec<(String, usize)> {
     fired
 }
 
-/// Nothing is left out, so that there are as many states.
+/// Options without the reductions that the interpreter lacks.
 pub fn whole() -> Options {
     Options {
         derives_promises: false,

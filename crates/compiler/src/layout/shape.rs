@@ -144,6 +144,25 @@ impl Shape {
         Some((u16::from(*optional) + before, fields.get(index)?))
     }
 
+    /// Visits the protected value and the cell of each snapshot or version, counting cells from `first`.
+    pub(crate) fn each_snapshot(&self, first: u16, visit: &mut dyn FnMut(u8, u16)) {
+        match self {
+            Shape::Scalar(Scalar {
+                sort: Sort::Copy(data) | Sort::Version(data),
+                ..
+            }) => visit(*data, first),
+            Shape::Queue(part, count) | Shape::Set(part, count) | Shape::Table(count, part) => {
+                let first = first + self.size() - count * part.size();
+                (0..*count).for_each(|it| part.each_snapshot(first + it * part.size(), visit));
+            }
+            _ => {
+                for (offset, field) in (0..).map_while(|it| self.field(it)) {
+                    field.each_snapshot(first + offset, visit);
+                }
+            }
+        }
+    }
+
     /// Writes an initial value into zeroed cells. `None` if it does not fit.
     pub(super) fn encode(&self, value: &Constant, cells: &mut [u16]) -> Option<()> {
         match (self, value) {

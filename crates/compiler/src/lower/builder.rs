@@ -9,6 +9,7 @@ use fencepost_language::program::{
     ClassId, ClientId, CodeId, DataId, LockId, Pc, Program, ThreadId,
 };
 use fencepost_semantics::cancel;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::Group;
 
@@ -43,6 +44,8 @@ pub(super) enum Scratch {
     FreshIds,
     /// The nesting depth of sends between servers.
     SendDepth,
+    /// Whether a protected value has been written since a client's latest call began.
+    Wrote(DataId),
     /// Whether a loss rule has been charged.
     LossCharged(usize),
     /// For a belief's slot: `1 + 2 * timer + running` if `hold` was executed in this transition.
@@ -120,6 +123,11 @@ impl Builder<'_> {
 
     pub(super) fn fail_if(&mut self, condition: Expr, error: impl ToString) {
         self.when(condition, |b| b.fail(error));
+    }
+
+    /// Guards a limit of the slot encoding. The search restarts with the interpreter, which has no such limit.
+    pub(super) fn defer_to_interpreter_if(&mut self, condition: Expr) {
+        self.when(condition, |b| b.emit(Stmt::Discard(Some(Cutoff::LiveIds))));
     }
 
     fn timer(&self, slot: u16) -> Option<Timer> {

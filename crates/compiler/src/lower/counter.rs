@@ -30,10 +30,7 @@ impl Builder<'_> {
             let value = b.load(counter).number_or(-1);
             let slot = matches!(counter.cells, Cells::Slots).then_some(counter.offset);
             b.out.raised.entry(class).or_default().insert(slot);
-            b.fail_if(
-                value.is(last),
-                format_args!("`{}` is raised too often in one step", counter.name),
-            );
+            b.defer_to_interpreter_if(value.is(last));
             let raised = value.lt(fresh).if_else(fresh, value.plus(1));
             if let Some(slot) = slot {
                 let procedure = b.define(&Key::CheckLag(class, slot), |_| Vec::new());

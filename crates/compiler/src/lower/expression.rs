@@ -230,10 +230,7 @@ impl Builder<'_> {
         let first =
             pool * i32::from(IDS_PER_POOL) + i32::from(self.layout.shapes(self.program).fresh_id());
         let count = self.scratch(Scratch::FreshIds);
-        self.fail_if(
-            count.get().is(MAX_FRESH_IDS),
-            "too many new ids in one step",
-        );
+        self.defer_to_interpreter_if(count.get().is(MAX_FRESH_IDS));
         let id = self.save(&count.get().plus(first));
         self.increment(count, 1);
         Value::number(id, first, first + i32::from(MAX_FRESH_IDS) - 1)

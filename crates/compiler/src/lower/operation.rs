@@ -13,7 +13,7 @@ use super::scope::{Actor, Address, Scope, operation};
 use super::statement::Point;
 use super::value::Value;
 use crate::ir::{Expr, FALSE, MAX_LINES, Var, any};
-use crate::layout::{Constant, Continuation, Shape, location_at, status};
+use crate::layout::{Constant, Continuation, Shape, Sort, location_at, status};
 
 const MAX_SEND_DEPTH: i32 = 64;
 
@@ -55,7 +55,10 @@ impl<'a> Builder<'a> {
         else {
             return None;
         };
-        let number = value.as_number().filter(|it| !it.optional)?;
+        let can_go_stale = matches!(scalar.sort, Sort::Copy(_) | Sort::Version(_));
+        let number = value
+            .as_number()
+            .filter(|it| !it.optional && !can_go_stale)?;
         scalar
             .encode(&Constant::Int(number.expr.constant()?))
             .map(i32::from)

@@ -8,7 +8,7 @@ use fencepost_language::program::{
     ServerId, ThreadId, Type,
 };
 
-use super::builder::Builder;
+use super::builder::{Builder, Scratch};
 use super::command::Priority;
 use super::scope::{Actor, Address, Scope, operation};
 use super::value::Value;
@@ -149,6 +149,16 @@ impl<'a> Builder<'a> {
                 Source::Plus(..) | Source::Minus(..) | Source::Choose(..)
             )
         };
+        let snapshots = scope
+            .local_snapshots()
+            .into_iter()
+            .filter(|_| caller.server.is_none());
+        let snapshots: Vec<_> = snapshots
+            .map(|(data, local)| (self.scratch(Scratch::Wrote(data)), local))
+            .collect();
+        snapshots
+            .iter()
+            .for_each(|(wrote, _)| self.assign(*wrote, false));
         let mut replies = Vec::new();
         for ((server, is_target), lost) in (0..).zip(&request.targets).zip(lost) {
             let reachable = self.is_reachable(scope, Machine::Server(call.service, server));
@@ -167,6 +177,9 @@ impl<'a> Builder<'a> {
                 is_target.if_else(status::SILENCE, status::NONE),
             );
             replies.push(Reply { status, ..reply });
+        }
+        for (wrote, local) in snapshots {
+            self.when(wrote.get(), |b| b.assign(local, local.get().min(1)));
         }
         if caller.server.is_none() {
             self.lose_replies(thread, call, 0, &mut replies);

@@ -6,10 +6,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use fencepost_language::program::{
-    ClientId, CodeId, LockId, Machine, Operation, Pc, Program, ServerId, ServiceId, ThreadId,
+    ClientId, CodeId, DataId, LockId, Machine, Operation, Pc, Program, ServerId, ServiceId,
+    ThreadId,
 };
 
-use crate::ir::Expr;
+use crate::ir::{Expr, Var};
 use crate::layout::{Shape, Storage};
 
 /// Who executes code.
@@ -68,6 +69,19 @@ pub(super) struct Scope {
 }
 
 impl Scope {
+    /// The snapshots and versions that are held in locals instead of slots.
+    pub(super) fn local_snapshots(&self) -> Vec<(DataId, Var)> {
+        let mut found = Vec::new();
+        for address in &self.locals {
+            if let Cells::Locals(first) = address.cells {
+                address.shape.each_snapshot(0, &mut |data, cell| {
+                    found.push((data, Var::Local(first + usize::from(cell))))
+                });
+            }
+        }
+        found
+    }
+
     /// The executing machine; `None` for a service as a whole, which no partition cuts off.
     pub(super) fn machine(&self, program: &Program) -> Option<Machine> {
         match self.actor.server {

@@ -7,7 +7,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, Provenance};
 
-use super::builder::{Builder, EXIT, Flag};
+use super::builder::{Builder, EXIT, Flag, Scratch};
 use super::expression::{member_type, type_of};
 use super::scope::Scope;
 use super::value::Value;
@@ -301,10 +301,19 @@ impl<'a> Builder<'a> {
             Basis::Copy(snapshot) => self.with_snapshot(scope, snapshot, wrote),
         }
         self.set_flag(Flag::Wrote(data));
-        // Every stored snapshot of the value becomes stale.
+        // Every snapshot of the value becomes stale. The caller updates its own locals.
         for slot in self.layout.snapshots.get(&data).into_iter().flatten() {
             self.set(*slot, self.get(*slot).min(1));
         }
+        for (_, local) in scope
+            .local_snapshots()
+            .into_iter()
+            .filter(|it| it.0 == data)
+        {
+            self.assign(local, local.get().min(1));
+        }
+        let wrote = self.scratch(Scratch::Wrote(data));
+        self.assign(wrote, true);
     }
 
     fn external_effect(&mut self, scope: &Scope, effect: u8, job: Option<&Source>) {

@@ -233,15 +233,12 @@ impl<'a> Builder<'a> {
                         .is_some_and(|it| !clocks.keeps_time(it));
                     b.yield_at(thread, point.pc, ticks.is(1).and(drifts).if_else(0, &ticks));
                 }
-                Instruction::Await {
-                    notice,
-                    into,
-                    within,
-                } => {
+                Instruction::Await { within, .. } if !point.resumed => {
+                    b.yield_with_timeout(scope, point.pc, within.as_ref())
+                }
+                Instruction::Await { notice, into, .. } => {
                     let arrived = b.has_notification(declared.client, *notice);
-                    b.when(arrived.not().and(!point.resumed), |b| {
-                        b.yield_with_timeout(scope, point.pc, within.as_ref())
-                    });
+
                     let into = into.as_ref().map(|it| b.address(scope, it));
                     b.branch(
                         arrived,

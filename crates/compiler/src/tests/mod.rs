@@ -1,5 +1,6 @@
-//! The compiled world, held against what is known of it.
+//! Tests of the compiler.
 
-mod guide_counts;
-mod honest;
+mod constructs;
+mod dependencies;
 mod lockstep;
+mod study_guide;

@@ -98,7 +98,9 @@ impl Cutoff {
             Cutoff::TimerIndex => {
                 "the timer of a `hold while` has a variable index; use a separate timer"
             }
-            Cutoff::LiveIds => "a client has more than 7 live ids; use `--engine plain`",
+            Cutoff::LiveIds => {
+                "too many ids or counter values are in use at once; use `--engine plain`"
+            }
         }
     }
 }

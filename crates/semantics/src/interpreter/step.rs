@@ -154,6 +154,7 @@ impl Run<'_> {
                     .any(|(_, outcome)| matches!(outcome, Outcome::Waits(_)))
                 {
                     self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
+                    self.outdate_locals(frame);
                     return Ok(Next::Yield(pc, 0));
                 }
                 self.answer(frame, call, &outcomes)?;
@@ -164,6 +165,7 @@ impl Run<'_> {
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
+                self.outdate_locals(frame);
                 progress.is_effective = true;
                 Next::Line(pc + 1)
             }
@@ -261,6 +263,7 @@ impl Run<'_> {
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     self.send_from(thread, call, &args, &servers)?;
+                    self.outdate_locals(&mut frame);
                     pc + 1
                 }
                 Instruction::Call(call) => {

@@ -1,4 +1,4 @@
-//! The study guide's world has the states that are known of it.
+//! The compiler's reductions and dependency matrix on the study guide's model.
 
 use std::sync::Arc;
 
@@ -9,32 +9,32 @@ use fencepost_test_support::study_guide::{Fencing, program};
 
 use crate::{Compiled, Options};
 
-fn walked(servers: u8, fencing: Fencing, options: Options) -> (Compiled, SearchSummary) {
+fn explore(servers: u8, fencing: Fencing, options: Options) -> (Compiled, SearchSummary) {
     let program = Arc::new(program(2, servers, 10, fencing));
-    let compiled = Compiled::new(&program, six(), options).expect("it compiles");
-    let walked = walk(&compiled, 1_000_000).expect("no error of the model");
+    let compiled = Compiled::new(&program, safety_properties(), options).expect("it compiles");
+    let summary = walk(&compiled, 1_000_000).expect("no error of the model");
     assert!(!compiled.has_lagged() && !compiled.is_underived());
-    (compiled, walked)
+    (compiled, summary)
 }
 
 #[test]
-fn forgetting_dead_values_saves_states_and_changes_no_verdict() {
+fn dead_variable_reset_saves_states_and_keeps_verdicts() {
     let options = Options {
         forgets: false,
         ..Options::default()
     };
-    let (_, kept) = walked(5, Fencing::Reads, options);
-    let (_, reduced) = walked(5, Fencing::Reads, Options::default());
+    let (_, kept) = explore(5, Fencing::Reads, options);
+    let (_, reduced) = explore(5, Fencing::Reads, Options::default());
     assert!(kept.states > 2 * reduced.states);
     assert_eq!((kept.violated, reduced.violated), (0, 0));
 }
 
 #[test]
-fn servers_that_always_agree_are_one_and_nothing_else_changes() {
+fn merging_servers_keeps_the_state_space() {
     for fencing in [Fencing::Off, Fencing::On, Fencing::Reads] {
-        let (one, alone) = walked(1, fencing, Options::default());
+        let (one, alone) = explore(1, fencing, Options::default());
         for servers in [3, 5] {
-            let (merged, as_one) = walked(servers, fencing, Options::default());
+            let (merged, as_one) = explore(servers, fencing, Options::default());
             assert_eq!(as_one, alone);
             assert_eq!(merged.slots(), one.slots());
         }
@@ -42,7 +42,7 @@ fn servers_that_always_agree_are_one_and_nothing_else_changes() {
             merges_servers: false,
             ..Options::default()
         };
-        let (several, apart) = walked(3, fencing, each);
+        let (several, apart) = explore(3, fencing, each);
         assert_eq!(apart, alone);
         assert!(several.slots().len() > one.slots().len());
         assert_eq!(several.like_servers(), [0]);
@@ -50,29 +50,28 @@ fn servers_that_always_agree_are_one_and_nothing_else_changes() {
 }
 
 #[test]
-fn promises_are_what_the_fields_say() {
+fn deriving_promises_keeps_the_state_space() {
     let stored = Options {
         derives_promises: false,
         ..Options::default()
     };
     for fencing in [Fencing::On, Fencing::Reads] {
-        let (derived, less) = walked(3, fencing, Options::default());
-        let (_, more) = walked(3, fencing, stored);
+        let (derived, less) = explore(3, fencing, Options::default());
+        let (_, more) = explore(3, fencing, stored);
         assert_eq!(less, more);
         assert_eq!(derived.derived().len(), 4);
     }
 }
 
-/// How long a lease lasts yet is nobody's business but of time: otherwise a step would have to be worked
-/// out anew for each tick.
+/// A step that read the remaining lease would miss the transition cache once per tick.
 #[test]
-fn no_act_looks_at_how_long_a_lease_lasts() {
+fn no_group_reads_the_remaining_lease() {
     for merges_servers in [true, false] {
         let options = Options {
             merges_servers,
             ..Options::default()
         };
-        let (compiled, _) = walked(3, Fencing::Reads, options);
+        let (compiled, _) = explore(3, Fencing::Reads, options);
         for group in compiled.groups() {
             let names = group
                 .reads
@@ -86,13 +85,13 @@ fn no_act_looks_at_how_long_a_lease_lasts() {
 
 #[test]
 fn copies_of_a_client_are_interchangeable() {
-    let (compiled, _) = walked(1, Fencing::On, Options::default());
+    let (compiled, _) = explore(1, Fencing::On, Options::default());
     assert_eq!(compiled.like_clients(), [vec![0, 1]]);
 }
 
 #[test]
 fn every_line_of_the_guide_is_covered() {
-    let (compiled, _) = walked(1, Fencing::Reads, Options::default());
+    let (compiled, _) = explore(1, Fencing::Reads, Options::default());
     let mut never = Vec::new();
     for (number, code) in (0u16..).zip(&compiled.program().codes) {
         for (pc, line) in (0u16..).zip(&code.lines) {
@@ -105,13 +104,13 @@ fn every_line_of_the_guide_is_covered() {
 }
 
 #[test]
-fn the_picture_of_the_guide() {
-    let (compiled, _) = walked(5, Fencing::Reads, Options::default());
+fn dependency_matrix() {
+    let (compiled, _) = explore(5, Fencing::Reads, Options::default());
     insta::assert_snapshot!(compiled.describe().text());
 }
 
-/// The properties whose counts are known: those that speak of grants and of the stored value.
-fn six() -> PropertySet {
+/// The safety properties about grants and the protected value.
+fn safety_properties() -> PropertySet {
     [
         Property::GrantOverlap,
         Property::DoubleGrant,

@@ -1,4 +1,5 @@
-//! What a group does depends on what it reads, and changes what it writes, and nothing else.
+//! Tests read and write sets by non-interference: replacing the slots outside a read set with those of
+//! another reachable state must not change what the code does.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -17,19 +18,19 @@ fn all() -> PropertySet {
     Property::ALL.into_iter().collect()
 }
 
-/// The first states of a world; what is an error of the model has no successors.
-fn some_states(rules: &dyn NextState, most: usize) -> Vec<Vec<u16>> {
+/// The first states in breadth-first order. A state with a model error has no successors.
+fn some_states(rules: &dyn NextState, max_states: usize) -> Vec<Vec<u16>> {
     let mut initial = rules.initial();
     rename(rules, &mut initial);
-    let mut known = HashSet::from([initial.clone()]);
+    let mut visited = HashSet::from([initial.clone()]);
     let mut states = vec![initial];
     let mut at = 0;
-    while at < states.len() && states.len() < most {
+    while at < states.len() && states.len() < max_states {
         for (_, mut after) in transitions(rules, &states[at]).unwrap_or_default() {
             if let Some((slot, _)) = rules.violated() {
                 after[usize::from(slot)] = 0;
             }
-            if known.insert(after.clone()) {
+            if visited.insert(after.clone()) {
                 states.push(after);
             }
         }
@@ -48,7 +49,7 @@ fn fire(rules: &dyn NextState, group: usize, state: &[u16]) -> Fired {
     Ok(all)
 }
 
-/// The state, with what is not in the set taken from another.
+/// `state` on the slots in `kept`, and `other` elsewhere.
 fn mixed(rules: &dyn NextState, state: &[u16], other: &[u16], kept: &[u16]) -> Vec<u16> {
     let mut mixed = other.to_vec();
     for slot in kept {
@@ -58,9 +59,9 @@ fn mixed(rules: &dyn NextState, state: &[u16], other: &[u16], kept: &[u16]) -> V
     mixed
 }
 
-/// What is wrong with a group in two states that agree in what it reads.
-fn wrong(rules: &dyn NextState, group: usize, state: &[u16], mixed: &[u16]) -> Option<String> {
-    let known = &rules.groups()[group];
+/// How a group behaves differently in two states that agree on its read set.
+fn difference(rules: &dyn NextState, group: usize, state: &[u16], mixed: &[u16]) -> Option<String> {
+    let declared = &rules.groups()[group];
     let (one, other) = (fire(rules, group, state), fire(rules, group, mixed));
     let (one, other) = match (one, other) {
         (Ok(one), Ok(other)) => (one, other),
@@ -80,7 +81,7 @@ fn wrong(rules: &dyn NextState, group: usize, state: &[u16], mixed: &[u16]) -> O
                 continue;
             }
             let is_kept = one[slot] == state[slot] && other[slot] == mixed[slot];
-            let is_set = known.writes.contains(&number) && one[slot] == other[slot];
+            let is_set = declared.writes.contains(&number) && one[slot] == other[slot];
             if !is_kept && !is_set {
                 let (from, to) = (state[slot], mixed[slot]);
                 return Some(format!(
@@ -93,43 +94,54 @@ fn wrong(rules: &dyn NextState, group: usize, state: &[u16], mixed: &[u16]) -> O
     None
 }
 
-/// Holds every group of a world against what it says of itself.
-fn check(rules: &dyn NextState, dice: &mut Rng, most: usize) -> Result<usize, String> {
-    let states = some_states(rules, most);
+/// Checks every group, urgency condition and tick part. Returns the number of states used.
+pub(super) fn check(
+    rules: &dyn NextState,
+    rng: &mut Rng,
+    max_states: usize,
+) -> Result<usize, String> {
+    let states = some_states(rules, max_states);
     for state in &states {
         let mut state = state.clone();
         rules.derive(&mut state);
         for group in 0..rules.groups().len() {
-            let other = &states[dice.below(states.len())];
+            let other = &states[rng.below(states.len())];
             let mixed = mixed(rules, &state, other, &rules.groups()[group].reads);
-            if let Some(wrong) = wrong(rules, group, &state, &mixed) {
+            if let Some(difference) = difference(rules, group, &state, &mixed) {
                 return Err(format!(
-                    "{}: {wrong}\n{state:?}\n{mixed:?}",
+                    "{}: {difference}\n{state:?}\n{mixed:?}",
                     rules.groups()[group].label
                 ));
             }
         }
-        let other = &states[dice.below(states.len())];
-        let mixed_ = mixed(rules, &state, other, rules.tick_reads());
-        if rules.can_tick(&state) != rules.can_tick(&mixed_) {
-            return Err(format!("the tick: {state:?}\n{mixed_:?}"));
+        let other = &states[rng.below(states.len())];
+        let blend = mixed(rules, &state, other, rules.tick_reads());
+        if rules.can_tick(&state) != rules.can_tick(&blend) {
+            return Err(format!("the tick: {state:?}\n{blend:?}"));
         }
-        for (part, known) in rules.parts().iter().enumerate() {
+        for (index, reads) in rules.dues().iter().enumerate() {
+            if rules.is_due(index, &state)
+                != rules.is_due(index, &mixed(rules, &state, other, reads))
+            {
+                return Err(format!("urgency condition {index}: {state:?}"));
+            }
+        }
+        for (part, declared) in rules.parts().iter().enumerate() {
             let mut after = state.clone();
             rules.tick(part, &mut after);
-            let mut other = mixed(rules, &state, other, &known.slots);
+            let mut other = mixed(rules, &state, other, &declared.slots);
             let before = other.clone();
             rules.tick(part, &mut other);
             for slot in 0..state.len() {
                 let number = u16::try_from(slot).expect("slots are few");
-                let is_so = match known.slots.contains(&number) {
+                let agrees = match declared.slots.contains(&number) {
                     true => rules.derived().contains(&number) || after[slot] == other[slot],
                     false => after[slot] == state[slot] && other[slot] == before[slot],
                 };
-                if !is_so {
+                if !agrees {
                     return Err(format!(
                         "part {}: {}",
-                        known.label,
+                        declared.label,
                         rules.slots()[slot].name
                     ));
                 }
@@ -144,7 +156,7 @@ fn compile(program: &Arc<Program>, options: Options) -> Compiled {
 }
 
 #[test]
-fn the_study_guide_does_what_it_says() {
+fn study_guide_respects_its_dependency_sets() {
     for fencing in [
         study_guide::Fencing::Off,
         study_guide::Fencing::On,
@@ -157,13 +169,14 @@ fn the_study_guide_does_what_it_says() {
                 ..Options::default()
             };
             let compiled = compile(&program, options);
-            check(&compiled, &mut Rng::new(1), 1_500).unwrap_or_else(|wrong| panic!("{wrong}"));
+            check(&compiled, &mut Rng::new(1), 1_500)
+                .unwrap_or_else(|difference| panic!("{difference}"));
         }
     }
 }
 
 #[test]
-fn random_programs_do_what_they_say() {
+fn random_programs_respect_their_dependency_sets() {
     let mut states = 0;
     let seeds = seeds(12, 300);
     for seed in seeds.clone() {
@@ -174,10 +187,10 @@ fn random_programs_do_what_they_say() {
         };
         let compiled = match Compiled::new(&program, all(), options) {
             Ok(compiled) => compiled,
-            Err(wrong) => panic!("{seed}: {wrong}\n{}", show(&program)),
+            Err(difference) => panic!("{seed}: {difference}\n{}", show(&program)),
         };
         states += check(&compiled, &mut Rng::new(seed), 150)
-            .unwrap_or_else(|wrong| panic!("{seed}: {wrong}\n{}", show(&program)));
+            .unwrap_or_else(|difference| panic!("{seed}: {difference}\n{}", show(&program)));
     }
     assert!(
         states > 10 * seeds.count(),

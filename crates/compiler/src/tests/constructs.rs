@@ -1,0 +1,130 @@
+//! Lockstep and dependency checks on model files: random ones, and constructs that the generators rarely produce.
+
+use fencepost_loader::ModelFile;
+use fencepost_test_support::random_model::text;
+use fencepost_test_support::rng::{Rng, seeds};
+
+use super::dependencies::check;
+use crate::Compiled;
+use crate::lockstep::{all, lockstep, whole};
+
+fn assert_matches_interpreter(service: &str, client: &str, min_states: usize) {
+    let text = format!(
+        "name = 'test'\n[service.s]\nservers = 2\ncode = '''{service}'''\n[client.c]\ncopies = 1\ncode = '''{client}'''"
+    );
+    let file = ModelFile::parse("test.toml", &text).unwrap();
+    let program = file.model(None, &[]).unwrap().program;
+    let states = lockstep(&program, all(), whole(), 300).unwrap_or_else(|it| panic!("{it}"));
+    assert!(states >= min_states, "only {states} states");
+    check(
+        &Compiled::new(&program, all(), whole()).unwrap(),
+        &mut Rng::new(1),
+        100,
+    )
+    .unwrap();
+}
+
+#[test]
+fn sends_in_a_loop_keep_their_order() {
+    let service = "
+state
+  todo: queue of 0..3 at most 2
+  log: queue of 0..3 at most 4
+operation add(x: 0..3)
+  push x to todo
+operation note(x: 0..3)
+  push x to log
+operation flush
+  for each x in todo
+    send note(x) to others
+    if x > 1
+      send note(0) to others
+operation replay
+  for each x in log
+    effect seen for x
+    refuse if x is 0
+";
+    let client = "
+a: send s.add(any n in 0..3) to all
+b: send s.add(any n in 0..3) to all
+c: send s.flush to all
+d: send s.replay to all
+";
+    assert_matches_interpreter(service, client, 100);
+}
+
+#[test]
+fn recursive_sends_have_their_own_locals() {
+    let service = "
+state
+  total: 0..40
+operation count(n: 0..3)
+  total = total + n
+  if n > 0
+    send count(n - 1) to others
+    send count(n - 1) to others
+";
+    assert_matches_interpreter(service, "a: send s.count(any n in 0..3) to all", 8);
+}
+
+#[test]
+fn sets_of_records_stay_sorted_and_distinct() {
+    let service = "
+record pair
+  a: 0..1
+  b: 0..1
+state
+  pairs: set of pair at most 4
+operation add(x: 0..1, y: 0..1)
+  push pair(a: x, b: y) to pairs
+operation take(y: 0..1)
+  for each p in pairs
+    if p.b is y
+      remove p from pairs
+      return
+";
+    let client = "
+loop
+  a: either
+    send s.add(any n in 0..1, any n in 0..1) to all
+  or
+    send s.take(any n in 0..1) to all
+";
+    assert_matches_interpreter(service, client, 32);
+}
+
+#[test]
+fn a_write_before_a_wait_makes_the_callers_snapshot_stale() {
+    let service = "
+state
+  value: data
+operation get
+  return value
+operation put
+  write value blind
+  wait 1
+";
+    assert_matches_interpreter(
+        service,
+        "a: x = s.get from any\nb: s.put from any\nc: serve x",
+        6,
+    );
+}
+
+#[test]
+fn random_models_respect_their_dependency_sets() {
+    let (seeds, mut checked) = (seeds(12, 300), 0);
+    for seed in seeds.clone() {
+        let file = ModelFile::parse("random.toml", &text(seed)).unwrap();
+        if let Ok(model) = file.model(None, &[]) {
+            let compiled = Compiled::new(&model.program, all(), whole()).unwrap();
+            check(&compiled, &mut Rng::new(seed), 100)
+                .unwrap_or_else(|it| panic!("seed {seed}: {it}"));
+            checked += 1;
+        }
+    }
+    assert!(
+        2 * checked > seeds.count(),
+        "only {checked} models are valid"
+    );
+}
