@@ -283,7 +283,7 @@ fn the_slots_of_a_model_are_counted_and_named() {
             .map(|(_, bits)| bits.split(' ').next().unwrap().parse().unwrap())
             .collect();
         let head = format!(
-            "{} slots, {} bits a state",
+            "{} slots, {} bits per state",
             bits.len(),
             bits.iter().sum::<usize>()
         );

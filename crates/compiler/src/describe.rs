@@ -104,14 +104,14 @@ impl Described {
         let stored = self.slots.iter().filter(|slot| !slot.is_derived).count();
         let _ = writeln!(
             text,
-            "{}, {} a state",
+            "{}, {} per state",
             counted(stored, "slot"),
             counted(self.bits(), "bit")
         );
         let name = width(self.slots.iter().map(|slot| slot.name.as_str()));
         for (at, slot) in self.slots.iter().enumerate() {
             let values = match (slot.is_derived, slot.values) {
-                (true, _) => "worked out from others".to_owned(),
+                (true, _) => "derived".to_owned(),
                 (false, values) => {
                     format!(
                         "{}, {}",

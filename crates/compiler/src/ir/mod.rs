@@ -28,7 +28,7 @@ use fencepost_semantics::property::{Monitors, Property};
 pub(crate) use self::analysis::{Analysis, unite};
 pub(crate) use self::eval::{Evaluator, Findings};
 pub(crate) use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
-pub use crate::layout::Sort;
+pub use crate::layout::{MAX_RAISES, Sort};
 
 /// A transition fails when it executes more [`Stmt::Line`]s than this. Every cycle of gotos contains one.
 pub const MAX_LINES: u32 = 10_000;

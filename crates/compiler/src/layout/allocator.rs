@@ -240,7 +240,7 @@ impl Allocator<'_> {
             }
             (Type::Record(types), Shape::Record { optional, fields }) => {
                 if *optional {
-                    self.slot(format!("{name} is there"), 1, owner);
+                    self.slot(format!("{name} is present"), 1, owner);
                 }
                 for ((field, ty), shape) in types.iter().zip(fields) {
                     self.flatten(&format!("{name}.{field}"), ty, shape, owner);

@@ -165,7 +165,7 @@ impl Allocator<'_> {
     ) -> Vec<Storage> {
         (1..)
             .zip(&operation.answers)
-            .map(|(index, ty)| self.optional(&format!("answer {index} of {name}"), ty, owner))
+            .map(|(index, ty)| self.optional(&format!("result {index} of {name}"), ty, owner))
             .collect()
     }
 
@@ -219,7 +219,7 @@ impl Allocator<'_> {
         }
         for (lock, timers) in by_lock {
             let name = format!(
-                "{} believes in {} while",
+                "{}: belief timer for {}",
                 program.clients[usize::from(client)].name,
                 program.locks[usize::from(lock)].name
             );

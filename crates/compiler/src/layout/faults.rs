@@ -32,7 +32,7 @@ impl Allocator<'_> {
                 .collect();
             PartitionSlots {
                 state: self.timer(
-                    "the network is parted".into(),
+                    "partition".into(),
                     TimerKind::Outage,
                     rule.length.unwrap_or(0),
                     GLOBAL,
@@ -132,8 +132,8 @@ impl Allocator<'_> {
             let mut slot = |what: &str, max| {
                 (max > 0).then(|| self.slot(format!("clock of {}: {what}", clock.name), max, owner))
             };
-            let phase = slot("beat", to_u16(clock.beats.len() - 1));
-            let offset = slot("ahead", if clock.is_read { encode(high) } else { 0 });
+            let phase = slot("phase", to_u16(clock.beats.len() - 1));
+            let offset = slot("offset", if clock.is_read { encode(high) } else { 0 });
             self.initialise(
                 offset,
                 clock.ahead.first().map_or(0, |it| encode((*it).into())),

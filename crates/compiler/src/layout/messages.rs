@@ -34,7 +34,7 @@ impl Allocator<'_> {
                     owner,
                 )?;
             }
-            let urgent = self.slot(format!("{name}: something has to arrive"), 1, owner);
+            let urgent = self.slot(format!("{name}: delivery is urgent"), 1, owner);
             let parallel = (0..links.len())
                 .filter(|it| links[*it].is_beside(link))
                 .collect();
@@ -70,7 +70,7 @@ impl Allocator<'_> {
         let stage = self.slot(name.into(), stages - 1, owner);
         let max_delay = network.delay(link.service).map_or(0, |it| it.most);
         let delay = self.timer(
-            format!("{name}: left"),
+            format!("{name}: delay"),
             TimerKind::Delay,
             max_delay,
             owner,
@@ -79,7 +79,7 @@ impl Allocator<'_> {
         let wait = self.wait_timer(format!("{name}: waits"), longest, owner);
         let duplicates = program.adversary.doubles(link.service) != Some(0);
         let role = self.slot(
-            format!("{name}: who waits"),
+            format!("{name}: role"),
             if duplicates {
                 role::DUPLICATE
             } else {
@@ -90,7 +90,7 @@ impl Allocator<'_> {
         let sequence = (link.from.server.is_some() && !network.reorders(link.service)).then(|| {
             let parallel = network.links.iter().filter(|it| it.is_beside(link));
             self.slot(
-                format!("{name}: turn"),
+                format!("{name}: sequence number"),
                 parallel.map(|it| u16::from(it.room)).sum(),
                 owner,
             )

@@ -24,8 +24,9 @@ pub(crate) use self::services::{instances, server_name};
 pub use self::shape::Sort;
 pub(crate) use self::shape::{Constant, Scalar, Shape};
 pub(crate) use self::slots::*;
+pub use self::types::MAX_RAISES;
 use self::types::{Limits, Shapes};
-pub(crate) use self::types::{MAX_FRESH_IDS, MAX_RAISES, lowest, to_i32};
+pub(crate) use self::types::{MAX_FRESH_IDS, lowest, to_i32};
 
 impl Layout {
     /// `safety` is the number of properties that a transition can violate.
@@ -48,7 +49,7 @@ impl Layout {
             allocator.actions();
             let uninitialised = program
                 .is_open()
-                .then(|| allocator.slot("the beginning is open".into(), 1, GLOBAL));
+                .then(|| allocator.slot("uninitialised".into(), 1, GLOBAL));
             allocator.initialise(uninitialised, 1);
             allocator.clocks();
             allocator.monitors(monitors, safety);

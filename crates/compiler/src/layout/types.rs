@@ -14,7 +14,7 @@ use super::shape::{Constant, Scalar, Shape, Sort};
 /// The number of ids that one transition can create.
 pub(crate) const MAX_FRESH_IDS: u16 = 8;
 /// How often one transition can raise a counter.
-pub(crate) const MAX_RAISES: u16 = 8;
+pub const MAX_RAISES: u16 = 8;
 
 /// The bounds that types do not state.
 #[derive(Default)]

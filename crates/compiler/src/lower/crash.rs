@@ -27,7 +27,7 @@ impl Builder<'_> {
         if let Some(down) = down {
             let equalities = [vec![(down, 1)], self.start_of_tick()].concat();
             self.command(
-                format!("{name} comes back"),
+                format!("{name} recovers"),
                 Priority::Environment,
                 equalities,
                 |_| TRUE,

@@ -16,7 +16,7 @@ use crate::layout::{Continuation, MessageSlots, role, stage, status};
 impl Builder<'_> {
     pub(super) fn delivery_command(&mut self, message: &MessageSlots) {
         let label = format!(
-            "{} goes on",
+            "deliver {}",
             self.layout.slots[usize::from(message.stage)].name
         );
         self.command(

@@ -18,7 +18,7 @@ impl Builder<'_> {
             return;
         };
         self.command(
-            "the beginning is settled".into(),
+            "choose initial values".into(),
             Priority::Initial,
             vec![(slot, 1)],
             |_| TRUE,

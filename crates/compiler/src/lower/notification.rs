@@ -187,7 +187,7 @@ impl<'a> Builder<'a> {
                 continue;
             };
             let label = format!(
-                "{} hears {}",
+                "{} receives {}",
                 self.program.clients[usize::from(client)].name,
                 declared.name
             );

@@ -44,7 +44,7 @@ impl<'a> Builder<'a> {
             .into_iter()
             .chain(self.start_of_tick())
             .collect();
-        let label = format!("{} goes on", pause_name(self.program, target));
+        let label = format!("{} resumes", pause_name(self.program, target));
         self.command(
             label,
             Priority::Normal,

@@ -337,7 +337,7 @@ impl<'a> Builder<'a> {
                 let actor = callee(self.thread_actor(thread), call, server, Some(*pc));
                 let name = &program.codes[usize::from(state.code)].name;
                 let label = format!(
-                    "{name} goes on at server {} for {}",
+                    "{name} resumes at server {} for {}",
                     server + 1,
                     program.thread_name(thread)
                 );

@@ -56,11 +56,11 @@ impl Number {
         if low <= self.low && self.high <= high {
             return FALSE;
         }
-        let (below, above) = (
-            self.expr.lt(low).and(self.low < low),
-            self.expr.gt(high).and(self.high > high),
-        );
-        self.is_none().not().and(below.or(above))
+        let below = (self.low < low).then(|| self.expr.lt(low));
+        let above = (self.high > high).then(|| self.expr.gt(high));
+        self.is_none()
+            .not()
+            .and(any(below.into_iter().chain(above)))
     }
 }
 

@@ -8,9 +8,9 @@ use super::dependencies::check;
 use crate::Compiled;
 use crate::lockstep::{all, lockstep, whole};
 
-fn assert_matches_interpreter(service: &str, client: &str, min_states: usize) {
+fn assert_matches_interpreter(servers: u8, service: &str, client: &str, min_states: usize) {
     let text = format!(
-        "name = 'test'\n[service.s]\nservers = 2\ncode = '''{service}'''\n[client.c]\ncopies = 1\ncode = '''{client}'''"
+        "name = 'test'\n[service.s]\nservers = {servers}\ncode = '''{service}'''\n[client.c]\ncopies = 1\ncode = '''{client}'''"
     );
     let file = ModelFile::parse("test.toml", &text).unwrap();
     let program = file.model(None, &[]).unwrap().program;
@@ -45,12 +45,15 @@ operation replay
     refuse if x is 0
 ";
     let client = "
-a: send s.add(any n in 0..3) to all
-b: send s.add(any n in 0..3) to all
+state
+  m: 0..3 = any
+  n: 0..3 = any
+a: send s.add(m) to all
+b: send s.add(n) to all
 c: send s.flush to all
 d: send s.replay to all
 ";
-    assert_matches_interpreter(service, client, 100);
+    assert_matches_interpreter(2, service, client, 100);
 }
 
 #[test]
@@ -64,7 +67,12 @@ operation count(n: 0..3)
     send count(n - 1) to others
     send count(n - 1) to others
 ";
-    assert_matches_interpreter(service, "a: send s.count(any n in 0..3) to all", 8);
+    assert_matches_interpreter(
+        2,
+        service,
+        "state\n  n: 0..3 = any\na: send s.count(n) to all",
+        8,
+    );
 }
 
 #[test]
@@ -85,12 +93,21 @@ operation take(y: 0..1)
 ";
     let client = "
 loop
-  a: either
-    send s.add(any n in 0..1, any n in 0..1) to all
+  wait 1
+  either
+    send s.add(0, 0) to all
   or
-    send s.take(any n in 0..1) to all
+    send s.add(0, 1) to all
+  or
+    send s.add(1, 0) to all
+  or
+    send s.add(1, 1) to all
+  or
+    send s.take(0) to all
+  or
+    send s.take(1) to all
 ";
-    assert_matches_interpreter(service, client, 32);
+    assert_matches_interpreter(2, service, client, 32);
 }
 
 #[test]
@@ -104,11 +121,7 @@ operation put
   write value blind
   wait 1
 ";
-    assert_matches_interpreter(
-        service,
-        "a: x = s.get from any\nb: s.put from any\nc: serve x",
-        6,
-    );
+    assert_matches_interpreter(1, service, "a: x = s.get\nb: s.put\nc: serve x", 6);
 }
 
 #[test]
