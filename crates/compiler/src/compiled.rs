@@ -15,7 +15,7 @@ use fencepost_semantics::next_state::{
 };
 use fencepost_semantics::property::{Property, PropertySet, marks};
 
-use crate::ir::{Analysis, Evaluator, Findings, Query, System, unite};
+use crate::ir::{Analysis, Evaluator, Findings, Query, System, ThreadStatus, unite};
 use crate::{Coverage, Options, lower, symmetry, tick};
 
 /// A program as a state vector and transition groups.
@@ -171,13 +171,17 @@ impl Compiled {
             .get(usize::from(state[usize::from(status.location)]))
         {
             None => Activity::Stopped,
-            Some(_) if self.holds(&status.paused, state) => Activity::Paused,
+            Some(_) if is_paused(status, state) => Activity::Paused,
             Some(_) if self.holds(&status.blocked, state) => Activity::Blocked,
             Some(location) => code
                 .retry_before(location.pc)
                 .map_or(Activity::Active, Activity::Retrying),
         }
     }
+}
+
+fn is_paused(thread: &ThreadStatus, state: &Slots) -> bool {
+    thread.pauses.iter().any(|it| state[usize::from(*it)] != 0)
 }
 
 /// For each thread with `pace = "any"`: the mark of its steps, and the fact and query that say it is idle.
@@ -276,7 +280,7 @@ impl NextState for Compiled {
         } = &self.system;
         let is_running = |client: u8| {
             let mut own = program.clients[usize::from(client)].threads.clone();
-            !own.all(|it| self.holds(&threads[usize::from(it)].paused, state))
+            !own.all(|it| is_paused(&threads[usize::from(it)], state))
         };
         let memory = &state[monitor_slots.start.into()..monitor_slots.end.into()];
         let facts =
@@ -296,10 +300,8 @@ impl NextState for Compiled {
             .collect();
         for thread in &system.threads {
             reads.push(thread.location);
-            for query in [&thread.paused, &thread.blocked]
-                .into_iter()
-                .chain(&thread.idle)
-            {
+            reads.extend(&thread.pauses);
+            for query in [&thread.blocked].into_iter().chain(&thread.idle) {
                 unite(&mut reads, &analysis.reads(query));
             }
         }
@@ -323,7 +325,7 @@ impl NextState for Compiled {
     }
 
     fn derive(&self, state: &mut Slots) {
-        self.evaluator(&[], state).derive();
+        self.system.derive(state);
     }
 
     fn lists(&self) -> &[Range<u16>] {

@@ -346,9 +346,9 @@ impl<'a> Analysis<'a> {
         if time == OLD || cell[WRITTEN] != Values::TRUE.0 {
             match self.derived[usize::from(slot)] {
                 None => self.found.reads.push(slot),
-                Some(Derived { key, value, .. }) => {
+                Some(Derived { key, source, .. }) => {
                     if self.read(key.0, state, OLD).contains(key.1.into()) {
-                        self.expr(value, state, OLD);
+                        self.found.reads.extend(source);
                     }
                 }
             }

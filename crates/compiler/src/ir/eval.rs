@@ -85,6 +85,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Evaluates a condition in the source state.
+    #[inline]
     pub(crate) fn holds(&mut self, query: &'a Query) -> Result<bool, &'a str> {
         if query.locals > 0 || !query.prelude.is_empty() {
             self.enter(query.locals);
@@ -102,20 +103,6 @@ impl<'a> Evaluator<'a> {
         let _ = self.run(update);
     }
 
-    /// Computes the derived slots of the target state.
-    pub(crate) fn derive(&mut self) {
-        for derived in &self.system.derived {
-            self.target[usize::from(derived.slot)] = self.derived(derived);
-        }
-    }
-
-    fn derived(&self, derived: &super::Derived) -> u16 {
-        match self.target[usize::from(derived.key.0)] == derived.key.1 {
-            true => narrow(self.expr(&derived.value, self.target)),
-            false => 0,
-        }
-    }
-
     /// Visits the transitions of an enabled command. Returns whether a fault-free one was discarded.
     pub(crate) fn fire(
         &mut self,
@@ -127,7 +114,7 @@ impl<'a> Evaluator<'a> {
         for count in 0.. {
             cancel::checkpoint_growing(count, size_of_val(self.source));
             self.target.copy_from_slice(self.source);
-            self.derive();
+            self.system.derive(self.target);
             self.enter(command.body.locals);
             (self.choices, self.lines, self.violated) = (0, 0, 0);
             self.kind = TransitionLabel {
@@ -140,7 +127,8 @@ impl<'a> Evaluator<'a> {
                         self.target[usize::from(slot)] = self.violated;
                     }
                     let mut derived = self.system.derived.iter();
-                    if derived.any(|it| self.target[usize::from(it.slot)] != self.derived(it)) {
+                    if derived.any(|it| self.target[usize::from(it.slot)] != it.value(self.target))
+                    {
                         self.findings.underived.store(true, Ordering::Relaxed);
                     }
                     visit(self.kind, self.target);
@@ -246,7 +234,7 @@ impl<'a> Evaluator<'a> {
                     return Err(Exit::Discard);
                 }
                 Stmt::Lag(class) => {
-                    self.findings.lags[usize::from(*class)].store(true, Ordering::Relaxed)
+                    self.findings.lags[usize::from(*class)].store(true, Ordering::Relaxed);
                 }
                 Stmt::Line(code, pc) => {
                     self.lines += 1;
@@ -327,7 +315,7 @@ impl<'a> Evaluator<'a> {
             Event::Fixed(observation) => self.judge(observation, false),
             Event::Tick(part) => monitors.tick_part(*part, self.monitor_state()),
             Event::ReadBegins(thread, data) => {
-                monitors.signal(self.monitor_state(), &Signal::ReadBegins(*thread, *data))
+                monitors.signal(self.monitor_state(), &Signal::ReadBegins(*thread, *data));
             }
             Event::ReadEnds(thread, data, replied) => {
                 let signal = Signal::ReadEnds(*thread, *data, self.value(replied) != 0);

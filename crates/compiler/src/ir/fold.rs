@@ -193,7 +193,7 @@ fn connective(conditions: &mut dyn Iterator<Item = Expr>, is_all: bool) -> Expr 
             (Expr::Const(value), _) if (value != 0) == is_all => {}
             (Expr::Const(_), _) => return (!is_all).into(),
             (Expr::All(inner), true) | (Expr::Any(inner), false) => {
-                operands.extend_from_slice(&inner)
+                operands.extend_from_slice(&inner);
             }
             (condition, _) => operands.push(condition),
         }

@@ -117,15 +117,15 @@ pub struct Urgent {
 pub struct ThreadStatus {
     /// The slot of its control location.
     pub location: u16,
-    /// It or its node is paused.
-    pub paused: Query,
+    /// It is paused while one of these slots is not 0.
+    pub pauses: Vec<u16>,
     /// It waits for a reply, or for a retried call to succeed.
     pub blocked: Query,
     /// Fairness does not require it to step. Only for threads with `pace = "any"`.
     pub idle: Option<Query>,
 }
 
-/// A slot that equals `value` while slot `key.0` holds `key.1`, and 0 otherwise.
+/// A slot that equals `source` while slot `key.0` holds `key.1`, and 0 otherwise.
 ///
 /// This is a speculation, which the evaluator checks after every transition.
 #[derive(Debug)]
@@ -135,8 +135,28 @@ pub struct Derived {
     pub slot: u16,
     /// A stored slot and a value.
     pub key: (u16, u16),
-    /// An expression over stored slots.
-    pub value: Expr,
+    /// The slot that it copies; `None` for the constant 1.
+    pub source: Option<u16>,
+}
+
+impl Derived {
+    #[inline]
+    fn value(&self, state: &[u16]) -> u16 {
+        match state[usize::from(self.key.0)] == self.key.1 {
+            true => self.source.map_or(1, |it| state[usize::from(it)]),
+            false => 0,
+        }
+    }
+}
+
+impl System {
+    /// Computes the derived slots of a state.
+    #[inline]
+    pub(crate) fn derive(&self, state: &mut [u16]) {
+        for derived in &self.derived {
+            state[usize::from(derived.slot)] = derived.value(state);
+        }
+    }
 }
 
 /// A control-flow graph with its own locals. Only operations that send to each other are recursive.

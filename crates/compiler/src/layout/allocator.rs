@@ -277,10 +277,10 @@ impl Allocator<'_> {
         };
         match scalar.sort {
             Sort::Instant if -scalar.low > scalar.high => {
-                self.layout.ordered_instants.push((slot, *scalar))
+                self.layout.ordered_instants.push((slot, *scalar));
             }
             Sort::Copy(data) | Sort::Version(data) => {
-                self.layout.snapshots.entry(data).or_default().push(slot)
+                self.layout.snapshots.entry(data).or_default().push(slot);
             }
             _ => {}
         }

@@ -67,7 +67,7 @@ impl Layout {
         for slot in allocate(&limits)?.slots {
             match slot.meaning {
                 SlotType::Rank(class, _) | SlotType::WeakRank(class, _) => {
-                    limits.ranks[usize::from(class)] += 1
+                    limits.ranks[usize::from(class)] += 1;
                 }
                 SlotType::Id(_) | SlotType::WeakId(_) => limits.ids += 1,
                 _ => {}

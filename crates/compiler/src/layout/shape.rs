@@ -168,7 +168,7 @@ impl Shape {
         match (self, value) {
             (Shape::Empty, _) | (Shape::Record { optional: true, .. }, Constant::None) => {}
             (Shape::Scalar(scalar) | Shape::Grant { holder: scalar, .. }, _) => {
-                cells[0] = scalar.encode(value)?
+                cells[0] = scalar.encode(value)?;
             }
             (Shape::Record { optional, .. }, Constant::Aggregate(values)) => {
                 cells[..usize::from(*optional)].fill(1);

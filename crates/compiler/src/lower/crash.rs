@@ -64,7 +64,7 @@ impl Builder<'_> {
                 |_| any(affordable.clone()),
                 |b| {
                     b.first_match(&affordable, &mut |b, index| {
-                        index.into_iter().for_each(|it| b.charge(budgets[it]))
+                        index.into_iter().for_each(|it| b.charge(budgets[it]));
                     });
                     b.observe(observation);
                     match machine {
@@ -107,7 +107,7 @@ impl Builder<'_> {
                 {
                     let state = &states[usize::from(server)];
                     self.when(self.get(state.stage).lt(status::WAITING).not(), |b| {
-                        b.record_reply(state, &Reply::empty(status::SILENCE))
+                        b.record_reply(state, &Reply::empty(status::SILENCE));
                     });
                 }
             }

@@ -32,7 +32,7 @@ impl Builder<'_> {
             for (variable, storage) in (0..).zip(&b.layout.clients[usize::from(client)]) {
                 if !program.outlasts_restarts(declared.kind, variable) {
                     b.when(in_all_threads(&|it| it.state.contains(&variable)), |b| {
-                        b.reset(storage.slots())
+                        b.reset(storage.slots());
                     });
                 }
             }
@@ -42,13 +42,13 @@ impl Builder<'_> {
                 for (data, _) in (0..).zip(&program.data) {
                     let is_dead = location.select(dead.iter().map(|it| it.reads.contains(&data)));
                     b.when(has_moved.and(is_dead), |b| {
-                        b.observe(Observation::Forgot(*thread, data))
+                        b.observe(Observation::Forgot(*thread, data));
                     });
                 }
             }
             for (lock, _) in (0..).zip(&program.locks) {
                 b.when(in_all_threads(&|it| it.grants.contains(&lock)), |b| {
-                    b.observe(Observation::Idle(client, lock))
+                    b.observe(Observation::Idle(client, lock));
                 });
             }
         });

@@ -98,7 +98,7 @@ impl Builder<'_> {
             let finish = |b: &mut Self, reply: Reply| {
                 b.assign(outcome, &reply.status);
                 b.when(b.has_role(message, role::AWAITED), |b| {
-                    b.store_results(state, &reply)
+                    b.store_results(state, &reply);
                 });
             };
             let start = |b: &mut Self| {
@@ -117,10 +117,10 @@ impl Builder<'_> {
                 });
             };
             b.branch(current.is(state.request_stage()), start, |b| {
-                b.resume(actor, state, finish)
+                b.resume(actor, state, finish);
             });
             b.when(outcome.get().lt(status::WAITING), |b| {
-                state.locals.iter().for_each(|it| b.reset(it.slots()))
+                state.locals.iter().for_each(|it| b.reset(it.slots()));
             });
         };
         self.branch(
@@ -128,7 +128,7 @@ impl Builder<'_> {
             |b| b.deliver_reply(message, &connected),
             |b| {
                 b.first_match(&belongs, &mut |b, index| {
-                    index.into_iter().for_each(|it| serve(b, operations[it]))
+                    index.into_iter().for_each(|it| serve(b, operations[it]));
                 });
                 b.send_reply(message, &outcome.get());
             },
@@ -173,7 +173,7 @@ impl Builder<'_> {
         let saved = self.when(duplicated.clone(), |b| {
             for pair in tail[1..].windows(2).rev() {
                 b.when(b.get(pair[0].stage).gt(stage::FREE), |b| {
-                    b.move_message(&pair[0], &pair[1])
+                    b.move_message(&pair[0], &pair[1]);
                 });
             }
             b.copy(message.slots.clone(), copy.slots.clone());
@@ -208,7 +208,7 @@ impl Builder<'_> {
         self.set(message.delay, 0);
         let awaited = |b: &mut Self| {
             b.when(outcome.is(status::SILENCE), |b| {
-                b.set(message.stage, stage::LOST)
+                b.set(message.stage, stage::LOST);
             });
             for (status, stage) in [
                 (status::NO, stage::NO_IN_FLIGHT),

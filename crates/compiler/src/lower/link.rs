@@ -249,7 +249,7 @@ impl<'a> Builder<'a> {
             .map(|it| self.has_role(it, role::AWAITED))
             .collect();
         self.first_match(&awaited, &mut |b, index| {
-            index.into_iter().for_each(|it| body(b, &messages[it]))
+            index.into_iter().for_each(|it| body(b, &messages[it]));
         });
     }
 
@@ -269,7 +269,7 @@ impl<'a> Builder<'a> {
     pub(super) fn abandon_messages(&mut self, thread: ThreadId) {
         for link in self.links_from(thread) {
             self.with_awaited(self.layout.messages_on(link), |b, message| {
-                b.detach(message, &true.into())
+                b.detach(message, &true.into());
             });
         }
     }

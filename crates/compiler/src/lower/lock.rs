@@ -72,8 +72,8 @@ impl Builder<'_> {
                 |b| b.release(scope.actor, field, false),
                 |b| {
                     b.switch(to.number_or(-1), b.clients(), |b, client| {
-                        grant(b, field, client)
-                    })
+                        grant(b, field, client);
+                    });
                 },
             );
         });
@@ -137,7 +137,7 @@ impl Builder<'_> {
                     server,
                     client,
                     thread,
-                })
+                });
             });
         }
     }
@@ -204,7 +204,7 @@ impl Builder<'_> {
                     let since_hold = new.is(running.not().plus(1 + 2 * index));
                     b.when(since_source.or(since_hold), |b| {
                         b.switch(running, [false, true], |b, now| {
-                            b.observe(Observation::Believes { client, lock, now })
+                            b.observe(Observation::Believes { client, lock, now });
                         });
                     });
                 }

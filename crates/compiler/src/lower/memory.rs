@@ -240,7 +240,7 @@ impl<'a> Builder<'a> {
         match shape {
             Shape::Empty => {}
             Shape::Scalar(scalar) | Shape::Grant { holder: scalar, .. } => {
-                cells.push(self.encode_scalar(name, scalar, value))
+                cells.push(self.encode_scalar(name, scalar, value));
             }
             Shape::Record { fields, .. } => {
                 let present = value.is_none().not().or(!optional);

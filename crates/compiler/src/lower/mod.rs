@@ -90,10 +90,11 @@ pub fn lower(
 
     let (mut initial, findings) = (system.initial.clone(), Findings::new(&system.program));
     let mut evaluator = Evaluator::new(&system, &findings, &[], &mut initial);
-    evaluator.derive();
+
     deadlines
         .iter()
         .for_each(|(_, it)| evaluator.update(&system.procedures[*it]));
+    system.derive(&mut initial);
     system.initial = initial;
     Ok(system)
 }

@@ -237,7 +237,7 @@ impl<'a> Builder<'a> {
                 let is_here = home.is_none() || home == actor.server.map(|it| it.1);
                 let ended = outcome.get().lt(status::WAITING).or(!declared.waits);
                 self.when(ended.and(is_here).and(self.flag(done).not()), |b| {
-                    b.observe(refusal)
+                    b.observe(refusal);
                 });
             }
         }
@@ -285,7 +285,7 @@ impl<'a> Builder<'a> {
         self.switch(used.get(), &rows, |b, row| {
             row.iter()
                 .zip(&operands)
-                .for_each(|(var, it)| b.assign(*var, it))
+                .for_each(|(var, it)| b.assign(*var, it));
         });
         self.increment(used, 1);
         Outbox { head, rows }

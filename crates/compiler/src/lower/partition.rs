@@ -35,7 +35,7 @@ impl Builder<'_> {
                 let minorities = rule.ways();
                 let choice = b.choose(minorities.len());
                 b.switch(choice, minorities, |b, minority| {
-                    minority.iter().for_each(|it| b.set(slots.sides[it], 1))
+                    minority.iter().for_each(|it| b.set(slots.sides[it], 1));
                 });
                 b.set(slots.state, 1 + rule.length.unwrap_or(0));
                 b.charge(slots.budget);

@@ -7,7 +7,7 @@ use fencepost_language::program::{Instruction, Type};
 use fencepost_semantics::property::Monitors;
 
 use super::builder::Builder;
-use crate::ir::{Derived, TRUE};
+use crate::ir::Derived;
 use crate::layout::GrantField;
 
 impl Builder<'_> {
@@ -21,18 +21,18 @@ impl Builder<'_> {
         {
             for client in self.clients() {
                 let key = (field.holder, u16::from(client) + 1);
-                let define = |slot, value| Derived {
+                let define = |slot, source| Derived {
                     slot: self.layout.monitors.start + slot,
                     key,
-                    value,
+                    source,
                 };
                 match (
                     monitors.promise(field.lock, field.server, client),
                     field.lease,
                 ) {
-                    (Some((active, None)), _) => derived.push(define(active, TRUE)),
+                    (Some((active, None)), _) => derived.push(define(active, None)),
                     (Some((active, Some(remaining))), Some(lease)) => {
-                        derived.extend([define(active, TRUE), define(remaining, self.get(lease))])
+                        derived.extend([define(active, None), define(remaining, Some(lease))]);
                     }
                     _ => {}
                 }

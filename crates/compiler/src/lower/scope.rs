@@ -75,7 +75,7 @@ impl Scope {
         for address in &self.locals {
             if let Cells::Locals(first) = address.cells {
                 address.shape.each_snapshot(0, &mut |data, cell| {
-                    found.push((data, Var::Local(first + usize::from(cell))))
+                    found.push((data, Var::Local(first + usize::from(cell))));
                 });
             }
         }

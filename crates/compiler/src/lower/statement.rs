@@ -86,7 +86,7 @@ impl<'a> Builder<'a> {
             Instruction::Either(targets) => {
                 let choice = self.choose(targets.len());
                 self.switch(choice, targets, |b, target| {
-                    b.goto_line(*target, progressed || targets.len() > 1)
+                    b.goto_line(*target, progressed || targets.len() > 1);
                 });
             }
             _ => {
@@ -101,7 +101,7 @@ impl<'a> Builder<'a> {
         match line {
             Instruction::Step => {}
             Instruction::Set(place, to) if matches!(place.ty, Type::Grant(_)) => {
-                self.grant(scope, place, to, [&None, &None], false)
+                self.grant(scope, place, to, [&None, &None], false);
             }
             Instruction::Grant {
                 place,
@@ -113,7 +113,7 @@ impl<'a> Builder<'a> {
             Instruction::Clear(place) | Instruction::Revoke(place) => {
                 let field = self.address(scope, place);
                 self.with_target(&field, &mut |b, field| {
-                    b.release(actor, field, matches!(line, Instruction::Revoke(_)))
+                    b.release(actor, field, matches!(line, Instruction::Revoke(_)));
                 });
             }
             Instruction::Set(place, value) | Instruction::StartTimer(place, value) => {
@@ -136,10 +136,10 @@ impl<'a> Builder<'a> {
                 b.observe(Observation::Read(thread, data));
             }),
             Instruction::Write(place, basis) => {
-                self.with_data(scope, place, |b, data| b.write_data(scope, data, basis))
+                self.with_data(scope, place, |b, data| b.write_data(scope, data, basis));
             }
             Instruction::Serve(Snapshot::LastRead(data)) => {
-                self.observe(Observation::Served(thread, *data, Provenance::LastRead))
+                self.observe(Observation::Served(thread, *data, Provenance::LastRead));
             }
             Instruction::Serve(Snapshot::Copy(copy)) => {
                 let data = match (copy, type_of(copy)) {
@@ -164,7 +164,7 @@ impl<'a> Builder<'a> {
                     .as_ref()
                     .map_or(Value::None, |it| self.value(scope, it, None));
                 self.switch(client.number_or(-1), self.clients(), |b, client| {
-                    b.notify(scope, client, *notice, *within, &value)
+                    b.notify(scope, client, *notice, *within, &value);
                 });
             }
             Instruction::Want(lock) => {
@@ -172,7 +172,7 @@ impl<'a> Builder<'a> {
                 self.observe(Observation::Wanted(client, *lock));
             }
             Instruction::Hold { lock, while_, with } => {
-                self.hold(scope, *lock, while_.as_ref(), with.as_ref())
+                self.hold(scope, *lock, while_.as_ref(), with.as_ref());
             }
             Instruction::Drop(lock) => {
                 let client = self.client(actor);

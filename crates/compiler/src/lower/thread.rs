@@ -77,7 +77,7 @@ impl<'a> Builder<'a> {
                 |b| {
                     b.set(b.slots_of(thread).stepped, 1);
                     b.shared(&Key::Step(thread, location.pc), |b| {
-                        b.step(thread, location.pc)
+                        b.step(thread, location.pc);
                     });
                     b.reset_dead(b.program.client_of(thread), Some(thread));
                     b.update_beliefs();
@@ -98,7 +98,7 @@ impl<'a> Builder<'a> {
     ) -> Expr {
         let (locations, mut results) = (&self.program.thread_code(thread).rests, Vec::new());
         self.switch(self.location(thread), locations, |b, it| {
-            results.push(condition(b, it.pc))
+            results.push(condition(b, it.pc));
         });
         self.location(thread)
             .select(results.into_iter().chain([FALSE]))
@@ -190,7 +190,11 @@ impl<'a> Builder<'a> {
         };
         ThreadStatus {
             location: self.slots_of(thread).location,
-            paused: self.query(|_| unpaused.not()),
+            pauses: self
+                .unpaused(thread)
+                .iter()
+                .map(|(slot, _)| *slot)
+                .collect(),
             blocked: self.query(|b| b.by_location(thread, blocked)),
             idle: self.has_any_pace(thread).then(|| {
                 self.query(|b| {
@@ -219,10 +223,10 @@ impl<'a> Builder<'a> {
                 | Instruction::NextTick
                     if point.resumed =>
                 {
-                    b.goto_line(point.pc + 1, false)
+                    b.goto_line(point.pc + 1, false);
                 }
                 Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
-                    b.yield_at(thread, point.pc, ZERO)
+                    b.yield_at(thread, point.pc, ZERO);
                 }
                 Instruction::Wait { least, most } => {
                     let ticks = b.wait_length(scope, least, most.as_ref());
@@ -234,7 +238,7 @@ impl<'a> Builder<'a> {
                     b.yield_at(thread, point.pc, ticks.is(1).and(drifts).if_else(0, &ticks));
                 }
                 Instruction::Await { within, .. } if !point.resumed => {
-                    b.yield_with_timeout(scope, point.pc, within.as_ref())
+                    b.yield_with_timeout(scope, point.pc, within.as_ref());
                 }
                 Instruction::Await { notice, into, .. } => {
                     let arrived = b.has_notification(declared.client, *notice);
@@ -248,17 +252,17 @@ impl<'a> Builder<'a> {
                                 b.store(
                                     it,
                                     &Value::decode(&it.shape, &vec![ZERO; it.shape.size().into()]),
-                                )
+                                );
                             });
                         },
                     );
                     b.goto_line(point.pc + 1, true);
                 }
                 Instruction::Call(call) if b.is_blocking(thread, point.pc, call) => {
-                    b.blocking_call(scope, point, call)
+                    b.blocking_call(scope, point, call);
                 }
                 Instruction::StopThread(other) if *other != declared.number => {
-                    b.statement(scope, point, line)
+                    b.statement(scope, point, line);
                 }
                 Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
                     b.stop_thread(thread);

@@ -24,7 +24,7 @@ impl Builder<'_> {
                 },
             ));
             b.when(remaining.is(0), |b| {
-                declared.clears.iter().for_each(|it| b.set(*it, 0))
+                declared.clears.iter().for_each(|it| b.set(*it, 0));
             });
         });
     }
@@ -64,7 +64,7 @@ impl Builder<'_> {
                 b.set(
                     layout.clocks[index].phase,
                     b.phase(index).select(clock.beats.iter().map(|it| it.next)),
-                )
+                );
             });
         }
         for belief in &layout.beliefs {
@@ -76,7 +76,7 @@ impl Builder<'_> {
             update(&|b| {
                 b.switch(b.get(belief.slot).minus(1), &belief.timers, |b, timer| {
                     b.when(b.get(*timer).is(0), |b| b.observe(ends.clone()));
-                })
+                });
             });
         }
         for thread in &layout.threads {
