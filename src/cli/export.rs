@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use fencepost::check::one_world;
 use fencepost::report::files::place;
+use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
 use fencepost_semantics::property::Property;
@@ -35,6 +36,14 @@ pub(super) struct Export {
     /// Export only this property (repeatable) [default: all safety properties]
     #[arg(long, value_name = "NAME", value_parser = names())]
     property: Vec<String>,
+
+    /// Store counters as bounded numbers instead of ranks, for models that reset them
+    #[arg(long)]
+    bound_counters: bool,
+
+    /// Never merge waiting notices; a full queue then fails an assertion
+    #[arg(long)]
+    exact_notices: bool,
 
     /// Output format
     #[arg(long, value_name = "FORMAT", value_enum)]
@@ -82,6 +91,16 @@ impl Export {
             .collect();
         let variant = self.model_args.variant.as_deref();
         let job = one_world(file, variant, &overrides, &named).map_err(plan_error)?;
+        let mut program = Program::clone(&job.model.program);
+        if self.exact_notices {
+            program = program.without_merged_notices().unwrap_or(program);
+        }
+        if self.bound_counters {
+            program
+                .classes
+                .iter_mut()
+                .for_each(|class| class.ranks = false);
+        }
         let asked = job.asked.into_iter();
         let head = Head {
             name: job.name,
@@ -89,7 +108,7 @@ impl Export {
             counts: None,
         };
         fencepost_promela::promela(
-            &job.model.program,
+            &program,
             asked
                 .filter(|property| !property.is_about_loops())
                 .collect(),

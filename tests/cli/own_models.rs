@@ -597,3 +597,17 @@ fn what_cannot_be_exported_is_said_and_writes_nothing() {
     let mine = fs::read_to_string(here.path().join("mine.toml")).unwrap();
     assert_eq!(mine, catalogue::text("no-expiry").unwrap());
 }
+
+#[test]
+fn export_flags_replace_the_abstractions_of_counters_and_notices() {
+    for (case, flag) in [
+        ("counter-job-reused", "--bound-counters"),
+        ("merged-notices", "--exact-notices"),
+    ] {
+        let path = format!("{}/tests/soundness/{case}.toml", env!("CARGO_MANIFEST_DIR"));
+        let export = ["export", &path, "--format", "promela", flag];
+        // The output suggests the flag only while it relies on the abstraction.
+        assert!(printed(&export[..4]).contains(flag), "{case}");
+        assert!(!printed(&export).contains(flag), "{case}");
+    }
+}

@@ -15,5 +15,4 @@ mod fast;
 mod limits;
 mod messages;
 mod ranks;
-mod spin;
 mod stopped_time;

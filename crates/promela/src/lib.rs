@@ -1,85 +1,60 @@
-//! Models for other tools: as one file of Promela for SPIN.
+//! Exports a program as Promela, for the SPIN model checker.
 //!
-//! The text is made from a [`Program`] alone. It shares no code with the interpreter, the compiled world
-//! or the monitors, so that what SPIN counts is an independent check of all three.
+//! The model is printed from the compiler's guarded-command IR. The safety monitors and rank normalisation are
+//! implemented again in Promela, so SPIN cross-checks them and the search, but not the lowering.
+//!
+//! Invariant: whatever makes the checker's verdict *unknown* fails an assertion or is stated in the file's header.
 
-mod addr;
-mod arrivals;
-mod beginning;
-mod books;
-mod bounds;
 mod calls;
-mod carried;
-mod flat;
-mod flow;
-mod groups;
-mod head;
-mod kept;
-mod late;
-mod letter;
-mod letters;
-mod lines;
-mod names;
-mod place;
-mod post;
-mod promela;
-mod reads;
-mod scope;
-mod shape;
-mod steps;
-#[cfg(test)]
-mod tests;
-mod text;
-mod tokens;
-mod unsupported;
-mod value;
-mod watch;
-mod world;
+mod d_step;
+mod expression;
+mod header;
+mod model;
+mod monitors;
+mod normalise;
+mod syntax;
+mod translate;
+mod variables;
 
-pub use head::Head;
-pub use unsupported::Unsupported;
+use std::fmt;
+use std::sync::Arc;
 
+use fencepost_compiler::{Options, lower};
 use fencepost_language::program::Program;
 use fencepost_semantics::property::PropertySet;
 
-/// A model as one file of Promela.
+pub use header::Head;
+
+/// Why a model cannot be exported.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unsupported(pub String);
+
+impl fmt::Display for Unsupported {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "this model cannot be exported: {}", self.0)
+    }
+}
+
+impl std::error::Error for Unsupported {}
+
+/// Returns a model as one Promela file.
 ///
-/// SPIN's states and transitions are those of a search without reductions: the states of the program,
-/// of what the asked properties remember, and of what the last transition has violated. Properties of
-/// infinite executions are not judged by the file.
+/// SPIN's states are those of a search without reductions. They include the monitors of the asked properties and
+/// what the last transition violated. Liveness properties are not checked.
 ///
 /// # Errors
-/// If the model does what cannot be said in it.
+/// If only the interpreter can run the model.
 pub fn promela(program: &Program, asked: PropertySet, head: &Head) -> Result<String, Unsupported> {
-    if !program.adversary.machines().is_empty() {
-        let why = "its servers or clients crash and restart; `crash` and `restart` in `[adversary]` \
-                   allow that";
-        return Err(Unsupported(why.to_owned()));
-    }
-    let services = (0..).take(program.services.len());
-    let differ = |service: u8| {
-        program.network.reorders(service) || program.adversary.doubles(service) != Some(0)
-    };
-    if services.into_iter().any(differ) {
-        let why = "its messages arrive twice or overtake one another; without `duplicates` and `reorder` \
-                   in `[network]` it can be";
-        return Err(Unsupported(why.into()));
-    }
-    if program.network.leaves_out() {
-        let why = "its messages take any time; with `delay = [1, 2]` in `[network]`, and without \
-                   `under-way`, it can be";
-        return Err(Unsupported(why.into()));
-    }
-    if program.adversary.partitions().is_some() {
-        let why = "its network falls apart; without `partition` in `[network]` it can be";
-        return Err(Unsupported(why.into()));
-    }
-    if !program.adversary.clocks.all.is_empty() {
-        let why = "its clocks differ from true time; without `[clock]` it can be";
-        return Err(Unsupported(why.into()));
-    }
     if program.has_ambiguous_snapshots() {
-        return Err(Unsupported("it keeps snapshots of a table or of replicated data; use `read` and `write` without `from`".into()));
+        let reason = "it keeps snapshots of a table or of replicated data; use `read` and `write` without `from`";
+        return Err(Unsupported(reason.to_owned()));
     }
-    promela::export(program, asked, head)
+    let options = Options {
+        forgets: true,
+        merges_servers: false,
+        derives_promises: false,
+    };
+    let system = lower(&Arc::new(program.clone()), asked, options).map_err(Unsupported)?;
+    let model = model::Model::new(&system, asked);
+    Ok(header::header(head, program, asked, &model) + &model.text)
 }

@@ -1,0 +1,226 @@
+//! Tracks the leases that the servers of one lock have promised; checks `grant-overlap` and `foreign-release`.
+//!
+//! Invariant: a lease lasts until it expires in true time, its owner releases it or the service revokes it. A crash
+//! or a fast clock at the server does not end it, and neither does a delayed release of an earlier lease.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
+use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
+use fencepost_semantics::property::{Property, can_be_late};
+
+use super::shared::{Context, follow_message};
+use crate::syntax::{
+    Block, all, any, clear, if_else, not, set, set_if, set_max, sum, ternary, when,
+};
+use crate::variables::Variables;
+
+// The lease that a release in flight refers to; 0 if the message is not a release.
+const NEXT: u32 = 1;
+const CURRENT: u32 = 2;
+const EARLIER: u32 = 3;
+
+#[derive(Default)]
+pub(super) struct Leases {
+    lock: LockId,
+    quorum: u8,
+    /// Whether servers copy each other's leases. A release at one then counts at all.
+    is_replicated: bool,
+    /// The remaining ticks of each lease.
+    remaining: BTreeMap<(ClientId, ServerId), String>,
+    /// The value of a lease without expiry. It exceeds all others.
+    forever: u32,
+    releases: BTreeMap<ThreadId, Release>,
+}
+
+/// A message slot whose release can arrive after its client has acquired the lock again.
+struct Release {
+    refers_to: String,
+    client: ClientId,
+    /// `None` if another service forwards the message.
+    server: Option<ServerId>,
+    /// The slots of the same link, in send order.
+    link: Range<ThreadId>,
+    /// The operations that can release the lock.
+    operations: Vec<u8>,
+}
+
+impl Leases {
+    pub(super) fn new(cx: &Context<'_>, id: LockId, variables: &mut Variables) -> Leases {
+        let lock = &cx.program.locks[usize::from(id)];
+        let mut leases = Leases {
+            lock: id,
+            quorum: lock.quorum.max(1),
+            is_replicated: cx.uses.joins(id),
+            forever: u32::from(cx.uses.longest_promise(cx.program, id)) + 1,
+            ..Leases::default()
+        };
+        if !cx.asked.iter().any(Property::reads_ledger) {
+            return leases;
+        }
+        let service = &cx.program.services[usize::from(lock.service)];
+        for server in 0..if lock.shared { 1 } else { service.servers } {
+            for (client, name) in cx.clients() {
+                let name = format!("promised {} {} to {name}", lock.name, server + 1);
+                leases
+                    .remaining
+                    .insert((client, server), variables.number(&name, leases.forever));
+            }
+        }
+        for link in can_be_late(cx.program, &cx.uses, id) {
+            for (message, name) in cx.messages(link) {
+                let server = if lock.shared { 0 } else { link.server };
+                let release = Release {
+                    refers_to: variables.number(&format!("{name} releases {}", lock.name), EARLIER),
+                    client: cx.program.client_of(message),
+                    server: (link.service == lock.service).then_some(server),
+                    link: link.letters(),
+                    operations: cx.uses.clearing_by(link.service, id),
+                };
+                leases.releases.insert(message, release);
+            }
+        }
+        leases
+    }
+
+    /// A client's lease at one server, or at all.
+    fn at(&self, server: Option<ServerId>, client: ClientId) -> impl Iterator<Item = &String> {
+        let (first, last) = server.map_or((0, ServerId::MAX), |it| (it, it));
+        self.remaining
+            .range((client, first)..=(client, last))
+            .map(|it| it.1)
+    }
+
+    /// Where a release at `server` counts.
+    fn scope(&self, server: Option<ServerId>) -> Option<ServerId> {
+        server.filter(|_| !self.is_replicated)
+    }
+
+    pub(super) fn is_live(&self, server: Option<ServerId>, client: ClientId) -> String {
+        any(self.at(server, client).map(|it| format!("({it} > 0)")))
+    }
+
+    fn live_count(&self, client: ClientId) -> String {
+        sum(self.at(None, client).map(|it| format!("({it} > 0)")))
+    }
+
+    pub(super) fn has_quorum(&self, client: ClientId) -> String {
+        format!("({} >= {})", self.live_count(client), self.quorum)
+    }
+
+    /// Whether the client lacks exactly this server's lease for a quorum.
+    pub(super) fn completes_quorum(&self, server: ServerId, client: ClientId) -> String {
+        all([
+            not(&self.is_live(Some(server), client)),
+            format!("({} == {})", self.live_count(client), self.quorum - 1),
+        ])
+    }
+
+    /// Starts or extends a lease, at the request of `caller`.
+    pub(super) fn grant(
+        &self,
+        cx: &Context<'_>,
+        server: ServerId,
+        client: ClientId,
+        caller: Option<ThreadId>,
+        length: Option<&str>,
+    ) -> Block {
+        let rivals = cx
+            .clients()
+            .filter(|it| it.0 != client)
+            .map(|it| self.is_live(Some(server), it.0));
+        let mut block = cx.violate(Property::GrantOverlap, &any(rivals));
+        let affected = self.releases.iter().filter(|(_, it)| {
+            it.client == client && self.scope(it.server).is_none_or(|it| it == server)
+        });
+        let updates = affected.map(
+            |(
+                message,
+                Release {
+                    refers_to, link, ..
+                },
+            )| match caller.filter(|it| link.contains(it)) {
+                Some(request) if *message < request => set_if(refers_to, refers_to, EARLIER),
+                Some(_) => set_if(refers_to, refers_to, CURRENT),
+                None => set_if(&format!("({refers_to} == {CURRENT})"), refers_to, EARLIER),
+            },
+        );
+        block.extend(when(
+            &not(&self.is_live(self.scope(Some(server)), client)),
+            updates.collect(),
+        ));
+        block.extend(self.at(Some(server), client).map(|lease| match length {
+            Some(length) => set_max(lease, length),
+            None => set(lease, self.forever),
+        }));
+        block
+    }
+
+    /// Gives a server the longest of the client's leases.
+    pub(super) fn join(&self, server: ServerId, client: ClientId) -> Block {
+        let own = self.at(Some(server), client);
+        own.flat_map(|own| self.at(None, client).map(|other| set_max(own, other)))
+            .collect()
+    }
+
+    pub(super) fn tick(&self) -> Block {
+        let countdown = |it| set(it, format!("{it} - (0 < {it} && {it} < {})", self.forever));
+        self.remaining.values().map(countdown).collect()
+    }
+
+    pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
+        let refers_to = |message| self.releases.get(&message).map(|it| &it.refers_to);
+        let is_late = |caller: Option<ThreadId>| {
+            any(caller
+                .and_then(refers_to)
+                .map(|it| format!("({it} == {EARLIER})")))
+        };
+        let end = |server, client| clear(self.at(self.scope(Some(server)), client));
+        match *seen {
+            Observation::Cleared {
+                lock,
+                server,
+                client,
+                by,
+                thread,
+            } if lock == self.lock => {
+                let foreign = cx.violate(
+                    Property::ForeignRelease,
+                    &self.is_live(Some(server), client),
+                );
+                match by {
+                    ClearedBy::Nobody => Vec::new(),
+                    ClearedBy::Contract => end(server, client),
+                    ClearedBy::Client(other) if other != client => foreign,
+                    ClearedBy::Client(_) => if_else(&is_late(thread), foreign, end(server, client)),
+                }
+            }
+            Observation::GivenBack {
+                lock,
+                server,
+                client,
+                thread,
+            } if lock == self.lock => when(&not(&is_late(Some(thread))), end(server, client)),
+            Observation::Sent {
+                letter: message,
+                thread,
+                operation,
+                ..
+            } => match self.releases.get(&message) {
+                Some(release) if release.operations.contains(&operation) => {
+                    let own = ternary(
+                        &self.is_live(self.scope(release.server), release.client),
+                        CURRENT,
+                        NEXT,
+                    );
+                    // A forwarded release refers to the same lease as the original.
+                    let original = refers_to(thread).map_or("0", String::as_str);
+                    vec![set(&release.refers_to, ternary(original, original, own))]
+                }
+                _ => Vec::new(),
+            },
+            _ => follow_message(seen, refers_to),
+        }
+    }
+}

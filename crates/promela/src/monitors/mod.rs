@@ -1,0 +1,253 @@
+//! The safety monitors in Promela: each observe statement of the IR becomes an update of ghost variables.
+//!
+//! This is a second implementation of the checker's monitors, so that SPIN can reveal a bug in either. The two share
+//! only the static analyses that decide which clients and messages need tracking.
+//!
+//! Invariants:
+//! - The code is deterministic and writes no variable of the model.
+//! - After normalisation, its states correspond one to one to those of the checker's monitors.
+
+mod beliefs;
+mod effects;
+mod grants;
+mod leases;
+mod reads;
+mod shared;
+mod tokens;
+
+use fencepost_compiler::ir::{Event, Expr};
+use fencepost_language::program::{ClientId, LockId, Program};
+use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
+use fencepost_semantics::property::{Property, PropertySet, Uses};
+
+use self::beliefs::Beliefs;
+use self::effects::Effects;
+use self::grants::Grants;
+use self::leases::Leases;
+use self::reads::Reads;
+use self::shared::Context;
+use self::tokens::Tokens;
+use crate::syntax::{Block, all, any, not, when};
+use crate::variables::Variables;
+
+pub(crate) struct Monitors<'a> {
+    cx: Context<'a>,
+    locks: Vec<Lock>,
+    reads: Vec<Reads>,
+    effects: Vec<Effects>,
+}
+
+/// The monitors of one lock. Those that no asked property needs have no variables.
+struct Lock {
+    leases: Leases,
+    grants: Grants,
+    tokens: Tokens,
+    beliefs: Beliefs,
+}
+
+impl<'a> Monitors<'a> {
+    pub(crate) fn new(program: &'a Program, asked: PropertySet, variables: &mut Variables) -> Self {
+        let safety = asked.iter().filter(|it| !it.is_about_loops());
+        let flags = safety
+            .map(|it| (it, variables.number(&format!("violated {}", it.name()), 1)))
+            .collect();
+        let cx = Context {
+            program,
+            uses: Uses::of(program),
+            asked,
+            flags,
+        };
+        let locks = (0..).take(program.locks.len()).map(|lock| Lock {
+            leases: Leases::new(&cx, lock, variables),
+            grants: Grants::new(&cx, lock, variables),
+            tokens: Tokens::new(&cx, lock, variables),
+            beliefs: Beliefs::new(&cx, lock, variables),
+        });
+        Monitors {
+            locks: locks.collect(),
+            reads: (0..)
+                .take(program.data.len())
+                .map(|it| Reads::new(&cx, it, variables))
+                .collect(),
+            effects: (0..)
+                .take(program.effects.len())
+                .map(|it| Effects::new(&cx, it, variables))
+                .collect(),
+            cx,
+        }
+    }
+
+    /// The variable of each safety property that is set if the last transition violated it.
+    pub(crate) fn flags(&self) -> impl Iterator<Item = (&Property, &String)> {
+        self.cx.flags.iter()
+    }
+
+    /// Advances time by one tick.
+    pub(crate) fn tick(&self) -> Block {
+        self.locks.iter().flat_map(|it| it.leases.tick()).collect()
+    }
+
+    /// Restores the canonical form. Runs after counters and ids are normalised.
+    pub(crate) fn normalise(&self) -> Block {
+        let grants = self.locks.iter().flat_map(|it| it.grants.normalise());
+        grants
+            .chain(self.effects.iter().flat_map(Effects::sort))
+            .collect()
+    }
+
+    /// The length of `rank_` that [`Self::normalise`] needs.
+    pub(crate) fn rank_length(&self) -> usize {
+        self.locks
+            .iter()
+            .map(|it| it.grants.rank_length())
+            .fold(1, usize::max)
+    }
+
+    /// The code for an event. `print` translates its operands.
+    pub(crate) fn observe(&self, event: &Event, mut print: impl FnMut(&Expr) -> String) -> Block {
+        let cx = &self.cx;
+        match *event {
+            Event::Fixed(ref seen) => {
+                let mut block = self.observe_fixed(seen);
+                for lock in &self.locks {
+                    block.extend(lock.leases.observe(cx, seen));
+                    block.extend(lock.grants.observe(cx, seen));
+                    block.extend(lock.beliefs.observe(cx, seen));
+                }
+                block.extend(self.reads.iter().flat_map(|it| it.observe(cx, seen)));
+                block
+            }
+            Event::Granted {
+                lock,
+                server,
+                client,
+                thread,
+                ref lease,
+                ref is_new,
+            } => {
+                let leases = &self.lock(lock).leases;
+                let is_regranted = all([print(is_new), leases.has_quorum(client)]);
+                let begins = any([leases.completes_quorum(server, client), is_regranted]);
+                let length = lease.as_ref().map(print);
+                let mut block = when(&begins, self.begin_grant(lock, client));
+                block.extend(leases.grant(cx, server, client, thread, length.as_deref()));
+                match (lease, length) {
+                    (Some(Expr::Const(1..)), _) | (_, None) => block,
+                    (_, Some(length)) => when(&format!("({length} > 0)"), block),
+                }
+            }
+            Event::Held {
+                client,
+                lock,
+                ref token,
+                ref now,
+            } => {
+                let lock = self.lock(lock);
+                let token = print(token);
+                let mut block = when(
+                    &format!("({token} >= 0)"),
+                    lock.tokens.show(cx, &lock.grants, client, &token),
+                );
+                block.extend(lock.beliefs.believe(cx, client, &print(now)));
+                block.extend(lock.beliefs.end_attempt(client));
+                block
+            }
+            Event::Effect {
+                effect,
+                ref job,
+                sort,
+                ..
+            } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
+            Event::ReadBegins(thread, data) => self.reads[usize::from(data)].begin_call(thread),
+            Event::ReadEnds(thread, data, ref replied) => {
+                self.reads[usize::from(data)].end_call(thread, print(replied))
+            }
+            // These number the parts of the checker's monitors. `tick` stands in for all of them.
+            Event::Tick(_) => Vec::new(),
+        }
+    }
+
+    /// Handles the observations that no single monitor can handle alone.
+    fn observe_fixed(&self, seen: &Observation) -> Block {
+        let (cx, program) = (&self.cx, self.cx.program);
+        match *seen {
+            Observation::Joined {
+                lock,
+                server,
+                client,
+            } => {
+                let leases = &self.lock(lock).leases;
+                let begins = all([
+                    leases.is_live(None, client),
+                    leases.completes_quorum(server, client),
+                ]);
+                [
+                    when(&begins, self.begin_grant(lock, client)),
+                    leases.join(server, client),
+                ]
+                .concat()
+            }
+            Observation::Wanted(client, lock) if program.has_separate_rounds(client, lock) => {
+                self.end_lapsed_grant(lock, client)
+            }
+            Observation::Idle(client, lock) if program.may_extend(lock) => {
+                self.end_lapsed_grant(lock, client)
+            }
+            Observation::Idle(client, lock) => self.end_grant(lock, client),
+            Observation::Wrote { thread, data, .. } | Observation::WriteRefused(thread, data) => {
+                let Some(guard) = program.data[usize::from(data)].guard else {
+                    return Vec::new();
+                };
+                let Lock { leases, grants, .. } = self.lock(guard);
+                let is_locked = leases.has_quorum(program.client_of(thread));
+                match seen {
+                    Observation::Wrote { .. } => {
+                        cx.violate(Property::UnlockedWrite, &not(&is_locked))
+                    }
+                    _ => cx.violate(
+                        Property::FalseRejection,
+                        &all([is_locked, grants.is_newest(cx, thread)]),
+                    ),
+                }
+            }
+            Observation::Effect {
+                effect,
+                job: ObservedValue::None,
+                ..
+            } => self.effects[usize::from(effect)].without_job(cx),
+            _ => Vec::new(),
+        }
+    }
+
+    fn lock(&self, lock: LockId) -> &Lock {
+        &self.locks[usize::from(lock)]
+    }
+
+    fn begin_grant(&self, lock: LockId, client: ClientId) -> Block {
+        let lock = self.lock(lock);
+        let rivals = self
+            .cx
+            .clients()
+            .filter(|it| it.0 != client)
+            .map(|it| lock.leases.has_quorum(it.0));
+        [
+            self.cx.violate(Property::DoubleGrant, &any(rivals)),
+            lock.grants.begin(client),
+            lock.tokens.begin(client),
+            lock.beliefs.end_attempt(client),
+        ]
+        .concat()
+    }
+
+    fn end_grant(&self, lock: LockId, client: ClientId) -> Block {
+        let lock = self.lock(lock);
+        [lock.grants.end(client), lock.tokens.end(client)].concat()
+    }
+
+    fn end_lapsed_grant(&self, lock: LockId, client: ClientId) -> Block {
+        when(
+            &not(&self.lock(lock).leases.has_quorum(client)),
+            self.end_grant(lock, client),
+        )
+    }
+}

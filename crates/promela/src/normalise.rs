@@ -1,0 +1,125 @@
+//! Rank normalisation in Promela: after each transition, counters and ids are renumbered without gaps.
+//!
+//! A counting sort marks the values in use in the table `rank_`, numbers the marks, and maps each variable through
+//! the table. Order and equality are preserved. A weak variable marks nothing, and becomes 0 if its value is unused.
+
+use std::collections::BTreeMap;
+
+use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
+
+use crate::syntax::{Block, for_range, set, set_if, ternary, unknown, when};
+use crate::variables::{Variable, Variables};
+
+/// A variable that holds a value plus `offset`. Only positive values are renumbered.
+pub(crate) struct Member<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) offset: u16,
+    pub(crate) is_weak: bool,
+}
+
+impl Member<'_> {
+    /// The value, or 0 if it is not positive.
+    pub(crate) fn value(&self) -> String {
+        match (self.name, self.offset) {
+            (name, 0) => name.to_owned(),
+            (name, offset) => format!("({name} > {offset} -> {name} - {offset} : 0)"),
+        }
+    }
+}
+
+/// Variables that are renumbered together.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Class {
+    Counter(u8),
+    Ids,
+}
+
+pub(crate) fn classify(variable: &Variable) -> Option<(Class, Member<'_>)> {
+    let (class, offset) = match variable.meaning {
+        SlotType::Rank(class, lowest) | SlotType::WeakRank(class, lowest) => {
+            (Class::Counter(class), lowest - 1)
+        }
+        SlotType::Id(offset) | SlotType::WeakId(offset) => (Class::Ids, offset),
+        _ => return None,
+    };
+    let is_weak = matches!(
+        variable.meaning,
+        SlotType::WeakRank(..) | SlotType::WeakId(_)
+    );
+    Some((
+        class,
+        Member {
+            name: &variable.name,
+            offset,
+            is_weak,
+        },
+    ))
+}
+
+/// Normalises all counters and ids. Also returns the length that `rank_` needs.
+pub(crate) fn counters_and_ids(variables: &Variables, fresh_id: u16) -> (Block, u32) {
+    let mut classes = BTreeMap::<Class, (Vec<Member<'_>>, u32)>::new();
+    for variable in &variables.all {
+        if let Some((class, member)) = classify(variable) {
+            let (members, end) = classes.entry(class).or_default();
+            members.push(member);
+            *end = (*end).max(variable.max + 1);
+        }
+    }
+    let block = classes.iter().flat_map(|(class, (members, end))| {
+        renumber(
+            members,
+            &end.to_string(),
+            (*class == Class::Ids).then_some(fresh_id),
+        )
+    });
+    (
+        block.collect(),
+        classes.values().map(|it| it.1).max().unwrap_or(0),
+    )
+}
+
+/// Renumbers values below `end` from 1. Ids start again in each pool, and must stay below `fresh_id` there.
+pub(crate) fn renumber(members: &[Member<'_>], end: &str, fresh_id: Option<u16>) -> Block {
+    let entry = |member: &Member<'_>| format!("rank_[{}]", member.value());
+    let mut block = for_range(0, end, vec![set("rank_[i_]", 0)]);
+    block.extend(
+        members
+            .iter()
+            .filter(|it| !it.is_weak)
+            .map(|it| set(entry(it), 1)),
+    );
+    let mut step = vec![
+        set("n_", "n_ + rank_[i_]"),
+        set_if("rank_[i_]", "rank_[i_]", "n_"),
+    ];
+    if let Some(fresh_id) = fresh_id {
+        step.insert(
+            0,
+            set_if(&format!("(i_ % {IDS_PER_POOL} == 0)"), "n_", "i_"),
+        );
+        let collides = format!("(n_ % {IDS_PER_POOL} >= {fresh_id})");
+        step.extend(when(
+            &collides,
+            unknown("a client has too many live ids for the export"),
+        ));
+    }
+    block.extend([set("rank_[0]", 0), set("n_", 0)]);
+    block.extend(for_range(1, end, step));
+    block.extend(
+        members
+            .iter()
+            .map(|member| match (member.name, member.offset) {
+                (name, 0) => set(name, entry(member)),
+                (name, offset) => {
+                    let rank = format!("rank_[{name} - {offset}]");
+                    set_if(
+                        &format!("({name} > {offset})"),
+                        name,
+                        ternary(&rank, format!("{rank} + {offset}"), 0),
+                    )
+                }
+            }),
+    );
+    block
+}

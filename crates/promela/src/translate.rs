@@ -1,0 +1,360 @@
+//! Translates the IR's statements and procedures to Promela statements.
+//!
+//! Promela has no calls. A procedure is either inlined or becomes a subroutine, which is entered by `goto` and
+//! returns by branching on its call site. There is one copy of a subroutine for each call depth.
+//!
+//! Invariant: only a bound or inconsistent choices discard a transition. Every other cutoff fails an assertion.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use fencepost_compiler::ir::{self, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, System, Var};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+
+use crate::calls::CallGraph;
+use crate::expression::{Expressions, Frame, Temp};
+use crate::monitors::Monitors;
+use crate::syntax::{Block, Stmt, assertion, for_range, if_else, not, print, set, unknown};
+
+/// Recursion is unrolled to this call depth.
+const MAX_DEPTH: usize = 16;
+/// The label at the end of every transition.
+pub(crate) const EPILOGUE: usize = 0;
+
+pub(crate) struct Translator<'a> {
+    system: &'a System,
+    monitors: &'a Monitors<'a>,
+    calls: CallGraph,
+    pub(crate) expressions: Expressions<'a>,
+    /// The length of each array of locals.
+    pub(crate) frames: BTreeMap<Frame, usize>,
+    /// By procedure and call depth.
+    subroutines: BTreeMap<(usize, usize), Subroutine>,
+    last_label: usize,
+    /// Whether any transition can be discarded.
+    pub(crate) discards: bool,
+}
+
+struct Subroutine {
+    entry: usize,
+    body: Block,
+    /// The labels after its call sites.
+    returns: Vec<usize>,
+}
+
+/// Where a statement is.
+#[derive(Clone, Copy, Default)]
+struct Scope {
+    frame: Frame,
+    /// The label of the procedure's block 0. The labels of the other blocks follow it.
+    first_label: usize,
+    block: usize,
+    /// The label at which a discarded transition continues.
+    abort: usize,
+}
+
+impl<'a> Translator<'a> {
+    pub(crate) fn new(
+        system: &'a System,
+        monitors: &'a Monitors<'a>,
+        expressions: Expressions<'a>,
+    ) -> Self {
+        Translator {
+            system,
+            monitors,
+            calls: CallGraph::new(system),
+            expressions,
+            frames: BTreeMap::new(),
+            subroutines: BTreeMap::new(),
+            last_label: EPILOGUE,
+            discards: false,
+        }
+    }
+
+    /// An expression for the value of a query in the source state.
+    pub(crate) fn query(&mut self, query: &Query) -> String {
+        let scope = Scope::default();
+        let value = self.expressions.print(&query.value, scope.frame);
+        if query.prelude.is_empty() && query.locals == 0 {
+            return value;
+        }
+        let mut block = self.enter(scope.frame, query.locals, Vec::new());
+        block.extend(self.block(&query.prelude, scope));
+        let temp = Temp::Query(self.labels(1));
+        self.expressions
+            .precomputed(temp, |temp| [block, vec![set(temp, value)]].concat())
+    }
+
+    /// The body of a command, or one update of the tick. An error in an update fails at once, where the checker
+    /// reports it in the next state.
+    pub(crate) fn action(&mut self, procedure: &Procedure) -> Block {
+        let frame = Frame {
+            depth: 0,
+            is_saved: self.calls.chooses(procedure),
+        };
+        let abort = self.labels(1);
+        let mut block = self.enter(frame, procedure.locals, Vec::new());
+        block.extend(self.body(procedure, frame, abort));
+        block.push(Stmt::Label(abort));
+        block
+    }
+
+    /// The subroutines that the code so far calls. Control does not fall through them.
+    pub(crate) fn take_subroutines(&mut self) -> Block {
+        let mut block = Vec::new();
+        for ((_, depth), subroutine) in std::mem::take(&mut self.subroutines) {
+            let site = self.expressions.temp(Temp::Return(depth));
+            let others = subroutine.returns[1..]
+                .iter()
+                .map(|it| (format!("({site} == {it})"), vec![Stmt::Goto(*it)]));
+            block.push(Stmt::Label(subroutine.entry));
+            block.extend(subroutine.body);
+            block.push(Stmt::If(
+                others.collect(),
+                vec![Stmt::Goto(subroutine.returns[0])],
+            ));
+        }
+        block
+    }
+
+    /// Reserves consecutive labels and returns the first.
+    fn labels(&mut self, count: usize) -> usize {
+        self.last_label += count;
+        self.last_label + 1 - count
+    }
+
+    /// Initialises the locals of a frame.
+    fn enter(&mut self, frame: Frame, locals: usize, args: Vec<String>) -> Block {
+        if locals > 0 {
+            let length = self.frames.entry(frame).or_default();
+            *length = locals.max(*length);
+        }
+        let mut block: Block = (0..)
+            .zip(&args)
+            .map(|(at, arg)| set(frame.local(at), arg))
+            .collect();
+        match locals - args.len() {
+            ..8 => block.extend((args.len()..locals).map(|at| set(frame.local(at), 0))),
+            _ => block.extend(for_range(
+                args.len(),
+                locals,
+                vec![set(frame.array() + "[i_]", 0)],
+            )),
+        }
+        block
+    }
+
+    fn body(&mut self, procedure: &Procedure, frame: Frame, abort: usize) -> Block {
+        let first_label = self.labels(procedure.blocks.len() + 1);
+        let exit = first_label + procedure.blocks.len();
+        let mut out = vec![Stmt::Label(first_label)];
+        for (block, stmts) in procedure.blocks.iter().enumerate() {
+            out.extend(self.block(
+                stmts,
+                Scope {
+                    frame,
+                    first_label,
+                    block,
+                    abort,
+                },
+            ));
+            if falls_through(&out) {
+                out.push(Stmt::Goto(exit));
+            }
+            let next = first_label + block + 1;
+            remove_final_jumps(&mut out, next);
+            out.push(Stmt::Label(next));
+        }
+        out
+    }
+
+    fn block(&mut self, block: &[ir::Stmt], scope: Scope) -> Block {
+        let mut out = Vec::new();
+        for stmt in block {
+            if falls_through(&out) {
+                out.extend(self.statement(stmt, scope));
+            }
+        }
+        out
+    }
+
+    fn statement(&mut self, stmt: &ir::Stmt, scope: Scope) -> Block {
+        let mut expr = |it: &Expr| self.expressions.print(it, scope.frame);
+        match stmt {
+            ir::Stmt::Assign(variable, value) => {
+                vec![set(expr(&Expr::Var(*variable)), expr(value))]
+            }
+            ir::Stmt::SetTimer(timer, value) => {
+                let value = match (value, timer.base) {
+                    (_, 0) => expr(value),
+                    (Expr::Const(value), base) => (value + i32::from(base)).to_string(),
+                    (_, base) => format!("{} + {base}", expr(value)),
+                };
+                vec![set(expr(&Expr::Var(Var::Slot(timer.slot))), value)]
+            }
+            ir::Stmt::If(condition, then, otherwise) => match &then[..] {
+                [ir::Stmt::Fail(error)] => [
+                    vec![assertion(&not(&expr(condition)), error)],
+                    self.block(otherwise, scope),
+                ]
+                .concat(),
+                _ => if_else(
+                    &expr(condition),
+                    self.block(then, scope),
+                    self.block(otherwise, scope),
+                ),
+            },
+            ir::Stmt::Switch(index, cases) => {
+                let index = expr(index);
+                let branches = (0..)
+                    .zip(cases)
+                    .map(|(at, case)| (format!("({index} == {at})"), self.block(case, scope)));
+                let branches: Vec<_> = branches.filter(|it| !it.1.is_empty()).collect();
+                Vec::from_iter((!branches.is_empty()).then(|| Stmt::If(branches, Vec::new())))
+            }
+            ir::Stmt::While(condition, body) => {
+                vec![Stmt::While(expr(condition), self.block(body, scope))]
+            }
+            ir::Stmt::Goto(block) if *block > scope.block => {
+                vec![Stmt::Goto(scope.first_label + block)]
+            }
+            ir::Stmt::Goto(block) => {
+                let jumps = self.expressions.temp(Temp::BackwardJumps);
+                vec![
+                    set(&jumps, format!("{jumps} + 1")),
+                    assertion(
+                        &format!("{jumps} <= {MAX_LINES}"),
+                        "the step does not terminate",
+                    ),
+                    Stmt::Goto(scope.first_label + block),
+                ]
+            }
+            ir::Stmt::Choose(variable, Expr::Const(count @ ..=8)) => {
+                let variable = expr(&Expr::Var(*variable));
+                vec![Stmt::Choice(
+                    (0..*count).map(|it| vec![set(&variable, it)]).collect(),
+                )]
+            }
+            ir::Stmt::Choose(variable, count) => {
+                let (variable, count) = (expr(&Expr::Var(*variable)), expr(count));
+                let again = self.labels(1);
+                vec![
+                    set(&variable, count),
+                    assertion(
+                        &format!("{variable} <= {MAX_CHOICES}"),
+                        "too many alternatives",
+                    ),
+                    Stmt::Label(again),
+                    set(&variable, format!("{variable} - 1")),
+                    Stmt::Choice(vec![
+                        vec![Stmt::Simple(format!("({variable} > 0)")), Stmt::Goto(again)],
+                        vec![Stmt::Simple("skip".to_owned())],
+                    ]),
+                ]
+            }
+            ir::Stmt::Call {
+                procedure,
+                args,
+                results,
+            } => {
+                let args = args.iter().map(expr).collect();
+                self.call(*procedure, args, results.clone(), scope)
+            }
+            ir::Stmt::Observe(event) => self.monitors.observe(event, expr),
+            ir::Stmt::Fail(error) => vec![assertion("false", error)],
+            ir::Stmt::Discard(None) => self.discard("inconsistent choices", scope),
+            ir::Stmt::Discard(Some(Cutoff::CounterBound)) => {
+                self.discard("bound on a counter", scope)
+            }
+            ir::Stmt::Discard(Some(Cutoff::InFlightBound)) => {
+                self.discard("bound on messages in flight", scope)
+            }
+            ir::Stmt::Discard(Some(Cutoff::LiveIds)) => {
+                unknown("one step creates too many ids or counter values for the export")
+            }
+            ir::Stmt::Discard(Some(cutoff)) => unknown(cutoff.reason()),
+            ir::Stmt::Lag(_) => {
+                unknown("a counter cannot be stored as a rank; export with --bound-counters")
+            }
+            ir::Stmt::CountFault | ir::Stmt::Line(..) | ir::Stmt::Side(..) => Vec::new(),
+        }
+    }
+
+    fn discard(&mut self, reason: &'static str, scope: Scope) -> Block {
+        self.discards = true;
+        vec![
+            print("discarded", reason),
+            set("cut_off_", 1),
+            Stmt::Goto(scope.abort),
+        ]
+    }
+
+    fn call(
+        &mut self,
+        id: usize,
+        args: Vec<String>,
+        results: Range<usize>,
+        caller: Scope,
+    ) -> Block {
+        let (procedure, depth) = (&self.system.procedures[id], caller.frame.depth + 1);
+        if depth > MAX_DEPTH {
+            return unknown(
+                "sends between servers nest too deeply for the export; give the service a `delay`",
+            );
+        }
+        let frame = Frame {
+            depth,
+            is_saved: self.calls.chooses(procedure),
+        };
+        let mut block = self.enter(frame, procedure.locals, args);
+        if self.calls.inlines(id) {
+            block.extend(self.body(procedure, frame, caller.abort));
+        } else {
+            let mut subroutine =
+                self.subroutines
+                    .remove(&(id, depth))
+                    .unwrap_or_else(|| Subroutine {
+                        entry: self.labels(1),
+                        body: self.body(procedure, frame, EPILOGUE),
+                        returns: Vec::new(),
+                    });
+            let site = self.labels(1);
+            subroutine.returns.push(site);
+            block.extend([
+                set(self.expressions.temp(Temp::Return(depth)), site),
+                Stmt::Goto(subroutine.entry),
+                Stmt::Label(site),
+            ]);
+            self.subroutines.insert((id, depth), subroutine);
+        }
+        for (local, result) in results.zip(&procedure.results) {
+            block.push(set(
+                caller.frame.local(local),
+                self.expressions.print(result, frame),
+            ));
+        }
+        block
+    }
+}
+
+fn falls_through(block: &[Stmt]) -> bool {
+    match block.last() {
+        Some(Stmt::Goto(_)) => false,
+        Some(Stmt::If(branches, otherwise)) => {
+            falls_through(otherwise) || branches.iter().any(|it| falls_through(&it.1))
+        }
+        _ => true,
+    }
+}
+
+/// Removes the jumps from the end of a block to the label that follows it.
+fn remove_final_jumps(block: &mut Block, next: usize) {
+    match block.last_mut() {
+        Some(Stmt::Goto(label)) if *label == next => drop(block.pop()),
+        Some(last @ Stmt::If(..)) => last
+            .blocks_mut()
+            .into_iter()
+            .for_each(|it| remove_final_jumps(it, next)),
+        _ => {}
+    }
+}

@@ -1,0 +1,141 @@
+//! Runs SPIN on an exported model, and compares its result with the checker's.
+
+use std::process::Command;
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_promela::{Head, promela};
+use fencepost_search::{Cause, Engine, Limits, Task};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{Property, PropertySet};
+use tempfile::TempDir;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Summary {
+    Complete {
+        states: usize,
+        transitions: usize,
+        violated: Vec<Property>,
+    },
+    /// A model error, or a limit of the checker.
+    Error,
+}
+
+/// A directory with an exported model.
+pub(crate) struct Spin {
+    directory: TempDir,
+    pub(crate) text: String,
+}
+
+impl Spin {
+    pub(crate) fn new(program: &Program, asked: PropertySet) -> Spin {
+        let text = promela(program, asked, &Head::default()).unwrap();
+        let directory = tempfile::tempdir().unwrap();
+        std::fs::write(directory.path().join("model.pml"), &text).unwrap();
+        Spin { directory, text }
+    }
+
+    fn run(&self, line: &str) -> String {
+        let mut words = line.split_whitespace();
+        let output = Command::new(words.next().unwrap())
+            .args(words)
+            .current_dir(&self.directory)
+            .output();
+        let output = output.unwrap_or_else(|error| panic!("{line}: {error}; is it installed?"));
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        assert!(output.status.success(), "{line}: {text}");
+        text
+    }
+
+    pub(crate) fn spin(&self, options: &str) -> String {
+        self.run(&format!("spin -o2 -o3 {options} model.pml"))
+    }
+
+    /// Builds the verifier as the header says, and runs it with a stack for this many states.
+    pub(crate) fn verify(&self, defines: &str, states: usize) -> String {
+        assert_eq!(self.spin(&format!("{defines} -a")), "");
+        let cc = self
+            .text
+            .lines()
+            .find_map(|it| it.strip_prefix(" *   cc -O2"))
+            .unwrap();
+        // Compiling takes longer than the search.
+        self.run(&format!("cc -O0 -w{cc}"));
+        let output = self.run(&format!(
+            "./pan -n -w20 -m{}",
+            (100 * states).clamp(100_000, 5_000_000)
+        ));
+        assert!(!output.contains("too small"), "{output}");
+        output
+    }
+}
+
+fn summarise(output: &str) -> Summary {
+    if !output.contains("errors: 0") {
+        return Summary::Error;
+    }
+    let number = |label: &str| -> usize {
+        let line = output.lines().find(|it| it.contains(label)).unwrap();
+        line.split_whitespace().next().unwrap().parse().unwrap()
+    };
+    let is_violated = |it: &Property| output.contains(&format!("violated: {}\n", it.name()));
+    Summary::Complete {
+        states: number("states, stored"),
+        transitions: number("transitions (=") - 1 - output.matches("discarded: ").count(),
+        violated: Property::ALL.into_iter().filter(is_violated).collect(),
+    }
+}
+
+/// The result on which SPIN and the engine agree, or `None` if there are more than `max_states` states.
+pub(crate) fn compare(
+    program: &Program,
+    asked: PropertySet,
+    engine: &dyn Engine,
+    max_states: usize,
+) -> Result<Option<Summary>, String> {
+    let task = Task {
+        program: Arc::new(program.clone()),
+        asked,
+    };
+    let limits = Limits {
+        states: Some(max_states),
+        ..Limits::default()
+    };
+    let (expected, states) = match engine.explore(&task, &limits) {
+        Ok(outcome) => {
+            if let Some(class) = outcome.lagged {
+                let mut bounded = program.clone();
+                bounded.classes[usize::from(class)].ranks = false;
+                return compare(&bounded, asked, engine, max_states);
+            }
+            if outcome.cut_off.is_some() {
+                return Ok(None);
+            }
+            let fatal = [Cutoff::InstantRange, Cutoff::NoticeQueue, Cutoff::Jobs];
+            let summary = match fatal.into_iter().any(|it| outcome.has_met(it)) {
+                true => Summary::Error,
+                false => Summary::Complete {
+                    states: outcome.states,
+                    transitions: outcome.transitions,
+                    violated: outcome
+                        .violations
+                        .into_keys()
+                        .filter(|it| !it.is_about_loops())
+                        .collect(),
+                },
+            };
+            (summary, outcome.states)
+        }
+        Err(failure) if failure.cause == Cause::Model => (Summary::Error, max_states),
+        Err(failure) => return Err(failure.to_string()),
+    };
+    let spin = Spin::new(program, asked);
+    let actual = summarise(&spin.verify("", states));
+    if actual != expected {
+        return Err(format!(
+            "SPIN {actual:?}, checker {expected:?}; see {}",
+            spin.directory.keep().display()
+        ));
+    }
+    Ok(Some(actual))
+}
