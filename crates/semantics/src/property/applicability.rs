@@ -74,7 +74,7 @@ impl Property {
             uses: Uses::of(program),
         }
         .jobs()
-        .any(|it| it.others)
+        .any(|it| it.others || it.mixes_choices())
     }
 }
 

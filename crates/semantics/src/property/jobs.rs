@@ -6,7 +6,7 @@ use fencepost_language::program::{ClassId, Expr, Instruction, Literal, Place, Se
 use super::uses::Uses;
 
 /// The kinds of jobs of one effect.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Jobs {
     /// Whether the job can be `none`.
@@ -27,6 +27,8 @@ pub struct Jobs {
     pub counters: Option<ClassId>,
     /// Whether it can be a value that the monitor cannot track.
     pub others: bool,
+    /// The choice, server and counter types among the jobs.
+    types: Vec<Type>,
 }
 
 /// The most different numbers that are remembered.
@@ -47,7 +49,34 @@ impl Jobs {
                 }
             }
         }
-        jobs
+        jobs.map(Jobs::without_ambiguous)
+    }
+
+    /// An observed job does not carry its type, so values of two types of one kind would be
+    /// mistaken for each other. Such values are not tracked.
+    fn without_ambiguous(mut self) -> Jobs {
+        if self.mixes_choices() {
+            self.words = 0;
+        }
+        if self.mixes(|it| matches!(it, Type::Server(_))) {
+            (self.servers, self.others) = (None, true);
+        }
+        if self.mixes(|it| matches!(it, Type::Counter(_))) {
+            (self.counters, self.others) = (None, true);
+        }
+        self
+    }
+
+    /// Not part of `others`, which also decides what a format 2 file must expect.
+    pub(super) fn mixes_choices(&self) -> bool {
+        self.mixes(|it| matches!(it, Type::Choice { .. }))
+    }
+
+    fn mixes(&self, is_kind: fn(&Type) -> bool) -> bool {
+        let mut types = self.types.iter().filter(|it| is_kind(it));
+        types
+            .next()
+            .is_some_and(|first| types.any(|it| it != first))
     }
 
     fn add(&mut self, job: &Expr) {
@@ -104,6 +133,10 @@ impl Jobs {
             Type::Choice { words, optional } => {
                 self.none |= optional;
                 self.words = self.words.max(super::count::count(words.len()));
+                self.types.push(Type::Choice {
+                    words: words.clone(),
+                    optional: false,
+                });
             }
             Type::Client | Type::Grant(_) => {
                 self.none = true;
@@ -111,7 +144,7 @@ impl Jobs {
             }
             Type::Server(service) => {
                 self.none = true;
-                self.others |= self.servers.is_some_and(|other| other != *service);
+                self.types.push(ty.clone());
                 self.servers = Some(*service);
             }
             Type::Id => {
@@ -120,7 +153,7 @@ impl Jobs {
             }
             Type::Counter(class) => {
                 self.none = true;
-                self.others |= self.counters.is_some_and(|other| other != *class);
+                self.types.push(ty.clone());
                 self.counters = Some(*class);
             }
             _ => self.others = true,
