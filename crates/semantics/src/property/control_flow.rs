@@ -182,13 +182,11 @@ fn counts(line: &Instruction) -> Option<(u16, bool)> {
     (is_step && is_same).then_some((local, is_up))
 }
 
+/// Whether an instruction can assign a numeric local.
 fn sets(line: &Instruction, number: u16) -> bool {
     let is_it = |place: &Place| local(place) == Some(number);
     match line {
-        Instruction::Set(place, _)
-        | Instruction::Raise(place)
-        | Instruction::StartTimer(place, _) => is_it(place),
-        Instruction::Push(place, _) | Instruction::Remove(place, _) => is_it(place),
+        Instruction::Set(place, _) => is_it(place),
         Instruction::Call(call) | Instruction::Send(call) => call.into.iter().any(is_it),
         Instruction::Await { into, .. } => into.iter().any(is_it),
         _ => false,

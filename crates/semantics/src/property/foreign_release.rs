@@ -38,9 +38,7 @@ impl Monitor for ForeignRelease {
         else {
             return;
         };
-        if by == client {
-            ghost.ledger.add_call_reads(lock, thread, footprint);
-        }
+        // The ledger itself reads whether the call is late.
         if by != client || ghost.ledger.can_be_late(lock, thread) {
             ghost.ledger.add_reads(lock, server, client, footprint);
         }

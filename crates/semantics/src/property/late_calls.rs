@@ -139,15 +139,10 @@ impl LateCalls {
         }
     }
 
-    /// Adds the footprint of [`LateCalls::begins`]; returns whether it is non-empty.
-    pub(super) fn touches(
-        &self,
-        server: ServerId,
-        client: ClientId,
-        footprint: &mut Footprint,
-    ) -> bool {
-        let calls = self.of(server, client);
-        calls.map(|call| footprint.change(call.at)).count() > 0
+    /// Adds the footprint of [`LateCalls::begins`].
+    pub(super) fn touches(&self, server: ServerId, client: ClientId, footprint: &mut Footprint) {
+        self.of(server, client)
+            .for_each(|call| footprint.change(call.at));
     }
 
     /// The messages that can end this lease.

@@ -210,12 +210,7 @@ impl Ledger {
         at.is_some()
     }
 
-    pub(crate) fn add_call_reads(
-        &self,
-        lock: LockId,
-        thread: Option<ThreadId>,
-        footprint: &mut Footprint,
-    ) {
+    fn add_call_reads(&self, lock: LockId, thread: Option<ThreadId>, footprint: &mut Footprint) {
         let at = self.entry(lock).and_then(|entry| entry.late.at(thread));
         at.into_iter().for_each(|at| footprint.read(at));
     }
@@ -351,7 +346,9 @@ impl Ledger {
             } => {
                 if let Some(lease) = self.lease(lock, server, client) {
                     lease.add_changes(footprint);
-                    self.touches_calls(lock, server, client, footprint);
+                    self.locks[usize::from(lock)]
+                        .late
+                        .touches(server, client, footprint);
                 }
             }
             Observation::Joined {
@@ -480,20 +477,6 @@ impl Ledger {
             let (server, client) = entry.late.means(message, operation)?;
             Some((lock, server, client))
         })
-    }
-
-    fn touches_calls(
-        &self,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        footprint: &mut Footprint,
-    ) {
-        let late = &self.locks[usize::from(lock)].late;
-        if late.touches(server, client, footprint) {
-            self.ended_by(lock, Some(server), client)
-                .for_each(|lease| footprint.read(lease.runs));
-        }
     }
 
     /// The leases that a release at this server (`None`: any) ends.
