@@ -191,11 +191,12 @@ impl Small {
             ),
             code("store.write", self.write.clone()),
         ];
-        let lock = service(
+        let mut lock = service(
             "lock",
             self.servers,
             [operation("acquire", 1), operation("release", 2)],
         );
+        lock.operations[usize::from(RELEASE)].can_clear = vec![0];
         let store = service("store", 1, [operation("read", 3), operation("write", 4)]);
         let kind = ClientKind {
             name: "worker".to_owned(),
@@ -259,7 +260,7 @@ fn each<T: Copy, U>(from: &[T], to: impl Fn(u8, T) -> U) -> Vec<U> {
     (0..).zip(from).map(|(at, one)| to(at, *one)).collect()
 }
 
-fn code(name: &str, lines: Vec<Instruction>) -> Code {
+pub(crate) fn code(name: &str, lines: Vec<Instruction>) -> Code {
     Code {
         name: name.to_owned(),
         spans: vec![0..0; lines.len()],
@@ -293,5 +294,38 @@ fn service(name: &str, servers: u8, operations: [Operation; 2]) -> Service {
         acts: Vec::new(),
         faults: Vec::new(),
         on_restart: None,
+    }
+}
+
+/// The value of a local of this type.
+pub(crate) fn load(ty: Type) -> Expr {
+    Expr::Load(place(Base::Local(0), ty))
+}
+
+pub(crate) fn range(low: i32, high: i32) -> Type {
+    Type::Number {
+        low,
+        high,
+        optional: false,
+    }
+}
+
+pub(crate) fn binary(operator: fn(Box<Expr>, Box<Expr>) -> Expr, left: Expr, right: Expr) -> Expr {
+    operator(left.into(), right.into())
+}
+
+/// A condition that tells the analyses nothing.
+pub(crate) fn unknown() -> Expr {
+    Expr::IsStopped(0)
+}
+
+/// `owner = to`.
+pub(crate) fn grant_to(to: Expr) -> Instruction {
+    Instruction::Grant {
+        place: owner(),
+        to,
+        length: None,
+        promised: None,
+        joins: false,
     }
 }

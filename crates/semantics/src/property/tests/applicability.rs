@@ -130,6 +130,7 @@ fn a_release_that_looks_at_the_owner_releases_no_others() {
 #[test]
 fn a_write_that_cannot_be_refused_is_not_refused_falsely() {
     let write = vec![
+        Instruction::Step,
         Instruction::Write(value(), Basis::LastRead),
         Instruction::End,
     ];
@@ -245,18 +246,16 @@ fn too_many_clients_for_the_liveness_facts_trip_a_guard() {
     };
     assert!(!lacks_loops(22));
     assert!(lacks_loops(45));
+    assert_eq!(
+        Harness::new(&small(45).program()).monitors.facts_used(),
+        MOST_FACTS
+    );
 }
 
 #[test]
-fn names_lead_to_properties_and_the_old_ones_keep_their_sentences() {
+fn names_round_trip_and_properties_are_sorted() {
     for property in Property::ALL {
         assert_eq!(Property::from_name(property.name()), Some(property));
-        if let Some(old) = crate::property::Property::from_name(property.name()) {
-            assert_eq!(
-                (property.promise(), property.violation()),
-                (old.promise(), old.violation())
-            );
-        }
     }
     let order: Vec<_> = Property::ALL.into_iter().collect();
     assert!(order.is_sorted());

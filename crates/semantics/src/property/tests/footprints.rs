@@ -1,8 +1,8 @@
 //! Tests that the monitors' declared read/write sets and slot bounds cover their actual behaviour.
 
-use fencepost_language::program::{Base, Expr, Instruction, Type};
-use fencepost_test_support::effort::cases;
-use proptest::prelude::*;
+use fencepost_language::program::{Base, Expr, Instruction, Link, Type};
+use fencepost_test_support::effort::scale;
+use fencepost_test_support::rng::Rng;
 
 use super::*;
 use crate::interpreter::observation::Observation::*;
@@ -25,6 +25,7 @@ fn program(joins: bool) -> Program {
     };
     for ty in [
         Type::Id,
+        Type::YesNo,
         Type::Client,
         Type::Number {
             low: 0,
@@ -64,278 +65,225 @@ fn program(joins: bool) -> Program {
     small.program()
 }
 
-fn observations() -> impl Strategy<Value = Observation> {
-    let (lock, server, client, data) = (|| 0..2_u8, || 0..SERVERS, || 0..CLIENTS, || 0..2_u8);
-    let froms = || {
-        prop_oneof![
-            Just(Provenance::LastRead),
-            any::<bool>().prop_map(Provenance::Kept),
-            Just(Provenance::Nothing)
-        ]
-    };
-    let bys = prop_oneof![
-        client().prop_map(ClearedBy::Client),
-        Just(ClearedBy::Contract),
-        Just(ClearedBy::Nobody)
-    ];
-    let jobs = prop_oneof![
-        Just(ObservedValue::None),
-        (0..4).prop_map(ObservedValue::Number),
-        client().prop_map(ObservedValue::Client),
-        (1..48_u16).prop_map(ObservedValue::Id),
-        (0..9_u16).prop_map(ObservedValue::Counter),
-    ];
-    let leases = prop_oneof![Just(None), (0..10_u16).prop_map(Some)];
-    prop_oneof![
-        (client(), lock()).prop_map(|(client, lock)| Wanted(client, lock)),
-        client().prop_map(Rests),
-        (lock(), server(), client(), leases).prop_map(|(lock, server, client, lease)| Granted {
+/// One observation of each kind that monitors use, with random arguments.
+fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
+    let mut below = |limit: usize| u8::try_from(rng.below(limit)).unwrap();
+    let (lock, server) = (
+        below(program.locks.len()),
+        below(program.services[0].servers.into()),
+    );
+    let (thread, data) = (
+        below(program.threads_and_letters()),
+        below(program.data.len()),
+    );
+    let (client, other) = (program.client_of(thread), below(program.clients.len()));
+    let (small, now) = (below(4), below(2) == 0);
+    let (from, token) = (Provenance::LastRead, Some(small.into()));
+    let lease = token.filter(|_| lock == 0 || now);
+    let mut all = vec![
+        Wanted(client, lock),
+        Rests(client),
+        Granted {
             lock,
             server,
             client,
             lease,
-            thread: Some(client),
-        }),
-        (lock(), server(), client()).prop_map(|(lock, server, client)| Joined {
+            thread: Some(thread),
+        },
+        Joined {
             lock,
             server,
-            client
-        }),
-        (lock(), server(), client(), bys).prop_map(|(lock, server, client, by)| Cleared {
+            client,
+        },
+        GivenBack {
+            lock,
+            server,
+            client,
+            thread,
+        },
+        Held {
+            client,
+            lock,
+            token,
+            now,
+        },
+        Believes { client, lock, now },
+        Dropped(client, lock),
+        Idle(client, lock),
+        Read(thread, data),
+        Wrote { thread, data, from },
+        WriteRefused(thread, data),
+        Forgot(thread, data),
+        Served(thread, data, from),
+        Stopped(thread),
+        Ticked,
+    ];
+    for by in [
+        ClearedBy::Client(client),
+        ClearedBy::Client(other),
+        ClearedBy::Contract,
+    ] {
+        all.push(Cleared {
             lock,
             server,
             client,
             by,
-            thread: Some(client),
-        }),
-        (lock(), server(), client()).prop_map(|(lock, server, client)| GivenBack {
-            lock,
-            server,
-            client,
-            thread: client,
-        }),
-        (lock(), server(), client()).prop_map(|(lock, server, client)| Expired {
-            lock,
-            server,
-            client
-        }),
-        (client(), lock(), proptest::option::of(0..9_u16)).prop_map(|(client, lock, token)| Held {
-            now: true,
-            client,
-            lock,
-            token
-        }),
-        (client(), lock(), any::<bool>()).prop_map(|(client, lock, now)| Believes {
-            client,
-            lock,
-            now
-        }),
-        (client(), lock()).prop_map(|(client, lock)| Dropped(client, lock)),
-        (client(), lock()).prop_map(|(client, lock)| Idle(client, lock)),
-        (client(), data()).prop_map(|(thread, data)| Read(thread, data)),
-        (client(), data(), froms()).prop_map(|(thread, data, from)| Wrote { thread, data, from }),
-        (client(), data()).prop_map(|(thread, data)| WriteRefused(thread, data)),
-        (client(), data()).prop_map(|(thread, data)| Forgot(thread, data)),
-        (client(), data(), froms()).prop_map(|(thread, data, from)| Served(thread, data, from)),
-        (client(), jobs).prop_map(|(thread, job)| Effect {
-            thread,
-            effect: 0,
-            job
-        }),
-        Just(Ticked),
-    ]
-}
-
-/// The same program with message delays.
-fn delayed() -> Program {
-    let mut program = program(false);
-    let delay = fencepost_language::program::Delay::new(1, 2);
-    program.network.delays = vec![Some(delay), Some(delay)];
-    give_up(&mut program);
-    program.make_links().expect("there are few messages");
-    program
-}
-
-/// Observations about messages and their operations.
-fn messages() -> impl Strategy<Value = Observation> {
-    let last = u8::try_from(delayed().threads_and_letters()).expect("there are few");
-    let (letter, thread, data) = (move || CLIENTS..last, || 0..CLIENTS, || 0..2_u8);
-    let sent = |(letter, thread, operation)| Sent {
-        letter,
-        thread,
-        service: 1,
-        operation,
-        server: 0,
-        args: crate::interpreter::Values::new(),
-        awaited: true,
-    };
-    let sender = |letter| delayed().client_of(letter);
-    let granted = move |(letter, lock, server)| Granted {
-        lock,
-        server,
-        client: sender(letter),
-        lease: Some(3),
-        thread: Some(letter),
-    };
-    let cleared = move |(letter, lock, server)| Cleared {
-        lock,
-        server,
-        client: sender(letter),
-        by: ClearedBy::Client(sender(letter)),
-        thread: Some(letter),
-    };
-    let wrote = |(thread, data)| Wrote {
-        thread,
-        data,
-        from: Provenance::LastRead,
-    };
-    prop_oneof![
-        (letter(), thread(), 0..2_u8).prop_map(sent),
-        (letter(), thread()).prop_map(|(letter, thread)| Heard { letter, thread }),
-        letter().prop_map(Gone),
-        (CLIENTS + 1..last).prop_map(|from| Renumbered { from, to: from - 1 }),
-        (letter(), 0..2_u8, 0..SERVERS).prop_map(granted),
-        (letter(), 0..2_u8, 0..SERVERS).prop_map(cleared),
-        (letter(), data()).prop_map(|(thread, data)| Read(thread, data)),
-        (letter(), data()).prop_map(wrote),
-        (letter(), data()).prop_map(|(thread, data)| WriteRefused(thread, data)),
-        observations(),
-    ]
-}
-
-/// Some properties, by the bits of a number.
-fn some_properties(bits: u16) -> PropertySet {
-    let chosen = |at: &usize| bits >> at & 1 == 1;
-    let all = Property::ALL.into_iter().enumerate();
-    all.filter(|(at, _)| chosen(at))
-        .map(|(_, property)| property)
-        .collect()
-}
-
-/// Arbitrary in-range slot values.
-fn memory(monitors: &Monitors, numbers: &[u16]) -> Vec<u16> {
-    let slots = monitors.slots().iter().zip(numbers.iter().cycle());
-    slots
-        .map(|(slot, number)| number % (slot.most.min(12) + 1))
-        .collect()
-}
-
-/// Checks the footprint on two memories that agree only on the read set.
-fn touches_what_it_says(
-    program: &Program,
-    bits: u16,
-    seen: &Observation,
-    one: &[u16],
-    other: &[u16],
-) -> Result<(), TestCaseError> {
-    let monitors = Monitors::new(program, some_properties(bits));
-    let footprint = monitors.touches(seen);
-    let before = memory(&monitors, one);
-    let mut alike = memory(&monitors, other);
-    for at in &footprint.reads {
-        alike[usize::from(*at)] = before[usize::from(*at)];
+            thread: Some(thread),
+        });
     }
-    let (mut after, mut after_alike) = (before.clone(), alike.clone());
-    let output = monitors.observe(&mut after, seen);
-    prop_assert_eq!(output, monitors.observe(&mut after_alike, seen));
-    for (at, slot) in (0..).zip(monitors.slots()) {
-        let place = usize::from(at);
-        if footprint.writes.contains(&at) {
-            prop_assert_eq!(
-                after[place],
-                after_alike[place],
-                "{} depends on more",
-                &slot.name
-            );
-        } else {
-            prop_assert_eq!(before[place], after[place], "{} was written", &slot.name);
+    let jobs = [
+        ObservedValue::None,
+        ObservedValue::YesNo(true),
+        ObservedValue::Number(small.into()),
+        ObservedValue::Client(other),
+        ObservedValue::Id(small.into()),
+        ObservedValue::Counter(small.into()),
+    ];
+    all.push(Effect {
+        thread,
+        effect: 0,
+        job: rng.one(&jobs),
+    });
+    if let Some(link) = program.network.link_of(thread) {
+        let Link { first, from, .. } = program.network.links[link];
+        all.extend([
+            sent(from.thread, thread, now.into()),
+            Heard {
+                letter: thread,
+                thread: from.thread,
+            },
+            Gone(thread),
+            duplicated(first, first + 1),
+            Renumbered {
+                from: first + 1,
+                to: first,
+            },
+        ]);
+    }
+    all
+}
+
+/// Random in-range slot values, small enough to be equal often.
+fn memory(monitors: &Monitors, rng: &mut Rng) -> Vec<u16> {
+    let limit = rng.one(&[1, 2, 5]);
+    let values = monitors
+        .slots()
+        .iter()
+        .map(|it| rng.below(usize::from(it.most.min(limit)) + 1));
+    values.map(|it| u16::try_from(it).unwrap()).collect()
+}
+
+/// `other`, with the values of `one` in `slots`.
+fn agreeing(one: &[u16], other: &[u16], slots: &[u16]) -> Vec<u16> {
+    let mut mixed = other.to_vec();
+    for &at in slots {
+        mixed[usize::from(at)] = one[usize::from(at)];
+    }
+    mixed
+}
+
+/// Each property is checked alone, so that another one's read set cannot hide an omission.
+#[test]
+fn nothing_else_is_touched() {
+    let mut delayed = Small::default().program();
+    give_up(&mut delayed);
+    let rng = &mut Rng::new(1);
+    for program in [
+        program(false),
+        program(true),
+        with_delay(delayed),
+        liveness::nested_locks(),
+    ] {
+        for property in Property::ALL {
+            let monitors = Monitors::new(&program, [property].into_iter().collect());
+            for _ in 0..scale(40, 1_000) {
+                let (one, other) = (memory(&monitors, rng), memory(&monitors, rng));
+                for seen in observations(&program, rng) {
+                    let Footprint { reads, writes } = monitors.touches(&seen);
+                    let (mut after, mut twin) = (one.clone(), agreeing(&one, &other, &reads));
+                    let is_new = rng.once_in(4);
+                    assert_eq!(
+                        monitors.observe_with(&mut after, &seen, is_new),
+                        monitors.observe_with(&mut twin, &seen, is_new),
+                        "{property:?}, {seen:?}"
+                    );
+                    assert_eq!(
+                        after,
+                        agreeing(&twin, &one, &writes),
+                        "{property:?}, {seen:?}"
+                    );
+                }
+                let twin = agreeing(&one, &other, &monitors.facts_read());
+                assert_eq!(
+                    monitors.facts(&one, &|_| true),
+                    monitors.facts(&twin, &|_| true)
+                );
+            }
         }
     }
-    Ok(())
 }
 
-proptest! {
-    #![proptest_config(cases(64, 256))]
-
-    /// A slot that is not among those read makes no difference, and one that is not among those
-    /// written stays as it is.
-    #[test]
-    fn nothing_else_is_touched(
-        joins in any::<bool>(),
-        bits in any::<u16>(),
-        seen in observations(),
-        one in proptest::collection::vec(any::<u16>(), 97),
-        other in proptest::collection::vec(any::<u16>(), 89),
-    ) {
-        touches_what_it_says(&program(joins), bits, &seen, &one, &other)?;
-    }
-
-    /// The same for in-flight messages.
-    #[test]
-    fn messages_touch_nothing_else(
-        bits in any::<u16>(),
-        seen in messages(),
-        one in proptest::collection::vec(any::<u16>(), 97),
-        other in proptest::collection::vec(any::<u16>(), 89),
-    ) {
-        touches_what_it_says(&delayed(), bits, &seen, &one, &other)?;
-    }
-
-    #[test]
-    fn a_tick_is_all_of_its_parts(
-        bits in any::<u16>(),
-        numbers in proptest::collection::vec(any::<u16>(), 97),
-    ) {
-        let monitors = Monitors::new(&program(false), some_properties(bits));
-        let mut whole = memory(&monitors, &numbers);
+#[test]
+fn a_tick_is_all_of_its_parts() {
+    let monitors = Harness::new(&program(false)).monitors;
+    for seed in 0..scale(16, 256) {
+        let mut whole = memory(&monitors, &mut Rng::new(seed));
         let mut parts = whole.clone();
         let output = monitors.observe(&mut whole, &Ticked);
         (0..monitors.parts().len()).for_each(|part| monitors.tick_part(part, &mut parts));
-        prop_assert_eq!(whole, parts);
-        prop_assert_eq!(output, MonitorOutput { marks: marks::TICK, ..MonitorOutput::default() });
-    }
-
-    /// Facts depend only on their declared read set.
-    #[test]
-    fn facts_read_what_they_say(
-        one in proptest::collection::vec(any::<u16>(), 97),
-        other in proptest::collection::vec(any::<u16>(), 89),
-        running in any::<[bool; 3]>(),
-    ) {
-        let monitors = Monitors::new(&program(false), Property::ALL.into_iter().collect());
-        let before = memory(&monitors, &one);
-        let mut alike = memory(&monitors, &other);
-        for at in monitors.facts_read() {
-            alike[usize::from(at)] = before[usize::from(at)];
-        }
-        let is_running = |client: ClientId| running[usize::from(client)];
-        prop_assert_eq!(monitors.facts(&before, &is_running), monitors.facts(&alike, &is_running));
-    }
-
-    /// Slots stay in range, derived slots consistent and lists sorted.
-    #[test]
-    fn bounds_are_kept(
-        joins in any::<bool>(),
-        history in proptest::collection::vec(observations(), 0..60),
-    ) {
-        let monitors = Monitors::new(&program(joins), Property::ALL.into_iter().collect());
-        let mut memory = monitors.initial();
-        for seen in &history {
-            if let Granted { lock: 0, lease: None, .. } = seen {
-                continue; // The first lock's promises have an end.
+        assert_eq!(whole, parts);
+        assert_eq!(
+            output,
+            MonitorOutput {
+                marks: marks::TICK,
+                ..MonitorOutput::default()
             }
-            monitors.observe(&mut memory, seen);
-            for (slot, number) in monitors.slots().iter().zip(&memory) {
-                prop_assert!(*number <= slot.most, "{} = {number} after {seen:?}", &slot.name);
+        );
+    }
+}
+
+/// Slots stay in range, derived slots consistent and lists sorted.
+#[test]
+fn bounds_are_kept() {
+    for seed in 0..scale(8, 256) {
+        let (program, rng) = (program(seed % 2 == 0), &mut Rng::new(seed));
+        let Harness {
+            monitors,
+            mut memory,
+        } = Harness::new(&program);
+        assert_eq!(monitors.derived().len(), usize::from(SERVERS * CLIENTS));
+        for _ in 0..200 {
+            let all = observations(&program, rng);
+            monitors.observe(&mut memory, &rng.one(&all));
+            for (slot, value) in monitors.slots().iter().zip(&memory) {
+                assert!(*value <= slot.most, "seed {seed}: {} = {value}", slot.name);
             }
             for (runs, left) in monitors.derived() {
-                prop_assert_eq!(memory[usize::from(runs)] == 1, memory[usize::from(left)] > 0);
+                assert_eq!(
+                    memory[usize::from(runs)] == 1,
+                    memory[usize::from(left)] > 0
+                );
             }
             for list in monitors.lists() {
-                prop_assert!(memory[usize::from(list.start)..usize::from(list.end)].is_sorted());
+                assert!(memory[usize::from(list.start)..usize::from(list.end)].is_sorted());
             }
         }
     }
+}
+
+#[test]
+fn the_slots_of_a_lease_can_be_looked_up() {
+    let monitors = Harness::new(&program(false)).monitors;
+    let (runs, left) = monitors.promise(0, 2, B).unwrap();
+    let names = [runs, left.unwrap()].map(|at| &monitors.slots()[usize::from(at)].name);
+    assert_eq!(
+        names,
+        [
+            "promise lock.owner0 lock[2] to B",
+            "promise lock.owner0 lock[2] to B: left"
+        ]
+    );
+    assert_eq!(monitors.asked(), Property::ALL.into_iter().collect());
 }
 
 #[test]

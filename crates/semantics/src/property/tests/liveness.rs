@@ -3,6 +3,7 @@
 use super::*;
 use crate::interpreter::observation::ClearedBy;
 use crate::interpreter::observation::Observation::*;
+use crate::interpreter::signal::Activity;
 use crate::next_state::AcceptanceCondition;
 use crate::property::fixtures::Small;
 
@@ -145,4 +146,166 @@ fn marks_say_what_happens() {
         marks_of(&[Wanted(A, 0), Rests(A), Wanted(A, 0)]),
         [marks::WANTED, 0, marks::WANTED]
     );
+}
+
+/// Clients that want lock 1 while they hold lock 0.
+pub(super) fn nested_locks() -> Program {
+    let mut small = Small {
+        longest: vec![Some(10); 2],
+        ..Small::default()
+    };
+    let mut inner = fixtures::grant();
+    if let Instruction::Grant { place, .. } = &mut inner {
+        place.ty = fencepost_language::program::Type::Grant(1);
+    }
+    small.acquire.push(inner);
+    small.worker.splice(
+        7..7,
+        [
+            Instruction::Want(1),
+            Instruction::Step,
+            Instruction::Drop(1),
+        ],
+    );
+    small.program()
+}
+
+/// Whether the lasso `prefix`, `cycle`, `cycle`, … violates a property. Each cycle ends with a
+/// tick. A's thread has the given activity throughout, and B's is active.
+fn accepts(
+    property: Property,
+    prefix: &[Observation],
+    cycle: &[Observation],
+    of_a: Activity,
+) -> bool {
+    let mut harness = Harness::new(&nested_locks());
+    harness.watch(&[prefix, cycle].concat());
+    let activity = |thread| if thread == A { of_a } else { Activity::Active };
+    let (mut marks, mut always, mut ever) = (0, u64::MAX, 0);
+    for seen in cycle.iter().chain([&Ticked]) {
+        marks |= harness.monitors.observe(&mut harness.memory, seen).marks;
+        let facts = harness
+            .monitors
+            .facts_with(&harness.memory, EVERYBODY, &activity);
+        assert_eq!(facts >> harness.monitors.facts_used(), 0);
+        (always, ever) = (always & facts, ever | facts);
+    }
+    harness.monitors.loops().iter().any(|it| {
+        it.property == property
+            && always & it.with == it.with
+            && marks & it.never == 0
+            && it.each.iter().all(|each| marks & each != 0)
+            && it
+                .fair
+                .iter()
+                .all(|(mark, fact)| marks & mark != 0 || ever & fact != 0)
+    })
+}
+
+fn granted_for_ever(client: ClientId, lock: u8) -> Observation {
+    Granted {
+        lock,
+        server: 0,
+        client,
+        lease: None,
+        thread: Some(client),
+    }
+}
+
+fn released(client: ClientId, lock: u8) -> Observation {
+    GivenBack {
+        lock,
+        server: 0,
+        client,
+        thread: client,
+    }
+}
+
+#[test]
+fn only_a_live_holder_excuses_waiting() {
+    let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
+    for property in [Property::StuckLock, Property::WorkDone] {
+        assert!(!accepts(property, &waiting, &[], Activity::Active));
+        for hung in [Activity::Stopped, Activity::Paused, Activity::Blocked] {
+            assert!(accepts(property, &waiting, &[], hung));
+            assert!(accepts(
+                property,
+                &waiting,
+                &[Dropped(A, 0), held(A, 1)],
+                hung
+            ));
+        }
+        // A has a lease but is not the holder, so its state is irrelevant.
+        let other = [
+            granted_for_ever(A, 0),
+            granted_for_ever(B, 0),
+            held(B, 1),
+            Wanted(A, 0),
+        ];
+        assert!(!accepts(property, &other, &[], Activity::Blocked));
+    }
+}
+
+#[test]
+fn a_holder_that_starves_on_another_lock_is_not_live() {
+    let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
+    // B keeps taking lock 1, so only lock 0 can be stuck.
+    let busy = [Wanted(B, 1), granted_for_ever(B, 1), released(B, 1)];
+    let stuck = |cycle: &[Observation]| {
+        accepts(
+            Property::StuckLock,
+            &waiting,
+            &[&busy, cycle].concat(),
+            Activity::Active,
+        )
+    };
+    assert!(!stuck(&[]));
+    assert!(stuck(&[Wanted(A, 1), Dropped(A, 1)]), "a try-lock loop");
+    assert!(!stuck(&[
+        Wanted(A, 1),
+        granted_for_ever(A, 1),
+        released(A, 1)
+    ]));
+    assert!(!stuck(&[
+        Dropped(A, 0),
+        Wanted(A, 1),
+        Dropped(A, 1),
+        held(A, 1)
+    ]));
+    let holds_inner = Held {
+        client: A,
+        lock: 1,
+        token: None,
+        now: true,
+    };
+    assert!(!stuck(&[Wanted(A, 1), holds_inner, Dropped(A, 1)]));
+    assert!(!stuck(&[
+        Wanted(A, 1),
+        Dropped(A, 1),
+        granted_for_ever(B, 0),
+        released(B, 0),
+        Wanted(B, 0)
+    ]));
+    let open = [&waiting[..], &[Wanted(A, 1)]].concat();
+    assert!(accepts(Property::StuckLock, &open, &busy, Activity::Active));
+}
+
+#[test]
+fn asking_for_ever_needs_writes_unless_it_is_behind_another_holder() {
+    let owner = [granted_for_ever(A, 0), held(A, 1)];
+    let cases: [(&[_], &[_]); 3] = [
+        (&[], &[Wanted(A, 0), Rests(A)]),
+        (&[], &[Wanted(A, 0), granted_for_ever(A, 0), released(A, 0)]),
+        (&owner, &[Wanted(A, 0), held(A, 1)]),
+    ];
+    let no_work =
+        |prefix, cycle: &[_]| accepts(Property::WorkDone, prefix, cycle, Activity::Active);
+    for (prefix, cycle) in cases {
+        assert!(no_work(prefix, cycle), "{cycle:?}");
+        assert!(
+            !no_work(prefix, &[cycle, &[wrote(A)]].concat()),
+            "{cycle:?}"
+        );
+    }
+    assert!(!no_work(&owner, &[Wanted(B, 0), Rests(B)]));
 }

@@ -1,14 +1,21 @@
 //! Unit tests of the monitors, and helpers that feed them observation histories.
 
 mod applicability;
+mod control_flow;
 mod footprints;
+mod in_flight;
+mod jobs;
 mod liveness;
+mod reads;
 mod scenarios;
+mod uses;
 
-use fencepost_language::program::{ClientId, Instruction, Program, ThreadId, Ticks};
+use fencepost_language::declaration::{ClientDecl, CopyDecl, ModelDecl, ServiceDecl, SourceCode};
+use fencepost_language::program::{ClientId, Delay, Instruction, Program, ThreadId, Ticks};
 
 use super::*;
 use crate::interpreter::observation::Observation;
+use crate::interpreter::{ClearedBy, Values};
 
 /// Clients, and their only threads.
 const A: ClientId = 0;
@@ -90,5 +97,74 @@ fn give_up(program: &mut Program) {
         if let Instruction::Call(call) = line {
             call.within = Some(super::fixtures::number(1));
         }
+    }
+}
+
+/// A program with the service `s` on two servers, and the clients A and B.
+fn resolved(service: &str, clients: [&str; 2], delay: Option<Delay>) -> Program {
+    let source = |text: &str| {
+        let (code, errors) = fencepost_language::parse(text);
+        assert_eq!(errors, [], "{text}");
+        SourceCode {
+            text: text.into(),
+            code,
+        }
+    };
+    let client = |name: &str, source| ClientDecl {
+        name: name.to_lowercase(),
+        copies: vec![CopyDecl {
+            name: name.into(),
+            on: None,
+            parameters: Vec::new(),
+        }],
+        on: None,
+        any_pace: false,
+        source,
+    };
+    let model = ModelDecl {
+        sources: [service, clients[0], clients[1]].map(source).into(),
+        services: vec![ServiceDecl {
+            name: "s".into(),
+            servers: 2,
+            quorum: None,
+            source: 0,
+            lenient: true,
+            parameters: Vec::new(),
+            delay,
+        }],
+        clients: vec![client("A", 1), client("B", 2)],
+        ..ModelDecl::default()
+    };
+    fencepost_language::resolve::resolve(&model).unwrap()
+}
+
+/// Gives every service a delay, and every link a capacity of two messages.
+fn with_delay(mut program: Program) -> Program {
+    program.network.delays = vec![Some(Delay::new(1, 2)); program.services.len()];
+    program.make_links().unwrap();
+    let ids = (count::count(program.threads.len())..).step_by(2);
+    for (link, first) in program.network.links.iter_mut().zip(ids) {
+        (link.first, link.room) = (first, 2);
+    }
+    program
+}
+
+/// The monitors take the destination from the message's id.
+fn sent(thread: ThreadId, message: ThreadId, operation: u8) -> Observation {
+    Observation::Sent {
+        letter: message,
+        thread,
+        service: 0,
+        operation,
+        server: 0,
+        args: Values::new(),
+        awaited: true,
+    }
+}
+
+fn duplicated(message: ThreadId, copy: ThreadId) -> Observation {
+    Observation::Doubled {
+        letter: message,
+        copy,
     }
 }

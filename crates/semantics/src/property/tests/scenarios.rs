@@ -5,7 +5,7 @@ use fencepost_language::program::{Base, Expr, Instruction, Type};
 use super::*;
 use crate::interpreter::observation::Observation::*;
 use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
-use crate::property::fixtures::{ACQUIRE, LOCK, RELEASE, Small, owner, place};
+use crate::property::fixtures::{Small, owner, place};
 
 /// What the history violates, with one server.
 fn violated(history: &[Observation]) -> Vec<&'static str> {
@@ -235,85 +235,6 @@ fn another_clients_call_ends_a_live_grant() {
         violated(&[granted(A, 1), Ticked, cleared(A, ClearedBy::Client(B))]),
         [""; 0],
         "not live"
-    );
-}
-
-#[test]
-fn a_late_call_ends_no_newer_grant_of_its_own_client() {
-    // The lock service has a delay, and A's calls time out.
-    let mut program = Small::default().program();
-    let delay = fencepost_language::program::Delay::new(1, 3);
-    program.network.delays = vec![Some(delay), None];
-    give_up(&mut program);
-    program.make_links().expect("there are few messages");
-    program.network.links.truncate(1);
-    program.network.links[0].room = 2;
-    let first = program.network.links[0].first;
-    let sent = |number: u8, operation| Sent {
-        letter: first + number,
-        thread: A,
-        service: LOCK,
-        operation,
-        server: 0,
-        args: crate::interpreter::Values::new(),
-        awaited: true,
-    };
-    let by = |number: u8, seen: Observation| match seen {
-        Granted {
-            lock,
-            server,
-            client,
-            lease,
-            ..
-        } => {
-            let thread = Some(first + number);
-            Granted {
-                lock,
-                server,
-                client,
-                lease,
-                thread,
-            }
-        }
-        Cleared {
-            lock,
-            server,
-            client,
-            by,
-            ..
-        } => {
-            let thread = Some(first + number);
-            Cleared {
-                lock,
-                server,
-                client,
-                by,
-                thread,
-            }
-        }
-        seen => seen,
-    };
-    let (grant, release) = (granted(A, 2), cleared(A, ClearedBy::Client(A)));
-    let violated = |history: &[Observation]| violated_in(&program, history);
-    // A has reacquired the lock by the time its unlock arrives.
-    let unlock_first = [sent(0, RELEASE), sent(1, ACQUIRE), by(1, grant.clone())];
-    let late = [&unlock_first[..], &[by(0, release.clone())]].concat();
-    assert_eq!(violated(&late), ["foreign-release"]);
-    let runs_on = [&late[..], &[granted(B, 2)]].concat();
-    assert_eq!(
-        violated(&runs_on),
-        ["grant-overlap", "double-grant", "foreign-release"]
-    );
-    // A release sent after an acquire targets the lease of that acquire.
-    let unlock_last = [
-        sent(0, ACQUIRE),
-        sent(1, RELEASE),
-        by(0, grant),
-        by(1, release),
-    ];
-    assert_eq!(
-        violated(&[&unlock_last[..], &[granted(B, 2)]].concat()),
-        [""; 0]
     );
 }
 
@@ -592,4 +513,195 @@ fn ids_are_forgotten_by_whoever_renames_and_nine_are_too_many() {
     harness.memory[list.end - 1] = 0;
     harness.monitors.sort(&mut harness.memory);
     assert_eq!(harness.memory[list], [0, 0, 0, 0, 0, 0, 1, 2]);
+}
+
+#[test]
+fn a_token_shown_late_must_lie_between_those_of_earlier_and_later_grants() {
+    const C: ClientId = 2;
+    let program = Small {
+        clients: vec!["A", "B", "C"],
+        ..Small::default()
+    }
+    .program();
+    for order in [
+        [A, B, C],
+        [A, C, B],
+        [B, A, C],
+        [B, C, A],
+        [C, A, B],
+        [C, B, A],
+    ] {
+        for digits in 0..27 {
+            let tokens = [digits / 9, digits / 3 % 3, digits % 3];
+            let shown = order.map(|client| held(client, tokens[usize::from(client)]));
+            let history = [[A, B, C].map(|client| granted(client, 1)), shown].concat();
+            assert_eq!(
+                violated_in(&program, &history).contains(&"token-order"),
+                tokens != [0, 1, 2],
+                "{history:?}"
+            );
+        }
+    }
+    let second_token = [
+        granted(A, 1),
+        granted(B, 1),
+        held(B, 3),
+        held(B, 1),
+        held(A, 2),
+    ];
+    assert!(!violated(&second_token).contains(&"token-order"));
+    let no_grant = [
+        granted(B, 1),
+        held(B, 2),
+        granted(A, 1),
+        Ticked,
+        Idle(A, 0),
+        held(A, 1),
+    ];
+    assert!(!violated(&no_grant).contains(&"token-order"));
+}
+
+#[test]
+fn a_write_under_no_grant_or_the_same_grant_is_not_stale() {
+    let stale = |history: &[Observation]| violated(history).contains(&"stale-overwrite");
+    assert!(!stale(&[granted(B, 9), wrote(B), wrote(A)]));
+    assert!(!stale(&[granted(B, 9), wrote(B), wrote(B)]));
+    for end in [Idle(A, 0), Wanted(A, 0)] {
+        assert!(!stale(&[
+            granted(A, 1),
+            Ticked,
+            granted(B, 9),
+            wrote(B),
+            end,
+            wrote(A)
+        ]));
+    }
+}
+
+#[test]
+fn a_grant_ends_early_only_if_its_client_cannot_use_it() {
+    let stale = |small: &Small, lease, end| {
+        let history = [
+            granted(A, lease),
+            Ticked,
+            granted(B, 9),
+            wrote(B),
+            end,
+            wrote(A),
+        ];
+        violated_in(&small.program(), &history).contains(&"stale-overwrite")
+    };
+    let mut small = Small::default();
+    assert!(stale(&small, 9, Wanted(A, 0)), "the lease is live");
+    assert!(!stale(&small, 9, Idle(A, 0)));
+    small.acquire[0] = Instruction::Step;
+    assert!(
+        stale(&small, 9, Idle(A, 0)),
+        "acquiring again renews the lease"
+    );
+    assert!(!stale(&small, 1, Idle(A, 0)));
+    small
+        .worker
+        .retain(|it| *it != fixtures::call(fixtures::LOCK, fixtures::RELEASE, None));
+    assert!(
+        stale(&small, 1, Wanted(A, 0)),
+        "no release separates the rounds"
+    );
+}
+
+#[test]
+fn a_value_is_judged_by_its_own_lock() {
+    let small = Small {
+        longest: vec![Some(10); 2],
+        data: vec![Some(1)],
+        ..Small::default()
+    };
+    assert_eq!(
+        violated_in(&small.program(), &[granted(A, 9), wrote(A)]),
+        ["unlocked-write"]
+    );
+}
+
+#[test]
+fn refusing_a_live_but_superseded_holder_is_correct() {
+    let refused = |history: &[Observation]| violated(history).contains(&"false-rejection");
+    assert!(!refused(&[
+        granted(A, 9),
+        granted(B, 9),
+        WriteRefused(A, 0)
+    ]));
+    assert!(!refused(&[
+        granted(A, 9),
+        granted(B, 1),
+        Ticked,
+        Idle(B, 0),
+        WriteRefused(A, 0)
+    ]));
+    assert!(refused(&[
+        granted(A, 1),
+        granted(B, 9),
+        Ticked,
+        Idle(A, 0),
+        WriteRefused(B, 0)
+    ]));
+}
+
+#[test]
+fn a_grant_begins_only_with_a_new_quorum() {
+    let begins = |quorum, before: &[_], seen, is_new| {
+        let mut harness = Harness::new(
+            &Small {
+                servers: 2,
+                quorum,
+                ..Small::default()
+            }
+            .program(),
+        );
+        harness.watch(before);
+        harness
+            .monitors
+            .observe_with(&mut harness.memory, &seen, is_new)
+            .grant
+            .is_some()
+    };
+    assert!(
+        begins(1, &[granted(A, 9)], granted(A, 9), true),
+        "reacquired after an eviction"
+    );
+    assert!(
+        !begins(2, &[granted(A, 9)], granted(A, 9), false),
+        "one server twice"
+    );
+    assert!(
+        !begins(
+            1,
+            &[],
+            Joined {
+                lock: 0,
+                server: 1,
+                client: A
+            },
+            false
+        ),
+        "no lease to copy"
+    );
+}
+
+#[test]
+fn a_lease_outlives_a_foreign_release() {
+    assert!(
+        violated(&[
+            granted(A, 9),
+            cleared(A, ClearedBy::Client(B)),
+            granted(B, 9)
+        ])
+        .contains(&"double-grant")
+    );
+}
+
+#[test]
+fn grant_ranks_stay_dense() {
+    let mut harness = Harness::new(&Small::default().program());
+    harness.watch(&[granted(A, 1), Ticked, granted(B, 9), Idle(A, 0)]);
+    assert_eq!(harness.remembered("B: order of its grant"), 1);
 }

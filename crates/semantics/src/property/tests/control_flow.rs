@@ -1,0 +1,135 @@
+//! Tests of the control-flow analyses on short instruction sequences.
+
+use fencepost_language::program::Instruction::*;
+use fencepost_language::program::{Base, Expr, PathStep, Place};
+
+use super::*;
+use crate::property::control_flow::{can_clear_others, can_come_again, can_stay_after};
+use crate::property::fixtures::{
+    ACQUIRE, LOCK, RELEASE, Small, binary, call, code, grant, number, owner, owner_is, place,
+    range, unknown,
+};
+
+fn is_want(line: &Instruction) -> bool {
+    *line == Want(0)
+}
+
+#[test]
+fn an_instruction_comes_twice_only_along_one_path() {
+    let twice = |lines| can_come_twice(&code("", lines), is_want);
+    assert!(twice(vec![Want(0), Either(vec![2, 3]), End, Want(0)]));
+    assert!(!twice(vec![Either(vec![1, 3]), Want(0), End, Want(0)]));
+}
+
+#[test]
+fn an_attempt_stays_open_at_an_unbounded_wait_or_loop() {
+    let mut program = Small::default().program();
+    program.services[0].operations[0].waits = true;
+    let stays = |line| {
+        can_stay_after(
+            &program,
+            &code("", vec![Want(0), line, End]),
+            is_want,
+            |_| false,
+        )
+    };
+    for limit in [None, Some(number(3))] {
+        assert_eq!(
+            stays(Wait {
+                least: number(1),
+                most: limit.clone()
+            }),
+            limit.is_none()
+        );
+        assert_eq!(
+            stays(Await {
+                notice: 0,
+                into: None,
+                within: limit.clone()
+            }),
+            limit.is_none()
+        );
+    }
+    assert!(stays(call(LOCK, ACQUIRE, None)));
+    assert!(!stays(call(LOCK, RELEASE, None)));
+    assert!(stays(Jump(0)));
+}
+
+#[test]
+fn a_loop_terminates_if_a_local_is_strictly_monotonic() {
+    let local = |at| place(Base::Local(at), range(0, 9));
+    let step = |operator, by| Set(local(1), binary(operator, Expr::Load(local(1)), number(by)));
+    let repeats =
+        |one, other| can_come_again(&code("", vec![Want(0), one, other, Jump(0)]), is_want);
+    assert!(!repeats(step(Expr::Minus, 1), Set(local(0), number(0))));
+    assert!(repeats(step(Expr::Plus, 0), Step));
+    assert!(repeats(Either(vec![0, 2]), step(Expr::Plus, 1)));
+    for reset in [
+        step(Expr::Minus, 1),
+        call(LOCK, ACQUIRE, Some(local(1))),
+        Await {
+            notice: 0,
+            into: Some(local(1)),
+            within: None,
+        },
+    ] {
+        assert!(repeats(step(Expr::Plus, 1), reset));
+    }
+}
+
+fn is_unchecked(lines: Vec<Instruction>) -> bool {
+    can_clear_others(&code("", lines), Uses::cleared)
+}
+
+#[test]
+fn an_owner_check_protects_only_the_branch_that_implies_it() {
+    let owns = || owner_is(Expr::Caller);
+    let lacks = || Expr::Not(owns().into());
+    // Each condition, with the result that implies ownership.
+    for (condition, safe) in [
+        (owns(), Some(true)),
+        (lacks(), Some(false)),
+        (
+            binary(Expr::Is, Expr::Caller, Expr::Load(owner())),
+            Some(true),
+        ),
+        (binary(Expr::And, unknown(), owns()), Some(true)),
+        (binary(Expr::Or, unknown(), lacks()), Some(false)),
+        (binary(Expr::Or, unknown(), owns()), None),
+        (owner_is(unknown()), None),
+        (binary(Expr::Is, Expr::Caller, unknown()), None),
+    ] {
+        let branch = || Branch(condition.clone(), 3);
+        assert_eq!(
+            is_unchecked(vec![branch(), Clear(owner()), End, End]),
+            safe != Some(true),
+            "{condition:?}"
+        );
+        assert_eq!(
+            is_unchecked(vec![branch(), Step, End, Clear(owner())]),
+            safe != Some(false),
+            "{condition:?}"
+        );
+    }
+}
+
+#[test]
+fn an_owner_check_can_be_ineffective() {
+    let check = |otherwise| Branch(owner_is(Expr::Caller), otherwise);
+    assert!(
+        is_unchecked(vec![check(1), Clear(owner())]),
+        "an empty body"
+    );
+    assert!(is_unchecked(vec![check(3), grant(), Clear(owner()), End]));
+    assert!(!is_unchecked(vec![
+        check(2),
+        fixtures::grant_to(unknown()),
+        End
+    ]));
+    let part = Place {
+        path: vec![PathStep::Field(0)],
+        ..owner()
+    };
+    let owns_part = binary(Expr::Is, Expr::Load(part.clone()), Expr::Caller);
+    assert!(is_unchecked(vec![Branch(owns_part, 2), Clear(part), End]));
+}
