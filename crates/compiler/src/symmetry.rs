@@ -5,8 +5,8 @@
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Client, ClientId, Domain, Expr, Literal, Machine, PauseTarget, Program, Service, ServiceId,
-    Type,
+    Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget, Program, Service,
+    ServiceId, Type,
 };
 use fencepost_language::resolve::visit::each_part;
 
@@ -68,6 +68,7 @@ fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {
 fn distinguishes_clients(program: &Program) -> bool {
     let has_client = |ty: &Type| contains(ty, &|it| matches!(it, Type::Client | Type::Id));
     has_literal(program, |it| matches!(it, Literal::Client(_)))
+        || indexes_monitors(program, &Domain::Client)
         || has_type(
             program,
             |ty| matches!(ty, Type::Set(it, _) if matches!(**it, Type::Id | Type::Record(_)) && has_client(it)),
@@ -87,6 +88,8 @@ pub(crate) fn services(program: &Program) -> Vec<ServiceId> {
                 .iter()
                 .any(|it| lines(program, it.code).any(affects_others))
             && !distinguishes_servers(program, *id, service)
+            && !indexes_monitors(program, &Domain::Server(*id))
+            && !quorums_depend_on_order(program, *id)
             && has_symmetric_clocks(program, *id, service)
     };
     (0..)
@@ -94,6 +97,29 @@ pub(crate) fn services(program: &Program) -> Vec<ServiceId> {
         .filter(is_symmetric)
         .map(|(id, _)| id)
         .collect()
+}
+
+/// Whether a table of locks or data has this index. Permutations do not move the monitors' entries for them.
+fn indexes_monitors(program: &Program, domain: &Domain) -> bool {
+    let is_monitored = |ty: &Type| matches!(ty, Type::Grant(_) | Type::Data(_));
+    has_type(
+        program,
+        |ty| matches!(ty, Type::Table(index, entry) if index == domain && contains(entry, &is_monitored)),
+    )
+}
+
+/// Whether the order in which one call visits the servers decides which quorums form, or which forms first.
+fn quorums_depend_on_order(program: &Program, id: ServiceId) -> bool {
+    let servers = program.services[usize::from(id)].servers;
+    let has_disjoint_quorums = program
+        .locks
+        .iter()
+        .any(|it| it.service == id && it.quorum <= servers / 2);
+    program.instant_broadcasts().filter(|it| it.service == id).any(|call| {
+        let code = || lines(program, program.callee(call).code);
+        let clears = code().any(|it| matches!(it, Instruction::Clear(_) | Instruction::Revoke(_)));
+        code().any(|it| matches!(it, Instruction::Grant { to, .. } if clears || has_disjoint_quorums && *to != Expr::Caller))
+    })
 }
 
 fn distinguishes_servers(program: &Program, id: ServiceId, service: &Service) -> bool {

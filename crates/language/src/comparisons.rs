@@ -137,21 +137,33 @@ impl Program {
             }
             _ => false,
         };
-        let mut operations = self.services.iter().flat_map(|it| &it.operations);
-        operations.any(|operation| {
-            let lines = &code(operation.code).lines;
-            let can_follow = |first: &dyn Fn(&Instruction) -> bool,
-                              second: &dyn Fn(&Instruction) -> bool| {
-                let reached = super::holding::reach(lines, first, &|_| false);
-                lines
+        // One server's reply waits while the next server of the same call runs.
+        let writes_behind_reply = self.instant_broadcasts().any(|call| {
+            let operation = self.callee(call);
+            !call.into.is_empty()
+                && operation.answers.iter().any(has_snapshot)
+                && operation
+                    .can_write
                     .iter()
-                    .zip(reached)
-                    .any(|(line, is_reached)| is_reached && second(line))
-            };
-            operation.answers.iter().any(has_snapshot) && lines.iter().any(sends_write)
-                || can_follow(&sends_snapshot, &is_write)
-                || can_follow(&sends_write, &sends_snapshot)
-        })
+                    .any(|it| self.data[usize::from(*it)].server.is_none())
+        });
+        let mut operations = self.services.iter().flat_map(|it| &it.operations);
+        writes_behind_reply
+            || operations.any(|operation| {
+                let lines = &code(operation.code).lines;
+                let can_follow =
+                    |first: &dyn Fn(&Instruction) -> bool,
+                     second: &dyn Fn(&Instruction) -> bool| {
+                        let reached = super::holding::reach(lines, first, &|_| false);
+                        lines
+                            .iter()
+                            .zip(reached)
+                            .any(|(line, is_reached)| is_reached && second(line))
+                    };
+                operation.answers.iter().any(has_snapshot) && lines.iter().any(sends_write)
+                    || can_follow(&sends_snapshot, &is_write)
+                    || can_follow(&sends_write, &sends_snapshot)
+            })
     }
 
     /// Whether a kept snapshot that is served or written from can be of one of several values: the entries of a

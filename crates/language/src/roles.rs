@@ -1,7 +1,8 @@
 //! Syntactic facts about threads and connections that the definitions of the properties refer to.
 
 use super::program::{
-    Call, Code, DataId, Instruction, Link, LockId, Machine, Operation, Pc, Program, ThreadId, Type,
+    Call, CallTarget, Code, DataId, Instruction, Link, LockId, Machine, Operation, Pc, Program,
+    ThreadId, Type,
 };
 
 impl Program {
@@ -13,6 +14,23 @@ impl Program {
     /// The operation that a call invokes.
     pub fn callee(&self, call: &Call) -> &Operation {
         &self.services[usize::from(call.service)].operations[usize::from(call.operation)]
+    }
+
+    /// The calls and sends that can run at several servers, in order, within one step.
+    pub fn instant_broadcasts(&self) -> impl Iterator<Item = &Call> {
+        let calls = self
+            .codes
+            .iter()
+            .flat_map(|it| &it.lines)
+            .filter_map(|line| match line {
+                Instruction::Call(call) | Instruction::Send(call) => Some(call),
+                _ => None,
+            });
+        calls.filter(|call| {
+            self.services[usize::from(call.service)].servers > 1
+                && self.network.delay(call.service).is_none()
+                && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
+        })
     }
 
     /// All threads of the client that a thread belongs to.

@@ -1,7 +1,9 @@
 //! The cutoffs that follow from the text of a program, before any search.
 
 use fencepost_language::clocks::Rate;
-use fencepost_language::program::{Code, Expr, Instruction, PathStep, PauseRule, Program};
+use fencepost_language::program::{
+    Code, CrashRule, Expr, Instruction, PathStep, PauseRule, Program,
+};
 use fencepost_language::waiting_writes::has_disturbed_write;
 
 use crate::interpreter::cutoff::Cutoff;
@@ -17,7 +19,11 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
             Cutoff::TimerIndex,
             program.reachable_lines().any(has_variable_timer),
         ),
-        (Cutoff::PauseRules, order_matters(&program.adversary.pauses)),
+        (
+            Cutoff::PauseRules,
+            order_matters(&program.adversary.pauses)
+                || crash_rules_compete(&program.adversary.crashes),
+        ),
         (
             Cutoff::WaitingWrite,
             (0..)
@@ -56,6 +62,19 @@ fn has_variable_timer(line: &Instruction) -> bool {
         )
     };
     matches!(line, Instruction::Hold { while_: Some(timer), .. } if !timer.path.iter().all(is_fixed))
+}
+
+/// Whether a crash can be charged to a bounded rule that another machine needs, although a later rule allows it too.
+fn crash_rules_compete(rules: &[CrashRule]) -> bool {
+    rules.iter().enumerate().any(|(at, first)| {
+        rules[at + 1..].iter().any(|later| {
+            let shared = first.of.iter().filter(|it| later.of.contains(it)).count();
+            first.stays_down == later.stays_down
+                && first.count > Some(0)
+                && later.count != Some(0)
+                && (1..first.of.len()).contains(&shared)
+        })
+    })
 }
 
 /// Whether taking each pause from the first rule that has one left can lose an execution.

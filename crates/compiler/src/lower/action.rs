@@ -88,14 +88,9 @@ impl<'a> Builder<'a> {
             let Instance {
                 service, server, ..
             } = *instance;
-            // Before its deadline, it can happen in the tick that enables it or at the start of a later one.
             let early = action.deadline.map_or(FALSE, |slot| {
-                let is_time = self
-                    .all_hold(&self.start_of_tick())
-                    .or(self.get(slot).is(declared.within + 1));
                 self.get(slot)
                     .gt(1)
-                    .and(is_time)
                     .and(self.all_hold(&self.no_urgent_delivery()))
             });
             let guard = |b: &mut Self| {

@@ -75,7 +75,7 @@ impl Cutoff {
                 "outdated snapshots cannot be told apart in records and collections; compare `version of` instead"
             }
             Cutoff::PauseRules => {
-                "two pause rules cover the same client, and are only tried in the order written; give each client one rule"
+                "two pause, crash or restart rules cover the same client, and are only tried in the order written; give each client one rule"
             }
             Cutoff::Jobs => {
                 "an effect has more jobs than can be tracked (1,024 numbers, 8 live ids or counters), or jobs of a type that cannot; use fewer, all of one type: numbers, words, clients, servers, ids or values of one counter"

@@ -709,11 +709,7 @@ impl EventList<'_> {
     fn late_acts(&mut self) {
         let all = self.instances(|program, service| acts(program, service).collect());
         for instance in all {
-            let service = &self.program().services[usize::from(instance.service)];
-            let within = service.acts[usize::from(instance.number)].within;
-            let left = self.countdown(&instance);
-            let may = left.is_some_and(|left| left == within || self.state.nobody_has_acted());
-            if may {
+            if self.countdown(&instance).is_some() {
                 self.serve(&instance);
             }
         }
