@@ -124,7 +124,7 @@ fn the_header_states_the_limits_of_a_proof() {
             "set-of-snapshots",
             "not a proof, because outdated snapshots",
         ),
-        ("two-pause-rules", "not a proof, because two pause rules"),
+        ("two-pause-rules", "not a proof, because two pause,"),
         ("untracked-jobs", "not a proof, because an effect"),
         (
             "waiting-write-stopped",
