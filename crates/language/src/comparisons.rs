@@ -137,18 +137,19 @@ impl Program {
             }
             _ => false,
         };
-        // One server's reply waits while the next server of the same call runs.
-        let writes_behind_reply = self.instant_broadcasts().any(|call| {
+        // The arguments and earlier replies of a call wait while it runs at each server in turn.
+        let writes_during_call = self.instant_broadcasts().any(|call| {
             let operation = self.callee(call);
-            !call.into.is_empty()
-                && operation.answers.iter().any(has_snapshot)
+            let parameters = &code(operation.code).locals[..call.args.len()];
+            (parameters.iter().any(|it| has_snapshot(&it.ty))
+                || !call.into.is_empty() && operation.answers.iter().any(has_snapshot))
                 && operation
                     .can_write
                     .iter()
                     .any(|it| self.data[usize::from(*it)].server.is_none())
         });
         let mut operations = self.services.iter().flat_map(|it| &it.operations);
-        writes_behind_reply
+        writes_during_call
             || operations.any(|operation| {
                 let lines = &code(operation.code).lines;
                 let can_follow =

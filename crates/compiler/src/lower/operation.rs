@@ -172,6 +172,11 @@ impl<'a> Builder<'a> {
             .map(|(at, it)| operation(self.program, at.0, it));
         let (outcome, return_site, sent) = (self.local(), self.local(), self.local());
         let (mut returns, mut outboxes) = (Vec::new(), Vec::new());
+        if let Some((pc, (_, server))) = resume.zip(actor.server) {
+            for data in self.program.codes[usize::from(scope.code)].written_before(pc, server) {
+                self.set_flag(Flag::Wrote(data));
+            }
+        }
         let start = Point {
             pc: resume.unwrap_or(0),
             resumed: resume.is_some(),

@@ -3,7 +3,8 @@
 use super::paths::successors;
 use super::visit::each_expr;
 use crate::program::{
-    Base, Code, DataPlace, Expr, Instruction, Literal, PathStep, Place, Type, Variable,
+    Base, Code, DataId, DataPlace, Expr, Instruction, Literal, PathStep, Pc, Place, ServerId, Type,
+    Variable,
 };
 
 /// Returning a protected value, directly or through locals, reads it.
@@ -111,6 +112,25 @@ fn may_return(lines: &[Instruction], variable: Base) -> bool {
 }
 
 impl Code {
+    /// The values that this operation has written on every path to `pc`, when it runs at `server`. Tables are left out.
+    #[must_use]
+    pub fn written_before(&self, pc: Pc, server: ServerId) -> Vec<DataId> {
+        let written = self.lines.iter().filter_map(|line| match line {
+            Instruction::Write(data, _) if data.index.is_none() => Some(data),
+            _ => None,
+        });
+        written
+            .filter(|data| {
+                !is_reached_without(
+                    &self.lines,
+                    pc.into(),
+                    |line| matches!(line, Instruction::Write(it, _) if it == *data),
+                )
+            })
+            .map(|data| data.first + if data.of_each_server { server } else { 0 })
+            .collect()
+    }
+
     /// Whether this operation waits and counts an assignment as a read, although some reply lacks the assigned value.
     #[must_use]
     pub fn has_unreturned_read(&self) -> bool {
@@ -138,12 +158,22 @@ impl Code {
 
 /// Whether some path reaches a line without a read or write of the value.
 fn is_reached_unread(lines: &[Instruction], target: usize, data: &DataPlace) -> bool {
+    is_reached_without(
+        lines,
+        target,
+        |line| matches!(line, Instruction::Read(it) | Instruction::Write(it, _) if it == data),
+    )
+}
+
+fn is_reached_without(
+    lines: &[Instruction],
+    target: usize,
+    blocks: impl Fn(&Instruction) -> bool,
+) -> bool {
     let mut reached = vec![false; lines.len()];
     let mut todo = vec![0];
     while let Some(at) = todo.pop() {
-        let reads =
-            matches!(&lines[at], Instruction::Read(it) | Instruction::Write(it, _) if it == data);
-        if !std::mem::replace(&mut reached[at], true) && !reads {
+        if !std::mem::replace(&mut reached[at], true) && !blocks(&lines[at]) {
             todo.extend(successors(lines, at));
         }
     }

@@ -72,6 +72,10 @@ impl Run<'_> {
         leaving: bool,
     ) -> Fallible<Outcome> {
         let mut progress = Progress::default();
+        if let (true, Executor::Server { server, .. }) = (leaving, frame.executor) {
+            progress.written =
+                self.program().codes[usize::from(frame.code)].written_before(from, server);
+        }
         let outcome = self.lines(frame, from, leaving, &mut progress)?;
         for given_back in std::mem::take(&mut self.given_back) {
             self.emit(given_back);
