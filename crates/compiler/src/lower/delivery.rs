@@ -43,17 +43,20 @@ impl Builder<'_> {
     /// Whether a message can advance or, if `urgently`, must do so in this tick.
     fn can_deliver(&mut self, message: &MessageSlots, urgently: bool) -> Expr {
         let (delay, remaining) = (self.delay_of(message.link), self.get(message.delay));
-        let is_time = match urgently {
-            true => remaining.is(0).and(!delay.endless),
-            false => remaining.gt(delay.most - delay.least).not(),
-        };
+        let is_due = remaining.is(0).and(!delay.endless);
+        let is_early = remaining
+            .gt(delay.most - delay.least)
+            .not()
+            .and(self.all_hold(&self.start_of_tick()));
         let in_order = self.is_queued(message).not().or(delay.reorders);
         let in_flight = self
             .is_reply(message)
             .or(self.is_request(message).and(in_order));
-        let arrives = in_flight
-            .and(is_time)
-            .and(self.all_hold(&self.start_of_tick()));
+        let arrives = in_flight.and(if urgently {
+            is_due
+        } else {
+            is_due.or(is_early)
+        });
         let operations = message.operations.iter();
         arrives.or(any(operations.map(|(it, state)| {
             self.can_resume(self.receiver(message, *it), state, urgently)

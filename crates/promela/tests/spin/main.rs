@@ -264,6 +264,11 @@ fn spin_agrees_under_each_fault() {
         ),
         (slow, Property::UnlockedWrite),
         (gateway, Property::UnlockedWrite),
+        // A restarted client repeats its request, also when it restarts just as a message is due.
+        (
+            once.replace("duplicates = 1", "[adversary]\nA.restart = 1"),
+            Property::DuplicateEffect,
+        ),
         // The only request arrives twice.
         (once, Property::DuplicateEffect),
         // A client's next request overtakes its release.

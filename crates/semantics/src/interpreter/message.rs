@@ -150,7 +150,8 @@ impl State {
             );
         }
         let (left, delay) = (it.remaining_delay()?, program.network.delay(link.service)?);
-        let may = self.nobody_has_acted() && delay.may_arrive(left);
+        // A client's restart counts as its step, and must not hold up a message that is due.
+        let may = delay.is_due(left) || self.nobody_has_acted() && delay.may_arrive(left);
         let is_next = !it.asks()
             || delay.reorders
             || match link.from.server {
