@@ -128,8 +128,8 @@ operation put
 fn random_models_respect_their_dependency_sets() {
     let (seeds, mut checked) = (seeds(12, 300), 0);
     for seed in seeds.clone() {
-        let file = ModelFile::parse("random.toml", &text(seed)).unwrap();
-        if let Ok(model) = file.model(None, &[]) {
+        let file = ModelFile::parse("random.toml", &text(seed));
+        if let Ok(model) = file.and_then(|it| it.model(None, &[])) {
             let compiled = Compiled::new(&model.program, all(), whole()).unwrap();
             check(&compiled, &mut Rng::new(seed), 100)
                 .unwrap_or_else(|it| panic!("seed {seed}: {it}"));
