@@ -105,10 +105,10 @@ mod tests {
     #[cfg(target_os = "linux")]
     #[test]
     fn touched_memory_is_resident() {
-        let before = resident().unwrap();
-        let block = black_box(vec![1_u8; 50 << 20]);
-        let more = resident().unwrap() - before;
-        assert!(more > 40 << 20, "{more} of {}", block.len());
+        // Other tests free memory concurrently, so only the total has a reliable lower bound.
+        let block = black_box(vec![1_u8; 256 << 20]);
+        let total = resident().unwrap();
+        assert!(total >= 256 << 20, "{total} of {}", black_box(&block).len());
     }
 
     /// As the kernel documents them (cgroup-v2, "Memory Interface Files").
