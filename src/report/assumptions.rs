@@ -103,10 +103,9 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         && losses.any(|it| {
             it.service == service && it.what != LossKind::Nothing && it.budget != Some(0)
         });
-    let cancels = (0..).zip(&program.threads).any(|(thread, it)| {
+    let cancels = (0..).take(program.threads.len()).any(|thread| {
         let waits = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits);
-        let mut siblings = program.siblings(thread).flat_map(|other| program.lines_of(other));
-        program.lines_of(thread).any(waits) && siblings.any(|line| *line == Instruction::StopThread(it.number))
+        program.lines_of(thread).any(waits) && program.can_be_stopped(thread)
     });
     let rules = [
         (sends_read, " and `send` counts as a read"),

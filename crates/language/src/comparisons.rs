@@ -3,7 +3,7 @@
 //! Old instants, outdated versions and outdated snapshots are merged by default. That is exact only while they are
 //! compared with current values alone.
 
-use super::program::{CodeId, Expr, Instruction, Program, ReplyMode, Type};
+use super::program::{Call, CodeId, Expr, Instruction, Program, ReplyMode, Type};
 use super::resolve::summary::values_of;
 use super::resolve::visit::{each_expr, each_part};
 
@@ -130,18 +130,16 @@ impl Program {
             }
             _ => false,
         };
-        let sends_snapshot = |line: &Instruction| match line {
-            Instruction::Send(call) => {
-                let parameters = &code(self.callee(call).code).locals[..call.args.len()];
-                parameters.iter().any(|it| has_snapshot(&it.ty))
-            }
-            _ => false,
+        let passes_snapshot = |call: &Call| {
+            let parameters = &code(self.callee(call).code).locals[..call.args.len()];
+            parameters.iter().any(|it| has_snapshot(&it.ty))
         };
+        let sends_snapshot =
+            |line: &Instruction| matches!(line, Instruction::Send(call) if passes_snapshot(call));
         // The arguments and earlier replies of a call wait while it runs at each server in turn.
         let writes_during_call = self.instant_broadcasts().any(|call| {
             let operation = self.callee(call);
-            let parameters = &code(operation.code).locals[..call.args.len()];
-            (parameters.iter().any(|it| has_snapshot(&it.ty))
+            (passes_snapshot(call)
                 || !call.into.is_empty() && operation.answers.iter().any(has_snapshot))
                 && operation
                     .can_write

@@ -112,10 +112,7 @@ impl Program {
             let Some(delay) = self.network.delay(service) else {
                 continue;
             };
-            let operations = known.operations.iter().map(|operation| operation.code);
-            let acts = known.acts.iter().map(|act| act.code);
-            let faults = known.faults.iter().map(|fault| fault.code);
-            for code in operations.chain(acts).chain(faults).chain(known.on_restart) {
+            for code in known.codes() {
                 for line in &mut self.codes[usize::from(code)].lines {
                     if let Instruction::Notify { within, .. } = line {
                         *within += delay.most;

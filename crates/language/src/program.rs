@@ -168,6 +168,24 @@ pub struct Service {
     pub on_restart: Option<CodeId>,
 }
 
+impl Service {
+    /// All of its code.
+    pub(crate) fn codes(&self) -> impl Iterator<Item = CodeId> {
+        self.operations
+            .iter()
+            .map(|it| it.code)
+            .chain(self.other_codes())
+    }
+
+    /// The code that runs without a call: internal actions, declared faults and `on restart`.
+    pub(crate) fn other_codes(&self) -> impl Iterator<Item = CodeId> {
+        let actions = self.acts.iter().map(|it| it.code);
+        actions
+            .chain(self.faults.iter().map(|it| it.code))
+            .chain(self.on_restart)
+    }
+}
+
 /// A variable: of a server, of a service, of a client, of a node, or local to code.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Variable {

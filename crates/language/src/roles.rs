@@ -199,14 +199,18 @@ impl Program {
             && !self.can_disconnect(thread, link.service)
     }
 
+    /// Whether a thread or handler of its client has a `stop` that names this thread.
+    pub fn can_be_stopped(&self, thread: ThreadId) -> bool {
+        let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
+        self.siblings(thread)
+            .any(|other| self.lines_of(other).any(|line| *line == stop))
+    }
+
     /// Whether a thread can abandon a request to a service, which later requests may then overtake.
     pub fn can_disconnect(&self, thread: ThreadId, service: u8) -> bool {
-        let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
         let times_out = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some());
         self.lines_of(thread).any(times_out)
-            || self
-                .siblings(thread)
-                .any(|other| self.lines_of(other).any(|line| *line == stop))
+            || self.can_be_stopped(thread)
             || self
                 .adversary
                 .can_restart(Machine::Node(self.node_of(thread)))

@@ -63,15 +63,13 @@ impl Allocator<'_> {
             program.thread_name(thread),
             program.node_of(thread),
         );
-        let declared = &program.threads[usize::from(thread)];
         let can_stop = starts_stopped
             || program.adversary.can_be_down(Machine::Node(node))
             || code
                 .lines
                 .iter()
                 .any(|it| matches!(it, Instruction::Stop | Instruction::End))
-            || client_lines(program, declared.client)
-                .any(|(_, it)| *it == Instruction::StopThread(declared.number));
+            || program.can_be_stopped(thread);
         let entry = location_at(code, code.rests_first())
             .ok_or_else(|| format!("`{}` does not start at a control location", code.name))?;
         let stopped = to_u16(code.rests.len());

@@ -11,7 +11,6 @@ use fencepost_semantics::next_state::Owner;
 use super::allocator::{Allocator, Ownership, to_u16};
 use super::durations::max_wait;
 use super::slots::{Continuation, LinkSlots, MessageSlots, role, stage};
-use crate::inspect::client_lines;
 use crate::ir::TimerKind;
 
 impl Allocator<'_> {
@@ -149,9 +148,8 @@ fn requested_operations(program: &Program, link: &Link) -> BTreeSet<u8> {
             .filter_map(requested)
             .collect();
     }
-    let client = program.client_of(link.from.thread);
-    let first = program.clients[usize::from(client)].threads.start;
-    let lines = client_lines(program, client)
-        .filter(|(thread, _)| thread.unwrap_or(first) == link.from.thread);
-    lines.filter_map(|(_, line)| requested(line)).collect()
+    program
+        .lines_of(link.from.thread)
+        .filter_map(requested)
+        .collect()
 }

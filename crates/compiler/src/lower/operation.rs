@@ -9,7 +9,7 @@ use fencepost_semantics::interpreter::observation::Observation;
 
 use super::builder::{Builder, EXIT, Flag, Key, Scratch};
 use super::rpc::{Reply, Request};
-use super::scope::{Actor, Address, Scope, operation};
+use super::scope::{Actor, Address, Scope};
 use super::statement::Point;
 use super::value::Value;
 use crate::ir::{Expr, FALSE, MAX_LINES, Var, any};
@@ -166,10 +166,9 @@ impl<'a> Builder<'a> {
     /// Returns the status and the values of the reply.
     fn server_code(&mut self, scope: &Scope, resume: Option<Pc>) -> Vec<Value> {
         let actor = scope.actor;
-        let declared = actor
-            .server
-            .zip(actor.operation)
-            .map(|(at, it)| operation(self.program, at.0, it));
+        let declared = actor.server.zip(actor.operation).map(|((service, _), it)| {
+            &self.program.services[usize::from(service)].operations[usize::from(it)]
+        });
         let (outcome, return_site, sent) = (self.local(), self.local(), self.local());
         let (mut returns, mut outboxes) = (Vec::new(), Vec::new());
         if let Some((pc, (_, server))) = resume.zip(actor.server) {

@@ -10,7 +10,7 @@ use fencepost_language::program::{
 
 use super::builder::{Builder, Scratch};
 use super::command::Priority;
-use super::scope::{Actor, Address, Scope, operation};
+use super::scope::{Actor, Address, Scope};
 use super::value::Value;
 use crate::ir::{Event, Expr, all, any, sum};
 use crate::layout::{Continuation, status, to_i32};
@@ -65,8 +65,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn request<'c>(&mut self, scope: &Scope, call: &'c Call) -> Request<'c> {
-        let code = &self.program.codes
-            [usize::from(operation(self.program, call.service, call.operation).code)];
+        let code = &self.program.codes[usize::from(self.program.callee(call).code)];
         let args = call
             .args
             .iter()
@@ -106,9 +105,7 @@ impl<'a> Builder<'a> {
         if self.is_delayed(call) {
             return self.enqueue(scope.actor, request, false);
         }
-        let tracks_reads = !operation(self.program, call.service, call.operation)
-            .can_write
-            .is_empty();
+        let tracks_reads = !self.program.only_reads(call);
         self.invoke(scope, request, None, tracks_reads);
         if tracks_reads {
             self.end_reads(scope.actor, call, &[]);
@@ -141,7 +138,7 @@ impl<'a> Builder<'a> {
         {
             self.event(Event::ReadBegins(thread, *data));
         }
-        let code = operation(self.program, call.service, call.operation).code;
+        let code = self.program.callee(call).code;
         // Folding computed arguments would unroll a recursion that counts.
         let may_fold = |index| {
             !matches!(
@@ -214,7 +211,7 @@ impl<'a> Builder<'a> {
     fn instant_reads(&self, caller: Actor, call: &Call) -> &'a [DataId] {
         match self.is_delayed(call) || caller.server.is_some() {
             true => &[],
-            false => &operation(self.program, call.service, call.operation).can_read,
+            false => &self.program.callee(call).can_read,
         }
     }
 
@@ -237,9 +234,7 @@ impl<'a> Builder<'a> {
         self.end_reads(scope.actor, call, replies);
         let positive: Vec<Expr> = replies.iter().map(|it| it.status.is(status::YES)).collect();
         let has_quorum = sum(&positive).lt(call.enough).not();
-        let has_values = !operation(self.program, call.service, call.operation)
-            .answers
-            .is_empty();
+        let has_values = !self.program.callee(call).answers.is_empty();
         for (index, place) in call.into.iter().enumerate() {
             let values: Vec<_> = positive
                 .iter()

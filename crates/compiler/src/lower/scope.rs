@@ -6,8 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use fencepost_language::program::{
-    ClientId, CodeId, DataId, LockId, Machine, Operation, Pc, Program, ServerId, ServiceId,
-    ThreadId,
+    ClientId, CodeId, DataId, LockId, Machine, Pc, Program, ServerId, ServiceId, ThreadId,
 };
 
 use crate::ir::{Expr, Var};
@@ -55,10 +54,6 @@ impl Actor {
     pub(super) fn caller(self) -> Option<ClientId> {
         self.operation.and(self.client)
     }
-}
-
-pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> &Operation {
-    &program.services[usize::from(service)].operations[usize::from(operation)]
 }
 
 #[derive(Clone)]

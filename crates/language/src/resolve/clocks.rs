@@ -184,15 +184,7 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
 fn owners(program: &Program) -> Vec<Owner> {
     let mut owners = Vec::new();
     for (service, known) in (0u8..).zip(&program.services) {
-        let codes: Vec<CodeId> = known.operations.iter().map(|one| one.code).collect();
-        let acts = known.acts.iter().map(|act| act.code);
-        let faults = known.faults.iter().map(|fault| fault.code);
-        let codes: Vec<CodeId> = codes
-            .into_iter()
-            .chain(acts)
-            .chain(faults)
-            .chain(known.on_restart)
-            .collect();
+        let codes: Vec<CodeId> = known.codes().collect();
         let conditions = known.acts.iter().map(|act| &act.condition);
         let guards = known
             .faults

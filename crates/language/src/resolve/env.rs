@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::constant::Parameters;
+use super::number::to_id;
 use super::types::optional;
 use crate::ast::{self, Span};
 use crate::declaration::ModelDecl;
@@ -151,6 +152,17 @@ pub(super) enum Variable {
     Node(usize, usize),
     Argument(usize, usize, usize),
     Local(usize, String),
+}
+
+/// The member of a domain at a position.
+pub(super) fn member_at(domain: &Domain, at: usize) -> Literal {
+    match domain {
+        Domain::Client => Literal::Client(to_id(at)),
+        Domain::Server(_) => Literal::Server(to_id(at)),
+        Domain::Choice(_) => Literal::Choice(to_id(at)),
+        Domain::YesNo => Literal::YesNo(at == 1),
+        Domain::Number(low, _) => Literal::Number(low + to_id::<i32>(at)),
+    }
 }
 
 pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {

@@ -1,6 +1,6 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
 
-use super::env::Part;
+use super::env::{Part, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::types::{Ty, number, type_name};
@@ -321,17 +321,11 @@ impl Lower<'_, '_> {
             let PathStep::Index(index, domain) = step else {
                 return None;
             };
-            let members = super::env::members(self.env, domain);
+            let members = self.members(domain);
             stride /= members.max(1);
             Some(
                 (0..members.min(count.into())).fold(constant(count.into()), |otherwise, at| {
-                    let member = match domain {
-                        Domain::Client => Literal::Client(to_id(at)),
-                        Domain::Server(_) => Literal::Server(to_id(at)),
-                        Domain::Choice(_) => Literal::Choice(to_id(at)),
-                        Domain::YesNo => Literal::YesNo(at == 1),
-                        Domain::Number(low, _) => Literal::Number(low + to_id::<i32>(at)),
-                    };
+                    let member = member_at(domain, at);
                     let is_member = Is(Box::new(index.clone()), Box::new(Value(member)));
                     Choose(
                         Box::new(is_member),

@@ -116,13 +116,8 @@ impl Program {
     /// Whether an internal action, fault or `on restart` of a service creates ids.
     #[must_use]
     pub fn services_make_ids(&self) -> bool {
-        let acts = self.services.iter().flat_map(|service| {
-            let acts = service.acts.iter().map(|act| act.code);
-            acts.chain(service.faults.iter().map(|fault| fault.code))
-                .chain(service.on_restart)
-        });
         let mut found = false;
-        for code in acts {
+        for code in self.services.iter().flat_map(Service::other_codes) {
             for line in &self.codes[usize::from(code)].lines {
                 super::visit::each_expr(line, &mut |expr| found |= *expr == Expr::FreshId);
             }

@@ -5,8 +5,8 @@ use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal, Type};
 use crate::resolve::declare::head;
 use crate::resolve::emit::Mark;
+use crate::resolve::env::member_at;
 use crate::resolve::lower::{Binding, Context, Labels, Loop, Lower};
-use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 
 impl Lower<'_, '_> {
@@ -194,10 +194,6 @@ impl Lower<'_, '_> {
         let Some(member) = type_exprs::member_type(self.env, &owner, ty, self.report) else {
             return;
         };
-        let low = match &member {
-            Type::Number { low, .. } => *low,
-            _ => 0,
-        };
         let count = self.members(&domain);
         if count > 64 {
             self.report
@@ -207,13 +203,7 @@ impl Lower<'_, '_> {
         }
         let end = self.emit.mark();
         for index in 0..count {
-            let value = match &member {
-                Type::Client => Literal::Client(to_id(index)),
-                Type::Server(_) => Literal::Server(to_id(index)),
-                Type::Choice { .. } => Literal::Choice(to_id(index)),
-                Type::YesNo => Literal::YesNo(index == 1),
-                _ => Literal::Number(low + i32::try_from(index).unwrap_or(0)),
-            };
+            let value = member_at(&domain, index);
             if !self.count_expansion(&head(span)) {
                 return;
             }
