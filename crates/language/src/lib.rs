@@ -29,6 +29,7 @@ pub mod resolve;
 mod rewrite;
 mod roles;
 pub mod syntax_hints;
+pub mod timing;
 mod versions;
 pub mod waiting_writes;
 

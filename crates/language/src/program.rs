@@ -59,6 +59,8 @@ pub struct Program {
     pub classes: Vec<CounterClass>,
     /// The allowed faults.
     pub adversary: Adversary,
+    /// The durations, if the program runs in continuous time.
+    pub timing: Option<crate::timing::Timing>,
     /// Message delays and links.
     pub network: Network,
 }

@@ -214,6 +214,7 @@ fn frame(servers: u8, clients: u8) -> Program {
             bound: 4,
         }],
         adversary: Adversary::default(),
+        timing: None,
         network: Network::default(),
     }
 }

@@ -77,6 +77,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         effects: env.effects.clone(),
         classes: Vec::new(),
         adversary,
+        timing: None,
         network,
     }
 }

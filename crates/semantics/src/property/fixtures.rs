@@ -251,6 +251,7 @@ impl Small {
                 bound: 9,
             }],
             adversary: Adversary::default(),
+            timing: None,
             network: Network::default(),
         }
     }

@@ -1,0 +1,36 @@
+//! The durations of a timed program: one that sets `time.step` and runs in continuous time.
+//!
+//! Wherever a tick program has a number of ticks, a timed program has an index into [`Timing::durations`].
+
+use crate::program::Ticks;
+
+/// A duration or an instant, in nanoseconds.
+pub type Nanos = i64;
+
+/// The longest duration: 365 days. Sums of many such durations still fit in [`Nanos`].
+pub const MAX_DURATION: Nanos = 365 * 24 * 3600 * 1_000_000_000;
+
+/// The highest index of a duration.
+pub const MAX_DURATIONS: Ticks = 200;
+
+/// The step bound and the duration table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Timing {
+    /// The longest time that a ready thread takes for its next step. Positive.
+    pub step: Nanos,
+    /// The distinct durations of the program. The first is 0.
+    pub durations: Vec<Nanos>,
+}
+
+impl Timing {
+    /// A timing with these durations, of which only the first is 0.
+    pub fn new(step: Nanos, durations: Vec<Nanos>) -> Timing {
+        Timing { step, durations }
+    }
+
+    /// The duration at an index.
+    pub fn duration(&self, index: Ticks) -> Nanos {
+        self.durations[usize::from(index)]
+    }
+}
