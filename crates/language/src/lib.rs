@@ -23,6 +23,7 @@ pub mod notifications;
 pub(crate) mod parse;
 pub mod partition;
 pub mod program;
+pub mod properties;
 pub mod queries;
 mod reachable;
 pub mod resolve;

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use super::ast::Span;
 use super::clocks::{ClockOwner, Clocks};
+use super::properties::Properties;
 
 /// A number of ticks. One tick is the time a running thread needs for one step.
 pub type Ticks = u16;
@@ -61,6 +62,8 @@ pub struct Program {
     pub adversary: Adversary,
     /// Message delays and links.
     pub network: Network,
+    /// The properties that the model states.
+    pub properties: Properties,
 }
 
 impl Program {

@@ -215,6 +215,7 @@ fn frame(servers: u8, clients: u8) -> Program {
         }],
         adversary: Adversary::default(),
         network: Network::default(),
+        properties: fencepost_language::properties::Properties::default(),
     }
 }
 

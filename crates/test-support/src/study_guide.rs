@@ -346,6 +346,7 @@ pub fn program(clients: u8, servers: u8, ttl: u16, fencing: Fencing) -> Program 
             bound: 9,
         }],
         network: fencepost_language::program::Network::default(),
+        properties: fencepost_language::properties::Properties::default(),
         adversary: Adversary {
             pauses: vec![PauseRule {
                 of: numbers.map(PauseTarget::Node).collect(),

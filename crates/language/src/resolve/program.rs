@@ -78,6 +78,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         classes: Vec::new(),
         adversary,
         network,
+        properties: crate::properties::Properties::default(),
     }
 }
 

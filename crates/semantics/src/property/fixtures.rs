@@ -252,6 +252,7 @@ impl Small {
             }],
             adversary: Adversary::default(),
             network: Network::default(),
+            properties: fencepost_language::properties::Properties::default(),
         }
     }
 }

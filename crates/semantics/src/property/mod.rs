@@ -12,6 +12,7 @@ mod belief_overlap;
 
 mod applicability;
 mod beliefs;
+pub mod carrier;
 mod client_flags;
 mod context;
 mod control_flow;
@@ -25,6 +26,7 @@ pub(crate) mod fixtures;
 mod foreign_release;
 mod ghost_state;
 mod grant_overlap;
+mod id;
 mod jobs;
 mod late_calls;
 mod layout;
@@ -46,6 +48,7 @@ mod uses;
 
 pub use control_flow::can_come_twice;
 pub use facts::MOST_FACTS;
+pub use id::PropertyId;
 pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;

@@ -1,0 +1,158 @@
+//! [`PropertyId`]: one identifier for built-in and user properties, with their report sentences.
+
+use std::fmt;
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_language::properties::{NamedProperty, PropertyKind, Selection};
+
+use super::Property;
+
+/// Identifies a built-in property, or one that a model states.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum PropertyId {
+    /// A built-in property that is checked by default.
+    BuiltIn(Property),
+    /// `starvation`, which is checked only when it is requested or expected.
+    Starvation,
+    /// `assertions`: all `assert` statements of the model.
+    Assertions,
+    /// A `[property.NAME]` table.
+    Named(String),
+}
+
+impl PropertyId {
+    /// The identifier with this name. Whether a model declares it is not checked.
+    #[must_use]
+    pub fn from_name(name: &str) -> PropertyId {
+        match name {
+            "starvation" => PropertyId::Starvation,
+            "assertions" => PropertyId::Assertions,
+            _ => Property::from_name(name)
+                .map_or_else(|| PropertyId::Named(name.to_owned()), PropertyId::BuiltIn),
+        }
+    }
+
+    /// Its name in model files, on the command line and in reports.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        match self {
+            PropertyId::BuiltIn(property) => property.name(),
+            PropertyId::Starvation => "starvation",
+            PropertyId::Assertions => "assertions",
+            PropertyId::Named(name) => name,
+        }
+    }
+}
+
+#[doc(hidden)]
+impl PropertyId {
+    /// The properties that a program states, in report order.
+    pub fn stated_in(program: &Program) -> Vec<PropertyId> {
+        let stated = &program.properties;
+        let assertions = (!stated.assertions.is_empty()).then_some(PropertyId::Assertions);
+        let named = stated
+            .named
+            .iter()
+            .map(|it| PropertyId::Named(it.name.clone()));
+        assertions.into_iter().chain(named).collect()
+    }
+
+    /// The property that a program is specialised for.
+    pub fn selected_in(program: &Program) -> Option<PropertyId> {
+        Some(match program.properties.selected? {
+            Selection::Starvation => PropertyId::Starvation,
+            Selection::Assertions => PropertyId::Assertions,
+            _ => PropertyId::Named(program.selected_property()?.name.clone()),
+        })
+    }
+
+    /// The program that checks this property; `None` for [`PropertyId::BuiltIn`] and undeclared names.
+    pub fn select(&self, program: &Program) -> Option<Arc<Program>> {
+        let mut named = program.properties.named.iter();
+        Some(Arc::new(program.select(match self {
+            PropertyId::BuiltIn(_) => return None,
+            PropertyId::Starvation => Selection::Starvation,
+            PropertyId::Assertions => Selection::Assertions,
+            PropertyId::Named(name) => Selection::Named(named.position(|it| it.name == *name)?),
+        })))
+    }
+
+    /// Its table, if it has one.
+    pub fn declaration<'a>(&self, program: &'a Program) -> Option<&'a NamedProperty> {
+        program
+            .properties
+            .named
+            .iter()
+            .find(|it| it.name == self.name())
+    }
+
+    /// Why the property does not apply to a program; `None` if it does.
+    pub fn not_asked(&self, program: &Program) -> Option<String> {
+        match self {
+            PropertyId::BuiltIn(property) => property.not_asked(program),
+            PropertyId::Starvation => Property::StuckLock.not_asked(program),
+            _ if PropertyId::stated_in(program).contains(self) => None,
+            PropertyId::Assertions => Some("no code has an `assert`".to_owned()),
+            PropertyId::Named(name) => Some(format!("the model has no `[property.{name}]`")),
+        }
+    }
+
+    /// Whether it is a reachability goal: a path is a success, and a proof that none exists a failure.
+    pub fn is_goal(&self, program: &Program) -> bool {
+        self.declaration(program)
+            .is_some_and(|it| it.kind == PropertyKind::Reachable)
+    }
+
+    /// Whether its counterexamples are lassos.
+    pub fn is_liveness(&self, program: &Program) -> bool {
+        match self {
+            PropertyId::BuiltIn(property) => property.is_about_loops(),
+            PropertyId::Starvation => true,
+            _ => self
+                .declaration(program)
+                .is_some_and(|it| it.kind == PropertyKind::Response(None)),
+        }
+    }
+
+    /// The sentence for a property that holds, or a goal that is reached.
+    pub fn promise(&self, program: &Program) -> String {
+        match self {
+            PropertyId::BuiltIn(property) => property.promise().to_owned(),
+            PropertyId::Starvation => {
+                "no running client asks for ever while only others are granted the lock".to_owned()
+            }
+            PropertyId::Assertions => "no `assert` ever fails".to_owned(),
+            PropertyId::Named(name) => self
+                .declaration(program)
+                .map_or(name, |it| it.summary.as_ref().unwrap_or(&it.formula))
+                .clone(),
+        }
+    }
+
+    /// The sentence for a property that is violated, or a goal that is unreachable.
+    pub fn violation(&self, program: &Program) -> String {
+        match self {
+            PropertyId::BuiltIn(property) => property.violation().to_owned(),
+            PropertyId::Starvation => {
+                "a running client asks for ever and is never granted the lock, while others are"
+                    .to_owned()
+            }
+            PropertyId::Assertions => "an `assert` fails".to_owned(),
+            PropertyId::Named(_) => format!("not true: {}", self.promise(program)),
+        }
+    }
+}
+
+impl From<Property> for PropertyId {
+    fn from(property: Property) -> PropertyId {
+        PropertyId::BuiltIn(property)
+    }
+}
+
+impl fmt::Display for PropertyId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}
