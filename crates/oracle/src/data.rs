@@ -8,6 +8,7 @@ use fencepost_semantics::interpreter::{Observation, Provenance, Value};
 
 use super::grants::Grants;
 use super::history::{History, Position, What};
+use super::witness::{Action, OutdatedUse, Witness};
 
 /// An attempt to write a value that a lock guards.
 struct Write {
@@ -17,6 +18,12 @@ struct Write {
     client: ClientId,
     /// The client's latest grant when it issued the write.
     grant: Option<Position>,
+}
+
+impl Write {
+    fn action(&self, grants: &Grants<'_>) -> Action {
+        grants.action(self.lock, self.client, self.at)
+    }
 }
 
 fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Write> {
@@ -40,66 +47,82 @@ fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Wri
 }
 
 /// A write is accepted under an older grant than one already applied.
-pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> bool {
+pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     let writes = writes(history, grants, true);
     writes
         .iter()
         .filter(|late| late.grant.is_some())
-        .any(|late| {
-            writes.iter().any(|early| {
+        .find_map(|late| {
+            let early = writes.iter().rfind(|early| {
                 early.at < late.at && early.data == late.data && early.grant > late.grant
-            })
+            })?;
+            let both = [early, late].map(|it| it.action(grants));
+            Some(Witness::StaleOverwrite(late.data, both))
         })
 }
 
 /// A write is accepted from a client that holds no live quorum.
-pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> bool {
+pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     writes(history, grants, true)
         .iter()
-        .any(|it| !grants.holds(it.lock, it.client, it.at))
+        .find(|it| !grants.holds(it.lock, it.client, it.at))
+        .map(|it| Witness::UnlockedWrite(it.data, it.action(grants)))
 }
 
 /// The newest holder's write is refused while its lease is live.
-pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> bool {
-    writes(history, grants, false).iter().any(|it| {
+pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
+    let write = writes(history, grants, false).into_iter().find(|it| {
         let newest = history
             .clients()
             .filter_map(|client| grants.latest(it.lock, client, it.at))
             .max();
         it.grant == newest && grants.holds(it.lock, it.client, it.at)
-    })
+    })?;
+    Some(Witness::FalseRejection(write.data, write.action(grants)))
 }
 
 /// An effect happens twice for the same job.
-pub(super) fn duplicate_effect(history: &History<'_>) -> bool {
-    let mut done = BTreeSet::new();
-    history.records.windows(2).any(|pair| {
-        let (What::Signal(Signal::Job(job)), What::Seen(Observation::Effect { effect, .. })) =
-            (pair[0].what, pair[1].what)
-        else {
-            return false;
-        };
-        let job = match job {
-            Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
-            Value::Counter(0) => Value::None,
-            job => job.clone(),
-        };
-        !done.insert((effect, job))
-    })
+pub(super) fn duplicate_effect(history: &History<'_>) -> Option<Witness> {
+    let mut done = BTreeMap::new();
+    (1..)
+        .zip(history.records.windows(2))
+        .find_map(|(at, pair)| {
+            let (
+                What::Signal(Signal::Job(job)),
+                What::Seen(Observation::Effect { thread, effect, .. }),
+            ) = (pair[0].what, pair[1].what)
+            else {
+                return None;
+            };
+            let job = match job {
+                Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
+                Value::Counter(0) => Value::None,
+                job => job.clone(),
+            };
+            let action = history.action(history.program.client_of(*thread), at);
+            let first = done.insert((effect, job), action)?;
+            Some(Witness::DuplicateEffect(*effect, [first, action]))
+        })
 }
 
 /// An accepted write was computed from a value that another write had replaced.
-pub(super) fn lost_update(history: &History<'_>) -> bool {
-    outdated_uses(history).any(|seen| matches!(seen, Observation::Wrote { .. }))
+pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
+    outdated_uses(history)
+        .find(|(seen, _)| matches!(seen, Observation::Wrote { .. }))
+        .map(|(_, it)| Witness::LostUpdate(it))
 }
 
 /// A client serves a value that an accepted write had replaced.
-pub(super) fn stale_read(history: &History<'_>) -> bool {
-    outdated_uses(history).any(|seen| matches!(seen, Observation::Served(..)))
+pub(super) fn stale_read(history: &History<'_>) -> Option<Witness> {
+    outdated_uses(history)
+        .find(|(seen, _)| matches!(seen, Observation::Served(..)))
+        .map(|(_, it)| Witness::StaleRead(it))
 }
 
 /// The writes and `serve`s that use another version than the current one.
-fn outdated_uses<'a>(history: &'a History<'a>) -> impl Iterator<Item = &'a Observation> {
+fn outdated_uses<'a>(
+    history: &'a History<'a>,
+) -> impl Iterator<Item = (&'a Observation, OutdatedUse)> {
     (0..)
         .take(history.program.data.len())
         .flat_map(move |data| {
@@ -139,7 +162,7 @@ struct Versions<'a> {
 
 impl<'a> Versions<'a> {
     /// Follows one record, and returns it if it uses an outdated version.
-    fn follow(&mut self, at: Position) -> Option<&'a Observation> {
+    fn follow(&mut self, at: Position) -> Option<(&'a Observation, OutdatedUse)> {
         let program = self.history.program;
         let message = self.history.records[at].message;
         let seen = match self.history.records[at].what {
@@ -158,12 +181,12 @@ impl<'a> Versions<'a> {
                 None => self.learn(thread, self.current),
             },
             Observation::Wrote { thread, data, from } if data == self.data => {
-                let is_outdated = self.is_outdated(thread, message, from);
+                let outdated = self.outdated(at, thread, from);
                 self.write(thread, message);
-                return is_outdated.then_some(seen);
+                return Some((seen, outdated?));
             }
             Observation::Served(thread, data, from) if data == self.data => {
-                return self.is_outdated(thread, None, from).then_some(seen);
+                return Some((seen, self.outdated(at, thread, from)?));
             }
             Observation::Sent { thread, .. } | Observation::Doubled { letter: thread, .. } => {
                 self.set(Knower::Request(at), self.basis(thread, message)?);
@@ -238,14 +261,39 @@ impl<'a> Versions<'a> {
         sources.iter().find_map(|it| self.known.get(it)).copied()
     }
 
-    fn is_outdated(&self, thread: ThreadId, message: Option<Position>, from: Provenance) -> bool {
-        match from {
-            Provenance::LastRead => self
-                .basis(thread, message)
-                .is_some_and(|it| it != self.current),
-            Provenance::Kept(is_current) => !is_current,
-            Provenance::Nothing => false,
+    /// The use at a position, if its version is not the current one.
+    fn outdated(&self, at: Position, thread: ThreadId, from: Provenance) -> Option<OutdatedUse> {
+        let history = self.history;
+        let version = match from {
+            Provenance::LastRead => Some(self.basis(thread, history.records[at].message)?),
+            Provenance::Kept(false) => None,
+            Provenance::Kept(true) | Provenance::Nothing => return None,
+        };
+        if version == Some(self.current) {
+            return None;
         }
+        let used = history.action(history.program.client_of(thread), at);
+        let (mut current, mut basis, mut missed) = (0, None, Vec::new());
+        for (earlier, seen) in history.seen().take_while(|it| it.0 < at) {
+            let (by, is_write) = match *seen {
+                Observation::Read(thread, data) if data == self.data => (thread, false),
+                Observation::Wrote { thread, data, .. } if data == self.data => (thread, true),
+                _ => continue,
+            };
+            let action = history.action(history.program.client_of(by), earlier);
+            current += u64::from(is_write);
+            if version == Some(current) && action.client == used.client {
+                basis = Some(action);
+            } else if is_write && version.map_or(current == self.current, |it| it < current) {
+                missed.push(action);
+            }
+        }
+        Some(OutdatedUse {
+            data: self.data,
+            basis,
+            missed,
+            used,
+        })
     }
 
     fn write(&mut self, thread: ThreadId, message: Option<Position>) {

@@ -6,6 +6,7 @@ use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type}
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::history::{History, Position, What};
+use super::witness::{Action, Claim, Conflict, Witness};
 
 /// One promise of one server. A renewal is another lease.
 struct Lease {
@@ -26,7 +27,7 @@ pub(super) struct Grants<'a> {
     /// Where a client gains a quorum, in order.
     pub(super) begun: Vec<(Position, LockId, ClientId)>,
     /// A running lease is cleared by another client's call, or by a late one of its own.
-    pub(super) has_foreign_release: bool,
+    pub(super) foreign_release: Option<Witness>,
 }
 
 impl<'a> Grants<'a> {
@@ -35,7 +36,7 @@ impl<'a> Grants<'a> {
             history,
             leases: Vec::new(),
             begun: Vec::new(),
-            has_foreign_release: false,
+            foreign_release: None,
         };
         // Whom the `grant` fields name. A server may forget a lease that still runs.
         let mut fields: BTreeMap<(LockId, ServerId), ClientId> = BTreeMap::new();
@@ -105,12 +106,11 @@ impl<'a> Grants<'a> {
                         && !grants.is_late(lock, server, client, at);
                     if is_own || by == ClearedBy::Contract {
                         grants.release(lock, server, client, at);
-                    } else if by != ClearedBy::Nobody
-                        && grants
-                            .running(lock, client, at)
-                            .any(|it| it.server == server)
+                    } else if let ClearedBy::Client(by) = by
+                        && let Some(lease) = grants.lease(lock, server, client, at)
                     {
-                        grants.has_foreign_release = true;
+                        let witness = Witness::ForeignRelease(history.action(by, at), lease);
+                        grants.foreign_release.get_or_insert(witness);
                     }
                 }
                 Observation::GivenBack {
@@ -244,31 +244,62 @@ impl<'a> Grants<'a> {
         (!(starts_over && self.history.program.has_separate_rounds(client, lock))).then_some(grant)
     }
 
+    /// A client's latest lease at one server that runs just before a position.
+    fn lease(
+        &self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+        at: Position,
+    ) -> Option<Claim> {
+        let here = self
+            .running(lock, client, at)
+            .filter(|it| it.server == server);
+        Some(self.history.claim(client, lock, here.last()?.from))
+    }
+
+    /// A client's grant, if it is live just before a position.
+    pub(super) fn live(&self, lock: LockId, client: ClientId, at: Position) -> Option<Claim> {
+        let began = self.latest(lock, client, at)?;
+        self.holds(lock, client, at)
+            .then(|| self.history.claim(client, lock, began))
+    }
+
+    /// The action at a position, with the grant under which it was issued.
+    pub(super) fn action(&self, lock: LockId, client: ClientId, at: Position) -> Action {
+        let grant = self.under(lock, client, self.history.issued(at));
+        Action {
+            grant: grant.map(|it| self.history.claim(client, lock, it)),
+            ..self.history.action(client, at)
+        }
+    }
+
     /// Two leases of one server overlap.
-    pub(super) fn leases_overlap(&self) -> bool {
-        self.leases.iter().filter(|new| !new.is_copy).any(|new| {
-            let others = self.history.clients().filter(|other| *other != new.client);
-            others
-                .flat_map(|other| self.running(new.lock, other, new.from))
-                .any(|old| old.server == new.server)
-        })
+    pub(super) fn leases_overlap(&self) -> Option<Witness> {
+        self.leases
+            .iter()
+            .filter(|new| !new.is_copy)
+            .find_map(|new| {
+                let others = self.history.clients().filter(|other| *other != new.client);
+                let rivals = others.filter_map(|it| self.lease(new.lock, new.server, it, new.from));
+                let claim = self.history.claim(new.client, new.lock, new.from);
+                Conflict::of(claim, rivals).map(|it| Witness::GrantOverlap(new.server, it))
+            })
     }
 
     /// Two clients hold a live quorum at the same instant.
-    pub(super) fn quorums_overlap(&self) -> bool {
-        self.begun.iter().any(|(at, lock, _)| {
-            self.history
-                .clients()
-                .filter(|it| self.holds(*lock, *it, at + 1))
-                .count()
-                > 1
+    pub(super) fn quorums_overlap(&self) -> Option<Witness> {
+        self.begun.iter().find_map(|&(at, lock, client)| {
+            let others = self.history.clients().filter(|other| *other != client);
+            let rivals = others.filter_map(|it| self.live(lock, it, at + 1));
+            Conflict::of(self.history.claim(client, lock, at), rivals).map(Witness::DoubleGrant)
         })
     }
 
     /// The first token of a grant is not higher than the first token of an earlier grant, or than any token shown
     /// before it under an earlier grant or under none.
-    pub(super) fn tokens_out_of_order(&self) -> bool {
-        let mut shown: Vec<(LockId, Option<Position>, u16, bool)> = Vec::new();
+    pub(super) fn tokens_out_of_order(&self) -> Option<Witness> {
+        let mut shown: Vec<(LockId, Option<Position>, (Action, u16), bool)> = Vec::new();
         for (at, seen) in self.history.seen() {
             let Observation::Held {
                 client,
@@ -282,15 +313,16 @@ impl<'a> Grants<'a> {
             let grant = self.under(lock, client, at);
             let earlier = || shown.iter().filter(|it| it.0 == lock);
             let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
-            let conflicts = earlier().any(|&(_, other, its, was_first)| match other < grant {
-                true => token <= its,
-                false => was_first && its <= token,
+            let hold = (self.action(lock, client, at), token);
+            let conflict = earlier().find_map(|&(_, other, its, was_first)| match other < grant {
+                true => (token <= its.1).then_some([its, hold]),
+                false => (was_first && its.1 <= token).then_some([hold, its]),
             });
-            if is_first && conflicts {
-                return true;
+            if is_first && let Some(holds) = conflict {
+                return Some(Witness::TokenOrder(holds));
             }
-            shown.push((lock, grant, token, is_first));
+            shown.push((lock, grant, hold, is_first));
         }
-        false
+        None
     }
 }

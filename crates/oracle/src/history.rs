@@ -7,6 +7,8 @@ use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::signal::Signal;
 
+use super::witness::{Action, Claim, Conflict, Witness};
+
 /// A position in [`History::records`].
 pub(super) type Position = usize;
 
@@ -146,16 +148,44 @@ impl<'a> History<'a> {
         last.is_some_and(|(_, believes)| *believes)
     }
 
+    /// The belief that a client has just before a position.
+    pub(super) fn belief(&self, client: ClientId, lock: LockId, at: Position) -> Option<Claim> {
+        let changes = self.beliefs.get(&(client, lock))?.range(..at).rev();
+        let (began, _) = changes.take_while(|(_, believes)| **believes).last()?;
+        Some(self.claim(client, lock, *began))
+    }
+
     /// Two clients act as holders at the same instant.
-    pub(super) fn beliefs_overlap(&self) -> bool {
-        self.beliefs.iter().any(|((_, lock), changes)| {
-            changes.keys().any(|at| {
-                self.clients()
-                    .filter(|it| self.believes(*it, *lock, at + 1))
-                    .count()
-                    > 1
+    pub(super) fn beliefs_overlap(&self) -> Option<Witness> {
+        self.beliefs.iter().find_map(|(&(client, lock), changes)| {
+            changes.keys().find_map(|at| {
+                let others = self.clients().filter(|it| *it != client);
+                let rivals = others.filter_map(|it| self.belief(it, lock, *at));
+                Conflict::of(self.belief(client, lock, at + 1)?, rivals).map(Witness::BeliefOverlap)
             })
         })
+    }
+
+    /// The step that contains a record.
+    fn step(&self, at: Position) -> usize {
+        self.ends.partition_point(|end| *end <= at)
+    }
+
+    pub(super) fn claim(&self, client: ClientId, lock: LockId, at: Position) -> Claim {
+        Claim {
+            client,
+            lock,
+            step: self.step(at),
+        }
+    }
+
+    pub(super) fn action(&self, client: ClientId, at: Position) -> Action {
+        Action {
+            client,
+            issued: self.step(self.issued(at)),
+            step: self.step(at),
+            grant: None,
+        }
     }
 }
 

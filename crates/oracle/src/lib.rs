@@ -9,7 +9,9 @@ mod history;
 mod progress;
 #[cfg(test)]
 mod tests;
+mod witness;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
@@ -21,17 +23,18 @@ use fencepost_semantics::property::{Property, PropertySet};
 use grants::Grants;
 use history::History;
 use progress::Cycle;
+pub use witness::{Action, Claim, Conflict, Contention, OutdatedUse, Witness};
 
 /// The properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
-fn violations(execution: &Execution, loop_from: Option<usize>) -> PropertySet {
+fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Property, Witness> {
     let history = &History::of(execution);
     let grants = &Grants::of(history);
     let cycle = loop_from.and_then(|from| Cycle::fair(history, grants, &execution.steps, from));
-    let is_violated = |property: &Property| match property {
+    let witness = |property: Property| match property {
         Property::GrantOverlap => grants.leases_overlap(),
         Property::DoubleGrant => grants.quorums_overlap(),
         Property::TokenOrder => grants.tokens_out_of_order(),
-        Property::ForeignRelease => grants.has_foreign_release,
+        Property::ForeignRelease => grants.foreign_release.clone(),
         Property::BeliefOverlap => history.beliefs_overlap(),
         Property::StaleOverwrite => data::stale_overwrite(history, grants),
         Property::LostUpdate => data::lost_update(history),
@@ -39,11 +42,14 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> PropertySet {
         Property::DuplicateEffect => data::duplicate_effect(history),
         Property::FalseRejection => data::false_rejection(history, grants),
         Property::UnlockedWrite => data::unlocked_write(history, grants),
-        Property::BeliefWithoutEnd => cycle.as_ref().is_some_and(Cycle::belief_without_end),
-        Property::StuckLock => cycle.as_ref().is_some_and(Cycle::stuck_lock),
-        Property::WorkDone => cycle.as_ref().is_some_and(Cycle::no_work_done),
+        Property::BeliefWithoutEnd => cycle.as_ref().and_then(Cycle::belief_without_end),
+        Property::StuckLock => cycle.as_ref().and_then(Cycle::stuck_lock),
+        Property::WorkDone => cycle.as_ref().and_then(Cycle::no_work_done),
     };
-    Property::ALL.into_iter().filter(is_violated).collect()
+    Property::ALL
+        .into_iter()
+        .filter_map(|it| Some((it, witness(it)?)))
+        .collect()
 }
 
 /// Confirms every counterexample of an outcome.
@@ -69,10 +75,23 @@ fn confirm(
     property: Property,
     found: &Counterexample,
 ) -> Result<(), String> {
-    let mut events = events_of(program, found)?;
+    let events = events_of(program, found)?;
+    witness(program, property, events, found.loop_from).map(drop)
+}
+
+/// Replays events concretely and returns the witness of their violation of the property.
+///
+/// # Errors
+/// If the events cannot be replayed or do not violate the property.
+pub fn witness(
+    program: &Program,
+    property: Property,
+    mut events: Vec<Event>,
+    loop_from: Option<usize>,
+) -> Result<Witness, String> {
     // The loop is judged in its second round, so that it is known to be repeatable with concrete values.
-    let second_round = found.loop_from.map(|_| events.len());
-    events.extend_from_within(found.loop_from.unwrap_or(events.len())..);
+    let second_round = loop_from.map(|_| events.len());
+    events.extend_from_within(loop_from.unwrap_or(events.len())..);
     let mut execution = Execution::new(program);
     for (number, event) in (1..).zip(&events) {
         if !execution.events().contains(event) {
@@ -80,10 +99,9 @@ fn confirm(
         }
         execution.push(event).map_err(|error| error.message)?;
     }
-    match violations(&execution, second_round).contains(property) {
-        true => Ok(()),
-        false => Err("the history does not violate the property".to_owned()),
-    }
+    violations(&execution, second_round)
+        .remove(&property)
+        .ok_or_else(|| "the history does not violate the property".to_owned())
 }
 
 /// The events that the choices of a counterexample stand for.

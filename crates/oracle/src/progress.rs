@@ -6,6 +6,7 @@ use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::grants::Grants;
 use super::history::{History, Position};
+use super::witness::{Contention, Witness};
 
 /// The repeating part of an execution.
 pub(super) struct Cycle<'a> {
@@ -48,28 +49,33 @@ impl<'a> Cycle<'a> {
     }
 
     /// A running client acts as holder for ever, and no promise to it runs.
-    pub(super) fn belief_without_end(&self) -> bool {
-        self.locks().any(|lock| {
-            self.running().any(|client| {
+    pub(super) fn belief_without_end(&self) -> Option<Witness> {
+        self.locks().find_map(|lock| {
+            let client = self.running().find(|client| {
                 self.ends.iter().all(|at| {
-                    self.history.believes(client, lock, *at)
-                        && self.grants.servers(lock, client, *at) == 0
+                    self.history.believes(*client, lock, *at)
+                        && self.grants.servers(lock, *client, *at) == 0
                 })
-            })
+            })?;
+            let belief = |at| self.history.belief(client, lock, at);
+            belief(self.begin)
+                .or_else(|| belief(self.ends[0]))
+                .map(Witness::BeliefWithoutEnd)
         })
     }
 
     /// A client asks for ever, nobody is granted the lock, and no live holder has it.
-    pub(super) fn stuck_lock(&self) -> bool {
-        self.locks().any(|lock| {
+    pub(super) fn stuck_lock(&self) -> Option<Witness> {
+        let lock = self.locks().find(|&lock| {
             self.is_asked(lock)
                 && self.grantees(lock).next().is_none()
                 && !self.has_live_holder(lock)
-        })
+        })?;
+        Some(Witness::StuckLock(self.contention(lock)))
     }
 
     /// A client asks for ever, no write is accepted, and it is not just waiting for a live holder that keeps the lock.
-    pub(super) fn no_work_done(&self) -> bool {
+    pub(super) fn no_work_done(&self) -> Option<Witness> {
         let is_excused = |lock| {
             self.grantees(lock).next().is_none()
                 && self.has_live_holder(lock)
@@ -77,12 +83,26 @@ impl<'a> Cycle<'a> {
                     .wants(lock)
                     .any(|(at, client)| self.grants.holds(lock, client, at))
         };
-        !self
+        let writes = self
             .seen()
-            .any(|seen| matches!(seen, Observation::Wrote { .. }))
-            && self
-                .locks()
-                .any(|lock| self.is_asked(lock) && !is_excused(lock))
+            .any(|seen| matches!(seen, Observation::Wrote { .. }));
+        let lock = self
+            .locks()
+            .find(|&lock| !writes && self.is_asked(lock) && !is_excused(lock))?;
+        Some(Witness::NoWorkDone(self.contention(lock)))
+    }
+
+    fn contention(&self, lock: LockId) -> Contention {
+        let clients = || self.history.clients();
+        let keeps = |it: &ClientId| self.ends.iter().all(|at| self.grants.holds(lock, *it, *at));
+        Contention {
+            lock,
+            askers: clients().filter(|it| self.asks(*it, lock)).collect(),
+            holders: clients()
+                .filter(keeps)
+                .filter_map(|it| self.grants.live(lock, it, self.begin))
+                .collect(),
+        }
     }
 
     /// The lock has a holder, and every holder is live.
@@ -142,6 +162,10 @@ impl<'a> Cycle<'a> {
     }
 
     fn is_asked(&self, lock: LockId) -> bool {
+        self.history.clients().any(|it| self.asks(it, lock))
+    }
+
+    fn asks(&self, client: ClientId, lock: LockId) -> bool {
         let retries = |thread| {
             self.steps.iter().any(|step| {
                 let (program, state) = (
@@ -153,10 +177,9 @@ impl<'a> Cycle<'a> {
                     && call.is_some_and(|call| program.retries_for(thread, call, lock))
             })
         };
-        self.wants(lock).next().is_some()
-            || self
-                .running()
-                .any(|client| self.stays_open(client, lock) || self.threads(client).any(retries))
+        self.wants(lock).any(|(_, it)| it == client)
+            || self.running().any(|it| it == client)
+                && (self.stays_open(client, lock) || self.threads(client).any(retries))
     }
 
     /// A holder of `held` asks for a lock for ever, and neither is granted it nor holds it.

@@ -1,0 +1,149 @@
+//! Witnesses: the events of a history that make a predicate true. A step is an index into the execution.
+
+use fencepost_language::program::{ClientId, DataId, LockId, ServerId};
+
+/// A client's lease, grant or belief.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Claim {
+    /// The client.
+    pub client: ClientId,
+    /// The lock.
+    pub lock: LockId,
+    /// The step in which it began.
+    pub step: usize,
+}
+
+/// A read, write, release, effect, `hold` or `serve`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Action {
+    /// The client that caused it.
+    pub client: ClientId,
+    /// The step in which the client issued it.
+    pub issued: usize,
+    /// The step in which it took effect.
+    pub step: usize,
+    /// The grant under which it was issued, if there is one and the property depends on it.
+    pub grant: Option<Claim>,
+}
+
+/// Claims that are in force together and exclude each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Conflict {
+    /// The claim that began last.
+    pub new: Claim,
+    /// The earlier claims.
+    pub rivals: Vec<Claim>,
+}
+
+impl Conflict {
+    /// `None` if there is no rival.
+    pub(super) fn of(new: Claim, rivals: impl Iterator<Item = Claim>) -> Option<Conflict> {
+        let rivals: Vec<_> = rivals.collect();
+        (!rivals.is_empty()).then_some(Conflict { new, rivals })
+    }
+}
+
+/// The use of a version that is no longer current.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OutdatedUse {
+    /// The protected value.
+    pub data: DataId,
+    /// Where the client read or wrote that version. Unknown for a copy kept in a variable.
+    pub basis: Option<Action>,
+    /// The writes that the version lacks. For a copy, only the latest is known.
+    pub missed: Vec<Action>,
+    /// The write or `serve`.
+    pub used: Action,
+}
+
+/// A lock that clients request throughout a loop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Contention {
+    /// The lock.
+    pub lock: LockId,
+    /// The clients that request it.
+    pub askers: Vec<ClientId>,
+    /// The grants that are live throughout the loop.
+    pub holders: Vec<Claim>,
+}
+
+/// Why a history violates a property. The enum is exhaustive, so that a new variant needs an explanation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Witness {
+    /// Overlapping leases of this server.
+    GrantOverlap(ServerId, Conflict),
+    /// Simultaneous quorums.
+    DoubleGrant(Conflict),
+    /// Simultaneous beliefs.
+    BeliefOverlap(Conflict),
+    /// Two `hold`s with their tokens. The second belongs to the newer grant.
+    TokenOrder([(Action, u16); 2]),
+    /// A call, and the live lease that it cleared.
+    ForeignRelease(Action, Claim),
+    /// Two accepted writes, in order. The second belongs to the older grant.
+    StaleOverwrite(DataId, [Action; 2]),
+    /// A write computed from an outdated version.
+    LostUpdate(OutdatedUse),
+    /// An outdated version is served.
+    StaleRead(OutdatedUse),
+    /// Two occurrences of this effect for one job.
+    DuplicateEffect(u8, [Action; 2]),
+    /// A refused write of the newest holder.
+    FalseRejection(DataId, Action),
+    /// A write accepted without a live quorum.
+    UnlockedWrite(DataId, Action),
+    /// A belief that lasts for ever without a lease.
+    BeliefWithoutEnd(Claim),
+    /// The lock is never granted again.
+    StuckLock(Contention),
+    /// No write is accepted again.
+    NoWorkDone(Contention),
+}
+
+impl Witness {
+    /// The actions involved.
+    #[must_use]
+    pub fn actions(&self) -> Vec<Action> {
+        match self {
+            Self::TokenOrder(holds) => holds.iter().map(|it| it.0).collect(),
+            Self::ForeignRelease(it, _)
+            | Self::FalseRejection(_, it)
+            | Self::UnlockedWrite(_, it) => vec![*it],
+            Self::StaleOverwrite(_, both) | Self::DuplicateEffect(_, both) => both.to_vec(),
+            Self::LostUpdate(it) | Self::StaleRead(it) => {
+                [it.basis.as_slice(), &it.missed, &[it.used]].concat()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// The claims involved, including the grants of the actions.
+    #[must_use]
+    pub fn claims(&self) -> Vec<Claim> {
+        match self {
+            Self::GrantOverlap(_, it) | Self::DoubleGrant(it) | Self::BeliefOverlap(it) => {
+                [&it.rivals[..], &[it.new]].concat()
+            }
+            Self::ForeignRelease(_, it) | Self::BeliefWithoutEnd(it) => vec![*it],
+            Self::StuckLock(it) | Self::NoWorkDone(it) => it.holders.clone(),
+            _ => self.actions().iter().filter_map(|it| it.grant).collect(),
+        }
+    }
+
+    /// The steps of all actions and claims.
+    #[must_use]
+    pub fn steps(&self) -> std::collections::BTreeSet<usize> {
+        let actions = self
+            .actions()
+            .into_iter()
+            .flat_map(|it| [it.issued, it.step]);
+        actions
+            .chain(self.claims().iter().map(|it| it.step))
+            .collect()
+    }
+}
