@@ -340,6 +340,25 @@ pub struct InternalAction {
     pub span: Span,
 }
 
+impl InternalAction {
+    /// The name in a header that starts with `rule NAME`.
+    #[must_use]
+    pub fn given_name(&self) -> Option<&str> {
+        self.split_header().map(|(name, _)| name)
+    }
+
+    /// The header without `rule NAME`.
+    #[must_use]
+    pub fn trigger(&self) -> &str {
+        self.split_header()
+            .map_or(&self.name, |(_, rest)| rest.trim_start_matches([' ', ',']))
+    }
+
+    fn split_header(&self) -> Option<(&str, &str)> {
+        self.name.strip_prefix("rule ")?.split_once([' ', ','])
+    }
+}
+
 /// A declared fault.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Fault {

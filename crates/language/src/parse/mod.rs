@@ -94,7 +94,8 @@ fn begins_item(tree: &Tree<'_>) -> bool {
         &["on", "notice"],
         &["on", "restart"],
     ];
-    let is_head = heads.iter().any(|head| line.is_at(head));
+    let is_rule = line.is_at(&["rule"]) && line.word_ahead(1).is_some();
+    let is_head = is_rule || heads.iter().any(|head| line.is_at(head));
     // `state = 3` or `record: …` are statements of a client that has such names.
     is_head && !matches!(line.ahead(1), Some(Token::Symbol("=" | ":" | ".")))
 }
@@ -201,6 +202,11 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
             condition,
             body,
         });
+    }
+    if line.take(&["rule"]) {
+        // The released `Item::When` has no field for the name. See `InternalAction::given_name`.
+        line.name("the name of the rule")?;
+        line.eat_symbol(",");
     }
     let binders = binders(line)?;
     line.expect(&["when"])?;

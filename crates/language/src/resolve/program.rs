@@ -309,7 +309,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 .collect(),
             ..empty_service(made.servers)
         };
-        made.acts.push(InternalAction {
+        let action = InternalAction {
             name,
             binders: domains,
             of_each_server: summary::is_of_each_server(Some(&condition), code_made, &known),
@@ -317,7 +317,15 @@ impl ProgramBuilder<'_, '_, '_> {
             within,
             code,
             span: item.span.start..end,
-        });
+        };
+        if let Some(name) = action.given_name()
+            && made.acts.iter().any(|it| it.given_name() == Some(name))
+        {
+            self.report
+                .error(&action.span, format!("two rules are named `{name}`"))
+                .help("rename one of them");
+        }
+        made.acts.push(action);
     }
 
     fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {

@@ -40,6 +40,31 @@ fn parameter(name: &str, value: Constant, one_of: Option<Vec<String>>) -> Parame
     }
 }
 
+#[test]
+fn rules_can_have_unique_names() {
+    let with = |second: &str| {
+        let service = format!(
+            "state\n  x: yes/no\noperation set\n  x = yes\nrule reset, when x\n  x = no\n{second} when x within 1\n  x = no"
+        );
+        let client = "rule = yes\nif rule\n  s.set";
+        resolve(&decl(
+            Vec::new(),
+            &[("s", 1, &service)],
+            &[("c", &["A"], client)],
+        ))
+    };
+    let program = with("rule late").unwrap();
+    let rules = program.services[0].acts.iter();
+    let rules: Vec<_> = rules.map(|it| (it.given_name(), it.trigger())).collect();
+    assert_eq!(
+        rules,
+        [(Some("reset"), "when x"), (Some("late"), "when x within 1")]
+    );
+    let errors = with("rule reset").unwrap_err();
+    assert_eq!(errors[0].diagnostic.title, "two rules are named `reset`");
+    assert_eq!(crate::parse("rule when x\n  x = no").1.len(), 1);
+}
+
 /// A model of services (name, servers, code) and client kinds (name, copies, code).
 fn decl(
     parameters: Vec<Parameter>,
