@@ -22,6 +22,8 @@ pub struct Model {
     pub program: Arc<Program>,
     /// The source texts, indexed by [`fencepost_language::program::Code::source`].
     pub sources: Arc<[Source]>,
+    /// The parameters, with their values in this variant.
+    pub parameters: Vec<fencepost_language::declaration::Parameter>,
     bounds: Vec<String>,
     fencing: Option<Fencing>,
     line: String,
@@ -166,6 +168,7 @@ impl ModelBuilder {
                 bounds: [read.bounds, program.assumptions()].concat(),
                 program: Arc::new(program),
                 sources: read.sources.into(),
+                parameters: read.decl.parameters,
                 fencing: read.fencing,
                 line: read.line,
                 short: None,

@@ -77,6 +77,7 @@ impl Run<'_> {
         let mut outcomes = Vec::with_capacity(servers.len());
         for (server, reached) in servers.iter().zip(reached) {
             if !reached {
+                self.signal(Signal::Request(call.service, call.operation, args.to_vec()));
                 self.emit_lost(thread, *server, false);
                 outcomes.push((*server, Outcome::Silence));
                 continue;
@@ -134,7 +135,8 @@ impl Run<'_> {
         let Some(thread) = thread else {
             return;
         };
-        let (answer, values) = observed(outcome);
+        self.signal(Signal::Request(call.service, call.operation, args.to_vec()));
+        let (answer, values) = self.observed(outcome);
         self.emit(Observation::Called {
             thread,
             service: call.service,
@@ -156,7 +158,7 @@ impl Run<'_> {
         server: ServerId,
         outcome: &Outcome,
     ) {
-        let (answer, values) = observed(outcome);
+        let (answer, values) = self.observed(outcome);
         if answer == Response::Later {
             return;
         }
@@ -170,6 +172,19 @@ impl Run<'_> {
             values,
             sent: false,
         });
+    }
+
+    /// An outcome as observations carry it. Its full results become a signal.
+    fn observed(&mut self, outcome: &Outcome) -> (Response, super::Values) {
+        match outcome {
+            Outcome::Yes(values) => {
+                self.signal(Signal::Results(values.clone()));
+                (Response::Yes, values.iter().map(Value::shown).collect())
+            }
+            Outcome::No => (Response::No, super::Values::new()),
+            Outcome::Silence => (Response::Silence, super::Values::new()),
+            Outcome::Waits(_) => (Response::Later, super::Values::new()),
+        }
     }
 
     /// Applies the loss rules to the replies.
@@ -332,15 +347,6 @@ impl CallState {
             .filter(|(_, reply)| matches!(reply, Reply::Yes(_)));
         let waits = |(_, reply): &(ServerId, Reply)| matches!(reply, Reply::Waits(_));
         positive.count() >= usize::from(enough) || !self.replies.iter().any(waits)
-    }
-}
-
-fn observed(outcome: &Outcome) -> (Response, super::Values) {
-    match outcome {
-        Outcome::Yes(values) => (Response::Yes, values.iter().map(Value::shown).collect()),
-        Outcome::No => (Response::No, super::Values::new()),
-        Outcome::Silence => (Response::Silence, super::Values::new()),
-        Outcome::Waits(_) => (Response::Later, super::Values::new()),
     }
 }
 

@@ -15,6 +15,7 @@ use fencepost_language::program::{
 use super::Observation;
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
+use super::signal::Signal;
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value};
 
 impl DeliveryStage {
@@ -236,6 +237,7 @@ impl Run<'_> {
                     locals,
                 },
             });
+            self.signal(Signal::Request(call.service, call.operation, args.to_vec()));
             self.emit(Observation::Sent {
                 letter: link.first + u8::try_from(number).unwrap_or(0),
                 thread,

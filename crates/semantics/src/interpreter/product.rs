@@ -142,6 +142,22 @@ impl Product {
         Ok(told)
     }
 
+    /// The signals of an event, each with the number of observations before it.
+    ///
+    /// # Errors
+    /// On a run-time error in the model.
+    pub fn signals(
+        &self,
+        node: &ProductState,
+        event: &Event,
+    ) -> Result<Vec<(usize, Signal)>, ModelError> {
+        let highest = self.highest(node);
+        let (_, signals) =
+            self.world
+                .execute(&node.state, event, &highest, &mut 0, &mut Vec::new())?;
+        Ok(signals)
+    }
+
     /// The successor before normalisation.
     fn judged(
         &self,

@@ -1,7 +1,6 @@
-//! What properties need to know of an event beyond its [`Observation`](super::observation::Observation)s.
-//! Traces do not show signals.
+//! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
-use fencepost_language::program::{DataId, ThreadId};
+use fencepost_language::program::{DataId, ServiceId, ThreadId};
 
 use super::state::Value;
 
@@ -17,6 +16,10 @@ pub enum Signal {
     NewGrant,
     /// The full value of the job of the effect that is observed next.
     Job(Value),
+    /// The service, operation and full arguments of the request that is observed next as sent, called or lost.
+    Request(ServiceId, u8, Vec<Value>),
+    /// The full results of the call that is observed next.
+    Results(Vec<Value>),
 }
 
 /// What a thread is doing, as far as progress is concerned.

@@ -208,7 +208,7 @@ impl Snapshots {
                     set(memory, call, NONE);
                 }
             }
-            Signal::NewGrant | Signal::Job(_) => {}
+            Signal::NewGrant | Signal::Job(_) | Signal::Request(..) | Signal::Results(_) => {}
         }
     }
 
