@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use super::ast::Span;
 use super::clocks::{ClockOwner, Clocks};
+use super::properties::Properties;
 
 /// A number of ticks. One tick is the time a running thread needs for one step.
 pub type Ticks = u16;
@@ -63,6 +64,8 @@ pub struct Program {
     pub timing: Option<crate::timing::Timing>,
     /// Message delays and links.
     pub network: Network,
+    /// The properties that the model states.
+    pub properties: Properties,
 }
 
 impl Program {
@@ -337,6 +340,25 @@ pub struct InternalAction {
     pub code: CodeId,
     /// The source span.
     pub span: Span,
+}
+
+impl InternalAction {
+    /// The name in a header that starts with `rule NAME`.
+    #[must_use]
+    pub fn given_name(&self) -> Option<&str> {
+        self.split_header().map(|(name, _)| name)
+    }
+
+    /// The header without `rule NAME`.
+    #[must_use]
+    pub fn trigger(&self) -> &str {
+        self.split_header()
+            .map_or(&self.name, |(_, rest)| rest.trim_start_matches([' ', ',']))
+    }
+
+    fn split_header(&self) -> Option<(&str, &str)> {
+        self.name.strip_prefix("rule ")?.split_once([' ', ','])
+    }
 }
 
 /// A declared fault.
