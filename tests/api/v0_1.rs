@@ -386,6 +386,7 @@ const _: () = { fn f(x: &language::ast::StateWord) { match x {
 const _: () = { fn f() { implements!(language::ast::StateWord: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Copy + Debug + PartialEq + Eq); } };
 
 use fencepost::{language::ast::Stmt as _};
+// EXCEPTION language::ast::Stmt: gains `RetryEvery`, since `Retry` has no field for the interval.
 const _: () = { fn f(x: &language::ast::Stmt) { match x {
     language::ast::Stmt::Label { name, body } => { is::<language::ast::Name>(name); is::<language::ast::Block>(body); }
     language::ast::Stmt::Assign { targets, value } => { is::<Vec<language::ast::ExprAt>>(targets); is::<language::ast::ExprAt>(value); }
@@ -424,6 +425,7 @@ const _: () = { fn f(x: &language::ast::Stmt) { match x {
     language::ast::Stmt::Serve { 0: x0 } => { is::<language::ast::ExprAt>(x0); }
     language::ast::Stmt::Effect { name, job } => { is::<language::ast::Name>(name); is::<Option<language::ast::ExprAt>>(job); }
     language::ast::Stmt::Error => {}
+    _ => {}
 } } };
 const _: () = { fn f() { implements!(language::ast::Stmt: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq + Eq); } };
 

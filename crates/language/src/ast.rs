@@ -285,6 +285,15 @@ pub enum Stmt {
         /// The call.
         call: Call,
     },
+    /// `retry x = lock.acquire every d`.
+    RetryEvery {
+        /// The assignment targets.
+        targets: Vec<SpannedExpr>,
+        /// The call.
+        call: Call,
+        /// The time from a failure to the next attempt.
+        interval: SpannedExpr,
+    },
     /// `notify c of lost [v] [within d]`.
     Notify {
         /// The recipient.
@@ -491,7 +500,7 @@ pub enum Expr {
     Caller,
     /// `now`: the local clock.
     Now,
-    /// A variable, a parameter, a choice, a thread.
+    /// A variable, a parameter, a choice, a thread; or, if it starts with a digit, a duration such as `200ms`.
     Name(String),
     /// `jobs[c]`.
     Index(Box<SpannedExpr>, Box<SpannedExpr>),

@@ -16,6 +16,9 @@ use super::resolve::paths::successors;
 /// The cap on any link's capacity.
 const MAX_IN_FLIGHT: u8 = 12;
 
+/// The default capacity in a timed program, where a sender can take any number of steps at one instant.
+const TIMED_IN_FLIGHT: u8 = 4;
+
 /// The estimated duration of a wait without a constant bound.
 const ESTIMATED_WAIT: Ticks = 2;
 
@@ -39,9 +42,14 @@ pub(super) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
             executed(program, from.thread, by, &weights, ticks, 0)
         }
     };
-    let ticks = delay.most + longest_at_server(program, &asked, |_| true) + more;
+    let is_timed = program.timing.is_some();
+    let ticks = match is_timed {
+        // Only whether anything is sent matters, and any positive window shows that.
+        true => 1,
+        false => delay.most + longest_at_server(program, &asked, |_| true) + more,
+    };
     let all = sent_in(ticks);
-    if let Some(under_way) = delay.under_way {
+    if let Some(under_way) = delay.under_way.or(is_timed.then_some(TIMED_IN_FLIGHT)) {
         return if all > 0 { under_way } else { 0 };
     }
     // A duplicate stays in flight for one more delay.
@@ -171,6 +179,9 @@ fn longest_at_server(
     operations: &Weights,
     is_last: impl Fn(&Instruction) -> bool,
 ) -> Ticks {
+    if program.timing.is_some() {
+        return 0;
+    }
     let stays = |line: &Instruction| match line {
         Instruction::Wait {
             most: Some(Expr::Value(Literal::Number(most))),

@@ -216,6 +216,18 @@ pub fn beats(rates: &[Rate]) -> Vec<ClockPhase> {
     beats
 }
 
+/// The phase table of a timed program: one constant phase per rate.
+pub(crate) fn constant_phases(rates: &[Rate]) -> Vec<ClockPhase> {
+    let numbered = (0..=u8::MAX).zip(rates);
+    numbered
+        .map(|(next, &rate)| ClockPhase {
+            moves: 1,
+            next,
+            rate,
+        })
+        .collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

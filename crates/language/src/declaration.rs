@@ -7,6 +7,7 @@ use super::ast;
 use super::clocks::Rate;
 use super::diagnostic::Diagnostic;
 use super::program::{Bound, Delay, LossKind, Ticks};
+use super::timing::Nanos;
 
 /// A whole model file, before names are looked up.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -32,8 +33,25 @@ pub enum Constant {
     Number(i64),
     /// Yes or no.
     YesNo(bool),
-    /// A word of its list ([`Parameter::one_of`]).
+    /// A word of its list ([`Parameter::one_of`]), or a duration: see [`Constant::duration`].
     Word(String),
+}
+
+impl Constant {
+    /// A duration. It is stored as text such as `50ns`, which no word of a choice can be.
+    #[must_use]
+    pub fn of_duration(nanos: Nanos) -> Constant {
+        Constant::Word(format!("{nanos}ns"))
+    }
+
+    /// Its value, if it is a duration.
+    #[must_use]
+    pub fn duration(&self) -> Option<Nanos> {
+        match self {
+            Constant::Word(text) => text.strip_suffix("ns")?.parse().ok(),
+            Constant::Number(_) | Constant::YesNo(_) => None,
+        }
+    }
 }
 
 /// A parameter: a constant of this check.

@@ -12,6 +12,7 @@ mod concrete;
 pub mod declaration;
 pub mod diagnostic;
 pub mod document;
+pub mod duration;
 pub mod format;
 mod holding;
 pub mod initial_state;

@@ -223,7 +223,16 @@ impl Code {
         matches!(
             self.lines.get(usize::from(pc)..),
             Some([Instruction::Call(_), Instruction::Branch(..), Instruction::NextTick, Instruction::Jump(to), ..]) if *to == pc
-        )
+        ) || self.is_retry_with_interval(pc)
+    }
+
+    /// Unlike a hand-written loop of the same shape, all its instructions come from one statement.
+    fn is_retry_with_interval(&self, pc: Pc) -> bool {
+        let at = usize::from(pc);
+        matches!(
+            self.lines.get(at..),
+            Some([Instruction::Call(_), Instruction::Branch(..), Instruction::Wait { .. }, Instruction::Jump(to), ..]) if *to == pc
+        ) && matches!(self.spans.get(at..), Some([call, _, wait, ..]) if call == wait && !call.is_empty())
     }
 
     /// The `retry` whose next attempt a thread waits for at `pc`.

@@ -2,7 +2,7 @@
 //!
 //! Wherever a tick program has a number of ticks, a timed program has an index into [`Timing::durations`].
 
-use crate::program::Ticks;
+use crate::program::{Ticks, Type};
 
 /// A duration or an instant, in nanoseconds.
 pub type Nanos = i64;
@@ -32,5 +32,24 @@ impl Timing {
     /// The duration at an index.
     pub fn duration(&self, index: Ticks) -> Nanos {
         self.durations[usize::from(index)]
+    }
+}
+
+/// The key of the step bound. The resolver receives it as a parameter of this name.
+pub const STEP_KEY: &str = "time.step";
+
+/// The upper bound of a [`Type::Number`] that holds the index of a duration. No ordinary number can have it.
+pub(crate) const DURATION_BOUND: i32 = 30_001;
+
+impl Type {
+    /// Whether its values are indexes into [`Timing::durations`].
+    pub fn is_duration(&self) -> bool {
+        matches!(
+            self,
+            Type::Number {
+                high: DURATION_BOUND,
+                ..
+            }
+        )
     }
 }

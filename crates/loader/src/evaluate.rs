@@ -1,8 +1,13 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
 use fencepost_language::declaration::{Constant, Parameter};
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::Value;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::duration;
 use fencepost_language::syntax_hints::minus;
+use fencepost_language::timing::Nanos;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct EvalError {
@@ -12,8 +17,74 @@ pub(super) struct EvalError {
 
 const MAX_DEPTH: usize = 32;
 
+/// The value of an expression.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Amount {
+    Number(i64),
+    Duration(Nanos),
+}
+
+impl Amount {
+    fn apply(self, sign: &str, other: Amount) -> Result<Amount, EvalError> {
+        use Amount::{Duration, Number};
+        let dimension = match (self, sign, other) {
+            (Number(_), _, Number(_)) | (Duration(_), "/", Duration(_)) => Number,
+            (Duration(_) | Number(0), "+" | "-", Duration(_) | Number(0))
+            | (Duration(_), "*" | "/", Number(_))
+            | (Number(_), "*", Duration(_)) => Duration,
+            (_, "+" | "-", _) => {
+                return Err(error(format!(
+                    "in {self} {sign} {other}, one side has no unit"
+                )));
+            }
+            _ => {
+                return Err(error(format!(
+                    "{self} {sign} {other} is neither a number nor a duration"
+                )));
+            }
+        };
+        let (Number(left) | Duration(left), Number(right) | Duration(right)) = (self, other);
+        let value = match sign {
+            "+" => left.checked_add(right),
+            "-" => left.checked_sub(right),
+            "*" => left.checked_mul(right),
+            // Division must be exact, so that there is no rounding rule to guess.
+            _ => match left.checked_rem(right) {
+                Some(0) => Some(left / right),
+                Some(_) => return Err(error(format!("{self} / {other} has a remainder"))),
+                None => return Err(error("it divides by 0")),
+            },
+        };
+        value.map(dimension).ok_or_else(too_large)
+    }
+}
+
+impl std::fmt::Display for Amount {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Amount::Number(number) => number.fmt(f),
+            Amount::Duration(nanos) => f.write_str(&duration::format(*nanos)),
+        }
+    }
+}
+
+/// Evaluates a number, or an expression in a string.
+pub(super) fn field(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<Amount, SpecError> {
+    match &field.node.value {
+        Value::Whole(number) => Ok(Amount::Number(*number)),
+        Value::Text(text) => expression(text, parameters).map_err(|why| {
+            let title = format!("{} has no value", quoted(&field.path));
+            SpecError::at(&field.node.place, title, why.what).help(why.help)
+        }),
+        _ => Err(field.must_be("a whole number, or a parameter in quotes")),
+    }
+}
+
 /// Evaluates an expression and marks its parameters as used.
-pub(super) fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, EvalError> {
+fn expression(text: &str, parameters: &mut [Parameter]) -> Result<Amount, EvalError> {
+    if text.trim().starts_with('-') && duration::has_unit(text) {
+        return literal(text);
+    }
     let tokens = tokens(text)?;
     let mut evaluator = Evaluator {
         tokens: &tokens,
@@ -44,7 +115,7 @@ fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
         let length = if first.is_ascii_alphabetic() {
             word(rest)
         } else if first.is_ascii_digit() {
-            rest.iter().take_while(|c| c.is_ascii_digit()).count()
+            numeral(rest)
         } else if "+-*/()".contains(first) || first == ' ' {
             1
         } else {
@@ -59,6 +130,24 @@ fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
         place += length;
     }
     Ok(tokens)
+}
+
+/// The length of a number or a duration, which may contain spaces.
+fn numeral(characters: &[char]) -> usize {
+    let run = characters
+        .iter()
+        .take_while(|c| c.is_alphanumeric() || ". ".contains(**c));
+    match run.clone().any(|c| c.is_alphabetic()) {
+        true => run.count(),
+        false => run.take_while(|c| c.is_ascii_digit()).count(),
+    }
+}
+
+fn literal(text: &str) -> Result<Amount, EvalError> {
+    match duration::has_unit(text) {
+        true => duration::parse(text).map(Amount::Duration).map_err(error),
+        false => text.parse().map(Amount::Number).map_err(|_| too_large()),
+    }
 }
 
 fn word(characters: &[char]) -> usize {
@@ -79,34 +168,23 @@ struct Evaluator<'a> {
 }
 
 impl Evaluator<'_> {
-    fn sum(&mut self) -> Result<i64, EvalError> {
+    fn sum(&mut self) -> Result<Amount, EvalError> {
         let mut value = self.product()?;
         while let Some(sign) = self.next_of(&["+", "-"]) {
-            let other = self.product()?;
-            let sum = if sign == "+" {
-                value.checked_add(other)
-            } else {
-                value.checked_sub(other)
-            };
-            value = sum.ok_or_else(too_large)?;
+            value = value.apply(&sign, self.product()?)?;
         }
         Ok(value)
     }
 
-    fn product(&mut self) -> Result<i64, EvalError> {
+    fn product(&mut self) -> Result<Amount, EvalError> {
         let mut value = self.atom()?;
         while let Some(sign) = self.next_of(&["*", "/"]) {
-            let other = self.atom()?;
-            value = if sign == "*" {
-                value.checked_mul(other).ok_or_else(too_large)?
-            } else {
-                quotient(value, other)?
-            };
+            value = value.apply(&sign, self.atom()?)?;
         }
         Ok(value)
     }
 
-    fn atom(&mut self) -> Result<i64, EvalError> {
+    fn atom(&mut self) -> Result<Amount, EvalError> {
         let Some((token, rest)) = self.tokens.split_first() else {
             return Err(error("an operand is missing at the end"));
         };
@@ -114,14 +192,12 @@ impl Evaluator<'_> {
         match token.as_str() {
             "(" => self.in_parentheses(),
             name if name.starts_with(|c: char| c.is_ascii_alphabetic()) => self.parameter(name),
-            number if number.starts_with(|c: char| c.is_ascii_digit()) => {
-                number.parse().map_err(|_| too_large())
-            }
+            number if number.starts_with(|c: char| c.is_ascii_digit()) => literal(number),
             sign => Err(error(format!("{} is out of place", quoted(sign)))),
         }
     }
 
-    fn in_parentheses(&mut self) -> Result<i64, EvalError> {
+    fn in_parentheses(&mut self) -> Result<Amount, EvalError> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
             return Err(error("it has too many parentheses"));
@@ -134,13 +210,16 @@ impl Evaluator<'_> {
         }
     }
 
-    fn parameter(&mut self, name: &str) -> Result<i64, EvalError> {
+    fn parameter(&mut self, name: &str) -> Result<Amount, EvalError> {
         let Some(parameter) = self.parameters.iter_mut().find(|known| known.name == name) else {
             return Err(self.unknown(name));
         };
         parameter.used = true;
+        if let Some(nanos) = parameter.value.duration() {
+            return Ok(Amount::Duration(nanos));
+        }
         match parameter.value {
-            Constant::Number(number) => Ok(number),
+            Constant::Number(number) => Ok(Amount::Number(number)),
             Constant::YesNo(_) | Constant::Word(_) => Err(error(format!(
                 "the parameter {} is not a number",
                 quoted(name)
@@ -176,18 +255,16 @@ fn too_large() -> EvalError {
     error("a number in it is too large")
 }
 
-/// Division must be exact, so that there is no rounding rule to guess.
-fn quotient(value: i64, by: i64) -> Result<i64, EvalError> {
-    match value.checked_rem(by) {
-        Some(0) => Ok(value / by),
-        Some(_) => Err(error(format!("{value} / {by} has a remainder"))),
-        None => Err(error("it divides by 0")),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, EvalError> {
+        expression(text, parameters).map(|amount| match amount {
+            Amount::Number(number) => number,
+            Amount::Duration(_) => panic!("{text} has no unit"),
+        })
+    }
 
     fn parameters() -> Vec<Parameter> {
         let parameter = |name: &str, value| Parameter {

@@ -41,6 +41,7 @@ const TABLES: &[Key] = &[
     key("node", "[node.host]"),
     key("network", "[network]"),
     key("clock", "[clock]"),
+    key("time", "[time]"),
     key("adversary", "[adversary]"),
     key("variant", "[[variant]]"),
 ];
@@ -105,6 +106,9 @@ pub(super) const JUMPS: RangeInclusive<u16> = 0..=10;
 
 /// A rate's numerator and denominator.
 pub(super) const RATE: RangeInclusive<u16> = 1..=100;
+
+/// Likewise in a timed model, where a fine rate costs nothing.
+pub(super) const TIMED_RATE: RangeInclusive<u16> = 1..=u16::MAX;
 
 pub(super) fn model() -> Vec<Key> {
     [FORMAT, TOP, TABLES].concat()

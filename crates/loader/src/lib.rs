@@ -30,6 +30,7 @@ mod short;
 pub mod template;
 #[cfg(test)]
 mod tests;
+mod times;
 mod variant;
 
 pub use code::Source;

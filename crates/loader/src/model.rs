@@ -71,12 +71,13 @@ impl Model {
         client.map_or("", |client| &client.name)
     }
 
-    /// When a client first requests the lock. Only the short form can fix a tick.
+    /// When a client first requests the lock. Only an untimed short form can fix a tick.
     #[must_use]
     pub fn arrives(&self, client: ClientId) -> Arrival {
         let setup = self
             .short
             .as_ref()
+            .filter(|short| !short.times.is_timed())
             .and_then(|short| short.clients.get(usize::from(client)));
         setup.map_or(Arrival::Any, |setup| setup.arrives)
     }
@@ -159,7 +160,14 @@ impl ModelBuilder {
     ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
         let read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
-        let program = fencepost_language::resolve(&read.decl).map_err(|found| {
+        if read.has_invalid_durations {
+            return Err(errors.sorted());
+        }
+        let resolved = match &read.times.timing {
+            Some(timing) => fencepost_language::resolve::resolve_timed(&read.decl, timing),
+            None => fencepost_language::resolve(&read.decl),
+        };
+        let program = resolved.map_err(|found| {
             let found = found.iter().filter(|found| read.is_independent(found));
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });

@@ -12,12 +12,13 @@ impl Model {
     }
 
     /// How long a lease of the first lock lasts at most, in ticks; 0 without a lock, or if leases do not
-    /// end by themselves.
+    /// end by themselves or the model is timed.
     #[must_use]
     pub fn ttl(&self) -> Ticks {
         self.program
             .locks
             .first()
+            .filter(|_| self.program.timing.is_none())
             .and_then(|lock| lock.longest)
             .unwrap_or(0)
     }
@@ -37,14 +38,18 @@ impl Model {
         self.program.locks.first().map_or(0, |lock| lock.quorum)
     }
 
-    /// The longest pause that any rule allows, in ticks; nothing if one has no bound.
+    /// The longest pause that any rule allows, in ticks; nothing if one has no bound or the model is timed.
     #[must_use]
     pub fn longest_pause(&self) -> Option<Ticks> {
         let lengths = self.program.adversary.pauses.iter().map(|rule| rule.length);
-        lengths.collect::<Option<Vec<_>>>()?.into_iter().max()
+        lengths
+            .collect::<Option<Vec<_>>>()?
+            .into_iter()
+            .max()
+            .filter(|_| self.program.timing.is_none())
     }
 
-    /// The numeric keys and their values, omitting unbounded ones.
+    /// The numeric keys and their values, omitting unbounded ones and durations.
     #[must_use]
     pub fn numbers(&self) -> Vec<(String, u16)> {
         match &self.short {
@@ -56,12 +61,13 @@ impl Model {
 
 fn of_short(short: &Short) -> Vec<(String, u16)> {
     let lock = &short.lock;
+    let ticks = |time: Bound| time.filter(|_| !short.times.is_timed());
     let ttl = Some(lock.ttl).filter(|_| lock.expiry == Expiry::Clock);
     let of_the_model = [
         ("lock.servers", Some(u16::from(lock.servers))),
-        ("lock.ttl", ttl),
+        ("lock.ttl", ticks(ttl)),
         ("adversary.pauses.count", short.pauses.count),
-        ("adversary.pauses.length", short.pauses.length),
+        ("adversary.pauses.length", ticks(short.pauses.length)),
     ];
     let of_the_model = of_the_model.map(|(key, value)| (key.to_string(), value));
     let of_clients = short.clients.iter().flat_map(|client| {
@@ -70,7 +76,7 @@ fn of_short(short: &Short) -> Vec<(String, u16)> {
             Arrival::Any => None,
         };
         let numbers = [
-            ("arrives", arrives),
+            ("arrives", ticks(arrives)),
             ("rounds", client.rounds),
             ("attempts", client.attempts),
         ];

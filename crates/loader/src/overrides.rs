@@ -13,13 +13,14 @@ use fencepost_language::document::node::{Entry, Node, Table, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
 use super::library::Component;
+use super::times::has_unit;
 use super::{faults, keys};
 
 /// What `--fencing` sets.
 const FENCING: &str = "resource.fencing";
 
 /// Tables whose keys may be new to the file.
-const OPEN: [&str; 3] = ["adversary", "network", "clock"];
+const OPEN: [&str; 4] = ["adversary", "network", "clock", "time"];
 
 /// Applies an override with a dotted key. The value is validated when the tree is read.
 ///
@@ -96,7 +97,7 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
 fn is_number(root: &Node, key: &str) -> bool {
     let has_number = |node: &Node| {
         let value = node.entry("value").map_or(node, |value| &value.node);
-        value.whole().is_some()
+        value.whole().is_some() || has_unit(value)
     };
     let last = key.rsplit('.').next().unwrap_or(key);
     let named = |service: &Entry| key.strip_suffix(last) == Some(&format!("{}.", service.key));
@@ -221,6 +222,8 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
         (Value::Flag(_), Value::Flag(_)) => "",
         (Value::Flag(_), _) if is_argument => "`yes` or `no`",
         (Value::Flag(_), _) => "`true` or `false`",
+        _ if has_unit(&entry.node) => "",
+        _ if has_unit(known) && entry.node.whole().is_none() => "a duration such as `30s`",
         _ if known.whole().is_some() && entry.node.whole().is_none() => "a whole number",
         _ => "",
     };

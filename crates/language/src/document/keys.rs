@@ -32,6 +32,7 @@ pub const TABLES: &[Key] = &[
     key("client", "[[client]]"),
     key("resource", "[resource]"),
     key("adversary", "[adversary]"),
+    key("time", "[time]"),
     key("variant", "[[variant]]"),
 ];
 
@@ -53,6 +54,9 @@ pub const CLIENT: &[Key] = &[
     key("attempts", r#""any""#),
     key("pausable", "true"),
 ];
+
+/// Keys of `[time]`.
+pub const TIME: &[Key] = &[key("step", r#""10ms""#)];
 
 /// Keys of `[resource]`.
 pub const RESOURCE: &[Key] = &[key("fencing", r#""on""#)];

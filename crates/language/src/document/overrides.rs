@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::fields::Field;
 use super::keys::{self, names};
-use super::node::{Entry, Node, Value};
+use super::node::{Entry, Node, Table, Value};
 use super::text::{Location, SourceText};
 use super::wording::{did_you_mean, listed, quoted};
 use super::{SpecError, toml};
@@ -130,6 +130,12 @@ pub fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecErr
         [table @ ("lock" | "resource" | "adversary"), key] if keys_of(table).contains(&key) => {
             let table = root.table_mut().and_then(|root| root.get_mut(table));
             table.map_or(Ok(()), |table| put(table, key, &entry))
+        }
+        ["time", "step"] => {
+            let mut time = entry.clone();
+            time.node.value = Value::Table(Table::default());
+            put(&mut time.node, "step", &entry)?;
+            put(root, "time", &time)
         }
         ["adversary", "pauses", key] if names(keys::PAUSES).any(|name| name == key) => {
             put_pauses(root, key, &entry)

@@ -33,7 +33,7 @@ fn is_unary_minus(lexemes: &[Lexeme], at: usize) -> bool {
         return true;
     };
     match lexemes[before].token {
-        Token::Number(_) | Token::Symbol(")" | "]") => false,
+        Token::Number(_) | Token::Duration(_) | Token::Symbol(")" | "]") => false,
         Token::Word(_) => joins(lexemes, before),
         Token::Symbol(_) => true,
     }
@@ -75,7 +75,7 @@ const BEFORE_EXPRESSION: [&str; 5] = ["if", "when", "repeat", "return", "wait"];
 const BEFORE_NAME: [&str; 5] = ["operation", "procedure", "fault", "send", "retry"];
 
 /// Other keywords followed by an expression.
-const INFIX: [&str; 22] = [
+const INFIX: [&str; 23] = [
     "and", "or", "not", "if", "else", "is", "in", "unless", "while", "until", "where", "when",
-    "with", "for", "to", "from", "at", "within", "most", "promised", "of", "by",
+    "with", "for", "to", "from", "at", "within", "most", "promised", "of", "by", "every",
 ];

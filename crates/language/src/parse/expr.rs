@@ -254,6 +254,12 @@ impl Cursor<'_> {
                 self.advance();
                 Ok(at(Expr::Number(*number), self.since(start)))
             }
+            Some(Token::Duration(text)) => {
+                crate::duration::parse(text)
+                    .map_err(|cause| Diagnostic::new(self.here(), cause, "invalid duration"))?;
+                self.advance();
+                Ok(at(Expr::Name(text.clone()), self.since(start)))
+            }
             Some(Token::Symbol("(")) => {
                 self.advance();
                 let inner = self.expr()?;

@@ -502,11 +502,16 @@ impl Cursor<'_> {
             targets = self.targets()?;
             self.expect_symbol("=")?;
         }
-        let value = self.or()?;
-        Ok(Stmt::Retry {
-            targets,
-            call: into_call(value)?,
-        })
+        let call = into_call(self.or()?)?;
+        if self.take(&["every"]) {
+            let interval = self.expr()?;
+            return Ok(Stmt::RetryEvery {
+                targets,
+                call,
+                interval,
+            });
+        }
+        Ok(Stmt::Retry { targets, call })
     }
 
     fn has_symbol(&self, symbol: &str) -> bool {

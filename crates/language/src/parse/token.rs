@@ -8,13 +8,15 @@ use winnow::token::{one_of, take_while};
 use super::indent::{Levels, width};
 use crate::ast::Span;
 use crate::diagnostic::Diagnostic;
-use crate::syntax_hints;
+use crate::{duration, syntax_hints};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Token {
     /// Letters, digits, `_` and inner hyphens.
     Word(String),
     Number(i64),
+    /// A number with a unit, not yet validated.
+    Duration(String),
     Symbol(&'static str),
 }
 
@@ -161,6 +163,12 @@ fn word(input: &mut &str) -> ModalResult<Token> {
 }
 
 fn number(input: &mut &str) -> ModalResult<Token> {
+    let (literal, rest) = input.split_at(duration::literal_len(input));
+    let suffix = literal.trim_start_matches(|c: char| c.is_ascii_digit());
+    if duration::has_unit(literal) && !super::cursor::is_reserved(suffix) {
+        *input = rest;
+        return Ok(Token::Duration(literal.to_string()));
+    }
     // Overflow saturates, and every later range check rejects the result.
     digit1
         .map(|digits: &str| Token::Number(digits.parse().unwrap_or(i64::MAX)))

@@ -4,7 +4,7 @@ use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
 use super::type_exprs;
-use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
+use super::types::{Ty, can_be_none, is_assignable, is_duration, number, optional, type_name};
 use crate::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
@@ -531,10 +531,14 @@ impl Lower<'_, '_> {
                 return None;
             }
         };
-        let ordered = matches!(
-            value,
-            Type::Number { .. } | Type::Counter(_) | Type::Instant { .. }
-        );
+        if gather.node == Aggregate::Same {
+            self.check_comparable(&value, &gather.span);
+        }
+        let ordered = is_duration(&value)
+            || matches!(
+                value,
+                Type::Number { .. } | Type::Counter(_) | Type::Instant { .. }
+            );
         if let Aggregate::Highest | Aggregate::Lowest = gather.node
             && !ordered
         {
@@ -670,8 +674,14 @@ impl Lower<'_, '_> {
         Some(Expr::Load(place))
     }
 
-    /// `retry x = CALL`: one attempt a tick until it is positive.
-    pub(super) fn retry(&mut self, targets: &[SpannedExpr], call: &ast::Call, span: &Span) {
+    /// `retry x = CALL`: one attempt per step, or per interval, until the reply is positive.
+    pub(super) fn retry(
+        &mut self,
+        targets: &[SpannedExpr],
+        call: &ast::Call,
+        interval: Option<&SpannedExpr>,
+        span: &Span,
+    ) {
         if !matches!(self.context, Context::Thread(..)) {
             self.report
                 .error(span, "only a thread can `retry`: it takes several steps");
@@ -686,7 +696,14 @@ impl Lower<'_, '_> {
         };
         let negative = Expr::Not(Box::new(positive));
         self.emit.line(Instruction::Branch(negative, done), span);
-        self.emit.line(Instruction::NextTick, span);
+        match interval {
+            Some(interval) => {
+                let saved = self.no_calls.replace("a call is not allowed after `every`");
+                self.wait(interval, None, span);
+                self.no_calls = saved;
+            }
+            None => self.emit.line(Instruction::NextTick, span),
+        }
         self.emit.line(Instruction::Jump(again), span);
         self.emit.place(done);
         for (place, value) in std::mem::take(&mut self.moved) {

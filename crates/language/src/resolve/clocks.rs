@@ -5,13 +5,12 @@
 
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
+use super::types::contains_timer;
 use super::visit;
-use crate::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats};
+use crate::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::declaration::{ClockDecl, ModelDecl, Offset};
 use crate::document::wording::{listed, quoted};
-use crate::program::{
-    Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Type, Variable,
-};
+use crate::program::{Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable};
 
 /// The most that backward jumps can prolong a timer.
 pub(super) fn max_backward_jump(decl: &ModelDecl) -> Ticks {
@@ -60,6 +59,11 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
         .into_iter()
         .filter(|owner| owner.runs || owner.reads)
         .collect();
+    let phases = if program.timing.is_some() {
+        constant_phases
+    } else {
+        beats
+    };
     let mut clocks = Clocks::default();
     let mut jumping: Vec<(u32, JumpRule)> = Vec::new();
     let readers: Vec<&Owner> = owners.iter().filter(|owner| owner.reads).collect();
@@ -118,7 +122,7 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
         clocks.all.push(Clock {
             of: owner.of,
             name: owner.name.clone(),
-            beats: beats(rates.map_or(&[Rate::TRUE], |(rates, _)| rates)),
+            beats: phases(rates.map_or(&[Rate::TRUE], |(rates, _)| rates)),
             ahead,
             apart,
             is_read: owner.reads,
@@ -262,15 +266,9 @@ fn owners(program: &Program) -> Vec<Owner> {
 }
 
 fn has_timers(variables: &[Variable]) -> bool {
-    fn is_timer(ty: &Type) -> bool {
-        match ty {
-            Type::Timer(_) => true,
-            Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => is_timer(of),
-            Type::Record(fields) => fields.iter().any(|(_, ty)| is_timer(ty)),
-            _ => false,
-        }
-    }
-    variables.iter().any(|variable| is_timer(&variable.ty))
+    variables
+        .iter()
+        .any(|variable| contains_timer(&variable.ty))
 }
 
 fn code(program: &Program, code: CodeId) -> &Code {
@@ -290,6 +288,8 @@ fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
 
 /// Whether code has timers of its own, or waits for more ticks than this.
 fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
+    // In continuous time, drift affects every wait.
+    let pace = if program.timing.is_some() { 0 } else { pace };
     let is_short =
         |expr: &Expr| matches!(expr, Expr::Value(Literal::Number(ticks)) if *ticks <= pace);
     let waits = |line: &Instruction| match line {

@@ -3,29 +3,49 @@
 use std::collections::BTreeSet;
 
 use super::diagnostics::Diagnostics;
+use super::dimensions;
 use crate::ast::{BinaryOp, Expr, Span, Spanned, SpannedExpr};
 use crate::declaration::{Constant, Parameter};
 use crate::document::wording::{did_you_mean, quoted};
-use crate::syntax_hints;
+use crate::{duration, syntax_hints};
 
 #[derive(Debug)]
 pub(super) struct NotConstant {
     span: Span,
     title: String,
     help: Option<String>,
+    /// The location key of the parameter at fault.
+    parameter: Option<u32>,
 }
 
 impl NotConstant {
-    fn new(span: &Span, title: impl Into<String>) -> NotConstant {
+    pub(super) fn new(span: &Span, title: impl Into<String>) -> NotConstant {
         NotConstant {
             span: span.clone(),
             title: title.into(),
             help: None,
+            parameter: None,
+        }
+    }
+
+    pub(super) fn help(self, help: impl Into<String>) -> NotConstant {
+        NotConstant {
+            help: Some(help.into()),
+            ..self
+        }
+    }
+
+    pub(super) fn caused_by(self, parameter: &Parameter) -> NotConstant {
+        NotConstant {
+            parameter: Some(parameter.place),
+            ..self
         }
     }
 
     pub(super) fn report(self, report: &mut Diagnostics) {
-        let error = report.error(&self.span, self.title);
+        let error = report
+            .error(&self.span, self.title)
+            .declared_at(self.parameter);
         if let Some(help) = self.help {
             error.help(help);
         }
@@ -58,6 +78,9 @@ pub(super) fn evaluate(
         Expr::Number(number) => Ok(Constant::Number(*number)),
         Expr::Yes => Ok(Constant::YesNo(true)),
         Expr::No => Ok(Constant::YesNo(false)),
+        Expr::Name(text) if duration::has_unit(text) => {
+            dimensions::literal(text, &expr.span, parameters)
+        }
         Expr::Name(name) => match find(name, parameters, used) {
             Some(parameter) => Ok(parameter.value.clone()),
             None => Err(NotConstant {
@@ -72,8 +95,11 @@ pub(super) fn evaluate(
             }),
         },
         Expr::Minus(inner) => {
-            let value = number(inner, parameters, used)?;
-            Ok(Constant::Number(-value))
+            let value = evaluate(inner, parameters, used)?;
+            match value.duration() {
+                Some(nanos) => Ok(Constant::of_duration(nanos.saturating_neg())),
+                None => Ok(Constant::Number(-as_number(inner, &value)?)),
+            }
         }
         Expr::Not(inner) => match evaluate(inner, parameters, used)? {
             Constant::YesNo(value) => Ok(Constant::YesNo(!value)),
@@ -110,8 +136,16 @@ pub(super) fn number(
     parameters: &Parameters<'_>,
     used: &mut BTreeSet<u32>,
 ) -> Result<i64, NotConstant> {
-    match evaluate(expr, parameters, used)? {
-        Constant::Number(number) => Ok(number),
+    as_number(expr, &evaluate(expr, parameters, used)?)
+}
+
+pub(super) fn as_number(expr: &SpannedExpr, value: &Constant) -> Result<i64, NotConstant> {
+    match value {
+        Constant::Number(number) => Ok(*number),
+        _ if value.duration().is_some() => Err(NotConstant::new(
+            &expr.span,
+            "this is a duration, not a number",
+        )),
         Constant::YesNo(_) | Constant::Word(_) => {
             Err(NotConstant::new(&expr.span, "this has to be a number"))
         }
@@ -126,9 +160,18 @@ fn binary(
     parameters: &Parameters<'_>,
     used: &mut BTreeSet<u32>,
 ) -> Result<Constant, NotConstant> {
+    let one = evaluate(left, parameters, used)?;
+    let other = evaluate(right, parameters, used)?;
+    if one.duration().or(other.duration()).is_some() {
+        return dimensions::binary(
+            span,
+            (left, &one),
+            operator.node,
+            (right, &other),
+            parameters,
+        );
+    }
     if let BinaryOp::Is | BinaryOp::IsNot | BinaryOp::And | BinaryOp::Or = operator.node {
-        let one = evaluate(left, parameters, used)?;
-        let other = evaluate(right, parameters, used)?;
         return match (operator.node, &one, &other) {
             (BinaryOp::Is, _, _) => Ok(Constant::YesNo(one == other)),
             (BinaryOp::IsNot, _, _) => Ok(Constant::YesNo(one != other)),
@@ -139,8 +182,8 @@ fn binary(
             _ => Err(NotConstant::new(span, "both sides have to be yes or no")),
         };
     }
-    let one = number(left, parameters, used)?;
-    let other = number(right, parameters, used)?;
+    let one = as_number(left, &one)?;
+    let other = as_number(right, &other)?;
     let too_large = || NotConstant::new(span, "this is too large");
     match operator.node {
         BinaryOp::Plus => one

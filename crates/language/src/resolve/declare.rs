@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::diagnostics::Diagnostics;
+use super::duration_table::DurationTable;
 use super::env::{
     ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape,
     SourceScope, ThreadEnv, VariableEnv, innermost,
@@ -22,9 +23,14 @@ const RESERVED: [&str; 16] = [
     "client", "server", "id", "counter", "timer",
 ];
 
-pub(super) fn declare<'p>(decl: &'p ModelDecl, report: &mut Diagnostics) -> Env<'p> {
+pub(super) fn declare<'p>(
+    decl: &'p ModelDecl,
+    durations: Option<&'p DurationTable>,
+    report: &mut Diagnostics,
+) -> Env<'p> {
     let mut env = Env {
         decl,
+        durations,
         services: Vec::new(),
         kinds: Vec::new(),
         nodes: Vec::new(),

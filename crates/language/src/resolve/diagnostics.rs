@@ -144,6 +144,11 @@ impl DiagnosticBuilder<'_> {
         }
     }
 
+    /// Also points to a declaration in the TOML, by location key.
+    pub(super) fn declared_at(self, place: Option<u32>) -> Self {
+        self.change(|located| located.parameter = place)
+    }
+
     /// Adds a secondary span.
     pub(super) fn beside(self, span: &Span, label: impl Into<String>) -> Self {
         self.change(|located| located.beside = Some((span.clone(), label.into())))

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::constant::Parameters;
+use super::duration_table::DurationTable;
 use super::number::to_id;
-use super::types::optional;
+use super::types::{can_be_none, duration, is_duration, is_zero, optional};
 use crate::ast::{self, Span};
 use crate::declaration::ModelDecl;
 use crate::program::{
@@ -14,6 +15,8 @@ use crate::program::{
 
 pub(super) struct Env<'p> {
     pub decl: &'p ModelDecl,
+    /// `None` in a model that counts ticks.
+    pub durations: Option<&'p DurationTable>,
     pub services: Vec<ServiceEnv<'p>>,
     pub kinds: Vec<KindEnv<'p>>,
     pub nodes: Vec<NodeEnv>,
@@ -205,7 +208,7 @@ pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
         Type::Number { low, high, .. } => {
             usize::try_from(i64::from(*high) - i64::from(*low) + 1).ok()
         }
-        Type::Choice { words, .. } => Some(words.len()),
+        Type::Choice { words, .. } if !is_duration(ty) => Some(words.len()),
         Type::Client => Some(env.clients.len()),
         Type::Server(service) => Some(env.services[usize::from(*service)].servers.into()),
         _ => None,
@@ -459,6 +462,15 @@ impl Counters {
                 high: *high.max(high_too),
                 optional: *optional || *optional_too,
             },
+            _ if !declared
+                && (is_zero(target) && is_duration(source)
+                    || is_duration(target) && is_zero(source)) =>
+            {
+                match can_be_none(target) || can_be_none(source) {
+                    true => optional(&duration()),
+                    false => duration(),
+                }
+            }
             (Type::Choice { .. }, Type::Choice { optional: true, .. }) if !declared => {
                 optional(target)
             }

@@ -16,6 +16,9 @@ impl Lower<'_, '_> {
     }
 
     fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
+        if let Some(folded) = self.fold_durations(expr, expected) {
+            return folded;
+        }
         let span = &expr.span;
         match &expr.node {
             ast::Expr::Number(value) => self.constant_number(*value, span),
@@ -30,6 +33,9 @@ impl Lower<'_, '_> {
                 None => Typed::new(Expr::MeClient, Type::Client),
             },
             ast::Expr::Caller => self.caller(expr),
+            ast::Expr::Now if self.is_timed() => {
+                self.unsupported(span, "`now`", "start a timer and test it with `is over`")
+            }
             ast::Expr::Now => Typed::new(Expr::Now, Type::Instant { past: 0, ahead: 0 }),
             ast::Expr::Name(name) => self.name(name, expr, expected),
             ast::Expr::Index(..) => self.loaded(expr),
@@ -162,6 +168,9 @@ impl Lower<'_, '_> {
 
     /// The constant `within` of a notice or rule; 0 if there is none, or after an error.
     pub(super) fn max_delay(&mut self, within: Option<&SpannedExpr>) -> u16 {
+        if self.is_timed() {
+            return within.and_then(|it| self.fixed_duration(it)).unwrap_or(0);
+        }
         let Some((ticks, span)) = within.and_then(|it| Some((self.constant(it)?, &it.span))) else {
             return 0;
         };
@@ -176,6 +185,9 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, u16)> {
+        if self.is_timed() {
+            return self.duration(expr);
+        }
         let (value, low, high) = self.number(expr)?;
         if high < 0 || (low < 0 && low == high) {
             self.report
@@ -305,7 +317,9 @@ impl Lower<'_, '_> {
         if self.lacks_words(left) || self.lacks_words(right) {
             return (Typed::unknown(), Typed::unknown());
         }
-        if self.is_bare_word(left) && !self.is_bare_word(right) {
+        // A literal is a number of steps if the other side is a duration.
+        let is_literal = self.is_timed() && matches!(left.node, ast::Expr::Number(_));
+        if is_literal || self.is_bare_word(left) && !self.is_bare_word(right) {
             let other = self.expr(right, None);
             let one = self.expr(left, other.ty.known());
             return (one, other);
@@ -317,8 +331,11 @@ impl Lower<'_, '_> {
 
     /// Whether it is a choice parameter with an invalid word list, which suppresses further errors.
     fn lacks_words(&self, expr: &SpannedExpr) -> bool {
-        let lacks =
-            |one: &&Parameter| matches!(one.value, Constant::Word(_)) && one.one_of.is_none();
+        let lacks = |one: &&Parameter| {
+            matches!(one.value, Constant::Word(_))
+                && one.value.duration().is_none()
+                && one.one_of.is_none()
+        };
         match &expr.node {
             ast::Expr::Name(name) => {
                 let mut parameters = self.text().parameters.iter().copied();
@@ -366,6 +383,7 @@ impl Lower<'_, '_> {
                     return Typed::unknown();
                 }
                 let (ty, given) = (ty.clone(), given.clone());
+                self.check_comparable(&ty, &(left.span.start..right.span.end));
 
                 self.unify_counters(&ty, &given);
             }
@@ -377,8 +395,10 @@ impl Lower<'_, '_> {
     }
 
     fn less(&mut self, left: &SpannedExpr, right: &SpannedExpr, swapped: bool) -> Typed {
-        let one = self.expr(left, None);
-        let other = self.expr(right, None);
+        let (one, other) = match self.is_timed() {
+            true => self.sides(left, right),
+            false => (self.expr(left, None), self.expr(right, None)),
+        };
         for (side, typed) in [(left, &one), (right, &other)] {
             match &typed.ty {
                 Ty::None => {
@@ -389,6 +409,8 @@ impl Lower<'_, '_> {
                 }
                 Ty::Is(Type::Number { .. } | Type::Counter(_) | Type::Instant { .. })
                 | Ty::Unknown => {}
+                // The table is sorted, so indexes compare as their durations do.
+                _ if typed.is_duration() => {}
                 Ty::Is(ty) => {
                     let words = type_name(ty);
                     self.report
@@ -425,6 +447,9 @@ impl Lower<'_, '_> {
 
     fn sum(&mut self, left: &SpannedExpr, right: &SpannedExpr, plus: bool) -> Typed {
         let one = self.expr(left, None);
+        if one.is_duration() {
+            return self.duration_sum(&one, right, plus, &(left.span.start..right.span.end));
+        }
         let (Ty::Is(ty), span) = (&one.ty, &left.span) else {
             self.expr(right, None);
             if one.ty == Ty::None {
@@ -432,6 +457,10 @@ impl Lower<'_, '_> {
             }
             return Typed::unknown();
         };
+        if self.is_timed() && matches!(ty, Type::Instant { .. }) {
+            self.expr(right, None);
+            return self.unsupported(span, "an instant", "use a timer");
+        }
         let Some((other, low, high)) = self.number(right) else {
             return Typed::unknown();
         };
@@ -634,6 +663,7 @@ impl Lower<'_, '_> {
             self.expr(member, None);
             return Typed::unknown();
         };
+        self.check_comparable(&ty, &of.span);
         match self.expected(member, &ty) {
             Some(typed) => {
                 if let Ty::Is(given) = &typed.ty {
@@ -650,6 +680,13 @@ impl Lower<'_, '_> {
             return Typed::unknown();
         };
         self.reads(&found);
+        if self.is_timed() {
+            return self.unsupported(
+                &of.span,
+                "`left of`",
+                "start a second, shorter timer and test it with `is over`",
+            );
+        }
         let (most, endless) = match &found.ty {
             Ty::Is(Type::Timer(most)) => (Some(*most), false),
             Ty::Is(Type::Grant(lock)) => {

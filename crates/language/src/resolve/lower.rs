@@ -378,7 +378,8 @@ impl<'a, 'p> Lower<'a, 'p> {
     pub(super) fn constant(&mut self, expr: &SpannedExpr) -> Option<i32> {
         let owner = self.context.owner();
         if let ast::Expr::Name(name) = &expr.node
-            && let Some(Symbol::Constant(Literal::Number(number), _)) = self.lookup(name)
+            && let Some(Symbol::Constant(Literal::Number(number), Type::Number { .. })) =
+                self.lookup(name)
         {
             return Some(number);
         }

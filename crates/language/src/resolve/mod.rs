@@ -11,6 +11,9 @@ mod clocks;
 mod constant;
 mod declare;
 mod diagnostics;
+mod dimensions;
+mod duration_table;
+mod durations;
 mod emit;
 mod env;
 mod expr;
@@ -38,6 +41,8 @@ use super::declaration::{LocatedDiagnostic, ModelDecl, Parameter};
 use super::live_variables;
 use super::program::{ClassId, CounterClass, Lock, Program, Type};
 use diagnostics::Diagnostics;
+use duration_table::DurationTable;
+pub use duration_table::resolve_timed;
 use env::Env;
 
 /// The inference passes after which a growing range counts as unbounded.
@@ -51,8 +56,15 @@ const COUNTER_BOUND: u16 = 15;
 /// # Errors
 /// All independent errors, in source order.
 pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
+    resolve_once(decl, None)
+}
+
+fn resolve_once(
+    decl: &ModelDecl,
+    durations: Option<&DurationTable>,
+) -> Result<Program, Vec<LocatedDiagnostic>> {
     let mut report = Diagnostics::default();
-    let mut env = declare::declare(decl, &mut report);
+    let mut env = declare::declare(decl, durations, &mut report);
     // Invalid declarations would cause spurious errors in code.
     if too_many(&env, &mut report) || !report.is_empty() {
         return Err(report.into_sorted());
@@ -83,7 +95,9 @@ pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     }
     program.queue_notices();
     live_variables::fill(&mut program);
-    program.delay_notifications();
+    if durations.is_none() {
+        program.delay_notifications();
+    }
     if let Err(why) = program.make_links() {
         report.unlocated(why);
     }

@@ -3,7 +3,7 @@
 use super::env::{Part, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
-use super::types::{Ty, number, type_name};
+use super::types::{Ty, is_duration, number, type_name};
 use crate::ast::{self, Expr, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
@@ -140,7 +140,7 @@ impl Lower<'_, '_> {
     pub(super) fn unknown_name(&mut self, name: &str, expr: &SpannedExpr, expected: Option<&Type>) {
         let mut names = self.visible();
         let words = match expected {
-            Some(Type::Choice { words, .. }) => words.clone(),
+            Some(ty @ Type::Choice { words, .. }) if !is_duration(ty) => words.clone(),
             _ => Vec::new(),
         };
         let title = if self.env.service(name).is_some() {

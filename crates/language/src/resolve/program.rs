@@ -8,7 +8,7 @@ use super::env::{self, Env, VariableEnv};
 use super::lower::{Binding, Context, Lower};
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
-use super::types::type_name;
+use super::types::{is_duration, type_name};
 use super::{adversary, paths, summary, visit};
 use crate::ast::{self, Item, Spanned};
 use crate::declaration::OWN_FAULTS;
@@ -77,7 +77,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         effects: env.effects.clone(),
         classes: Vec::new(),
         adversary,
-        timing: None,
+        timing: env.durations.map(|it| it.timing.clone()),
         network,
         properties: crate::properties::Properties::default(),
     }
@@ -798,7 +798,9 @@ impl Lower<'_, '_> {
             Type::Client => Some(Domain::Client),
             Type::Server(service) => Some(Domain::Server(*service)),
             Type::Number { low, high, .. } => Some(Domain::Number(*low, *high)),
-            Type::Choice { words, .. } => Some(Domain::Choice(to_id(words.len()))),
+            Type::Choice { words, .. } if !is_duration(ty) => {
+                Some(Domain::Choice(to_id(words.len())))
+            }
             Type::YesNo => Some(Domain::YesNo),
             other => {
                 let title = format!(

@@ -72,7 +72,12 @@ impl Lower<'_, '_> {
             Stmt::Return(values) => self.returned(values, span),
             Stmt::Do(expr) => self.call_statement(expr, span),
             Stmt::Send(call) => self.send(call, span),
-            Stmt::Retry { targets, call } => self.retry(targets, call, span),
+            Stmt::Retry { targets, call } => self.retry(targets, call, None, span),
+            Stmt::RetryEvery {
+                targets,
+                call,
+                interval,
+            } => self.retry(targets, call, Some(interval), span),
             Stmt::Notify {
                 client,
                 notice,
@@ -375,6 +380,9 @@ impl Lower<'_, '_> {
             return;
         };
         if let Some(typed) = self.expected(value, &member) {
+            if let Type::Set(..) = found.place.ty {
+                self.check_comparable(&member, span);
+            }
             let inside = ResolvedPlace {
                 parts: [found.parts.as_slice(), &[Part::Member]].concat(),
                 ..found
@@ -396,6 +404,7 @@ impl Lower<'_, '_> {
             if let Ty::Is(given) = &typed.ty {
                 self.unify_counters(&member, &given.clone());
             }
+            self.check_comparable(&member, span);
             self.emit
                 .line(Instruction::Remove(found.place, typed.expr), span);
         }

@@ -1,15 +1,18 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
 
-use super::constant::{self, Parameters};
+use super::constant::{self, NotConstant, Parameters};
 use super::diagnostics::Diagnostics;
+use super::dimensions;
 use super::env::{Env, SourceScope, initial_value_count, members};
 use super::number::to_id;
 use super::size;
-use super::types::{can_be_none, initial, number, type_name};
+use super::types::{can_be_none, duration, initial, is_duration, number, type_name};
 use crate::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
 use crate::declaration::Constant;
 use crate::document::wording::{listed, quoted};
+use crate::duration::checked;
 use crate::program::{DataId, Domain, Literal, LockId, Type};
+use crate::timing::Nanos;
 use crate::{limits, syntax_hints};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,6 +61,25 @@ pub(super) fn constant_number(
     }
 }
 
+fn has_unit(env: &mut Env<'_>, owner: &Owner, expr: &SpannedExpr) -> bool {
+    let value = constant::evaluate(expr, &parameters(env, owner), &mut env.used);
+    value.is_ok_and(|it| it.duration().is_some())
+}
+
+fn constant_duration(
+    env: &mut Env<'_>,
+    owner: &Owner,
+    expr: &SpannedExpr,
+    report: &mut Diagnostics,
+) -> Option<Nanos> {
+    let parameters = parameters(env, owner);
+    constant::evaluate(expr, &parameters, &mut env.used)
+        .and_then(|value| dimensions::as_duration((expr, &value), &parameters))
+        .and_then(|nanos| checked(nanos).map_err(|cause| NotConstant::new(&expr.span, cause)))
+        .map_err(|error| error.report(report))
+        .ok()
+}
+
 pub(super) fn type_of(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -70,6 +92,12 @@ pub(super) fn type_of(
     }
     let resolved = match &ty.node {
         TypeExpr::YesNo => Some(Type::YesNo),
+        TypeExpr::Range(low, high) if has_unit(env, owner, high) => {
+            if constant_duration(env, owner, low, report)? != 0 {
+                report.error(&low.span, "a range of durations must start at 0");
+            }
+            Some(duration())
+        }
         TypeExpr::Range(low, high) => {
             let low = constant_number(env, owner, low, report)?;
             let high = constant_number(env, owner, high, report)?;
@@ -262,7 +290,9 @@ pub(super) fn domain(
         Type::Client => Some(Domain::Client),
         Type::Server(service) => Some(Domain::Server(service)),
         Type::Number { low, high, .. } => Some(Domain::Number(low, high)),
-        Type::Choice { words, .. } => Some(Domain::Choice(to_id(words.len()))),
+        ref choice @ Type::Choice { ref words, .. } if !is_duration(choice) => {
+            Some(Domain::Choice(to_id(words.len())))
+        }
         Type::YesNo => Some(Domain::YesNo),
         other => {
             report
@@ -315,6 +345,10 @@ pub(super) fn initial_value(
             .iter()
             .position(|one| one == word)
             .map(|position| Literal::Choice(to_id(position))),
+        _ if is_duration(ty) => {
+            let nanos = constant_duration(env, owner, expr, report)?;
+            Some(Literal::Number(env.durations?.index(nanos)?.into()))
+        }
         (_, Type::Number { low, high, .. }) => {
             let value = constant_number(env, owner, expr, report)?;
             if !(*low..=*high).contains(&value) {

@@ -29,6 +29,43 @@ pub(super) fn number(low: i32, high: i32) -> Type {
     }
 }
 
+/// The only word of the type of durations. No model can declare it.
+const DURATION: &str = "(duration)";
+
+/// The type of durations. Its values are numbers that index the duration table. It poses as a choice until the
+/// program is complete, so that nothing accepts it as an ordinary number.
+pub(super) fn duration() -> Type {
+    Type::Choice {
+        words: vec![DURATION.to_string()],
+        optional: false,
+    }
+}
+
+pub(super) fn is_duration(ty: &Type) -> bool {
+    matches!(ty, Type::Choice { words, .. } if *words == [DURATION])
+}
+
+/// Whether the only value is 0, which is both a number and a duration.
+pub(super) fn is_zero(ty: &Type) -> bool {
+    matches!(
+        ty,
+        Type::Number {
+            low: 0,
+            high: 0,
+            ..
+        }
+    )
+}
+
+pub(super) fn contains_timer(ty: &Type) -> bool {
+    match ty {
+        Type::Timer(_) => true,
+        Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => contains_timer(of),
+        Type::Record(fields) => fields.iter().any(|(_, ty)| contains_timer(ty)),
+        _ => false,
+    }
+}
+
 /// Whether `source` is assignable to `target`, ignoring ranges.
 pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
     match (target, source) {
@@ -57,7 +94,7 @@ pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
         }
         (Type::Copy(one), Type::Copy(other) | Type::Data(other))
         | (Type::Version(one), Type::Version(other)) => one == other,
-        _ => false,
+        _ => is_duration(target) && is_zero(source) || is_zero(target) && is_duration(source),
     }
 }
 
@@ -105,6 +142,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
         },
         Type::Choice { optional, .. } => match optional {
             true => Literal::None,
+            false if is_duration(ty) => Literal::Number(0),
             false => Literal::Choice(0),
         },
         Type::YesNo => Literal::YesNo(false),
@@ -128,6 +166,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
 /// The type in words, with its article.
 pub(super) fn type_name(ty: &Type) -> String {
     match ty {
+        _ if is_duration(ty) => "a duration".to_string(),
         Type::YesNo => "yes or no".to_string(),
         Type::Number { .. } => "a number".to_string(),
         Type::Choice { words, .. } => format!("one of {}", listed(words, "or")),

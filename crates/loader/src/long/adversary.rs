@@ -242,14 +242,14 @@ fn free(reader: &mut Reader<'_>, node: &Node) -> PauseDecl {
 
 fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Allowed)> {
     let fields = reader.fields(&field.path, field.node, keys::PAUSES)?;
-    let bound = |key, range| {
-        let field = fields.required(key)?;
-        field.bound(range)
-    };
-    let count = reader
-        .errors
-        .take(bound("count", 0..=*range::PAUSE_COUNT.end()));
-    let length = reader.errors.take(bound("length", range::PAUSE_LENGTH));
+    let count = fields
+        .required("count")
+        .and_then(|field| field.bound(0..=*range::PAUSE_COUNT.end()));
+    let count = reader.errors.take(count);
+    let length = fields
+        .required("length")
+        .and_then(|field| reader.length(&field, range::PAUSE_LENGTH));
+    let length = reader.errors.take(length);
     let of = fields
         .optional("of")
         .map_or_else(Vec::new, |field| targets(reader, &field));

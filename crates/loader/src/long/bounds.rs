@@ -1,5 +1,6 @@
 //! Describes fault budgets and message limits as the bounds listed with a verdict.
 
+use crate::times::Times;
 use fencepost_language::clocks::Rate;
 use fencepost_language::declaration::{
     AdversaryDecl, ClockDecl, CrashDecl, FaultDecl, LossDecl, Offset, PartitionDecl, PauseDecl,
@@ -8,15 +9,18 @@ use fencepost_language::declaration::{
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::LossKind;
 
-pub(super) fn of(adversary: &AdversaryDecl) -> Vec<String> {
+pub(super) fn of(adversary: &AdversaryDecl, times: &Times) -> Vec<String> {
     let counts = adversary.pauses.iter().filter_map(count);
-    let lengths = adversary.pauses.iter().filter_map(length);
+    let lengths = adversary.pauses.iter().filter_map(|it| length(it, times));
     let faults = adversary.faults.iter().filter_map(fault);
     let losses = adversary.losses.iter().filter_map(loss);
     let crashes = adversary.crashes.iter().filter_map(crash);
-    let clocks = adversary.clocks.iter().flat_map(clocks);
+    let clocks = adversary.clocks.iter().flat_map(|it| clocks(it, times));
     let all = counts.chain(lengths).chain(faults).chain(losses);
-    let partitions = adversary.partition.iter().flat_map(partition);
+    let partitions = adversary
+        .partition
+        .iter()
+        .flat_map(|it| partition(it, times));
     all.chain(crashes).chain(partitions).chain(clocks).collect()
 }
 
@@ -39,7 +43,7 @@ pub(super) fn crash(rule: &CrashDecl) -> Option<String> {
     Some(format!("at most {what} of {}", rule.of.join(", ")))
 }
 
-pub(super) fn partition(rule: &PartitionDecl) -> Vec<String> {
+pub(super) fn partition(rule: &PartitionDecl, times: &Times) -> Vec<String> {
     let between = match &rule.between[..] {
         [] => String::new(),
         between => format!(" between {}", between.join(" and ")),
@@ -48,13 +52,13 @@ pub(super) fn partition(rule: &PartitionDecl) -> Vec<String> {
         .count
         .map(|count| format!("at most {}{between}", counted(count, "partition")));
     let length = rule.length.map(|ticks| {
-        let ticks = counted(ticks, "tick");
+        let ticks = times.described(ticks);
         format!("no partition longer than {ticks}")
     });
     count.into_iter().chain(length).collect()
 }
 
-pub(super) fn clocks(decl: &ClockDecl) -> Vec<String> {
+pub(super) fn clocks(decl: &ClockDecl, times: &Times) -> Vec<String> {
     let of = decl.of.as_ref().map(|of| format!(" of {of}"));
     let of = of.unwrap_or_default();
     let offset = decl.offset.as_ref().and_then(|(offset, _)| match offset {
@@ -77,7 +81,9 @@ pub(super) fn clocks(decl: &ClockDecl) -> Vec<String> {
         format!("clocks{of} that run at {}", rates.join(" or "))
     });
     let jump = decl.jump.as_ref().and_then(|(jump, _)| {
-        let far = counted(jump.ahead.max(jump.back), "tick");
+        let far = times.described(std::cmp::max_by_key(jump.ahead, jump.back, |it| {
+            times.length(*it)
+        }));
         match jump.times {
             Some(0) => None,
             Some(times) => {
@@ -99,12 +105,12 @@ fn count(rule: &PauseDecl) -> Option<String> {
     ))
 }
 
-fn length(rule: &PauseDecl) -> Option<String> {
+fn length(rule: &PauseDecl, times: &Times) -> Option<String> {
     let length = rule.length?;
     Some(format!(
         "no pause{} longer than {}",
         whose(rule),
-        counted(length, "tick")
+        times.described(length)
     ))
 }
 

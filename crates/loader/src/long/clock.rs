@@ -78,6 +78,8 @@ fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entrie
 fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
     match &field.node.value {
         Value::Text(word) if word == "any" => Some(Offset::Any),
+        // Only `now` can observe an offset, and timed models do not have it.
+        _ if reader.times.is_timed() => check_offsets(reader, field).map(|()| Offset::Any),
         Value::List(list) => {
             let most = i16::try_from(*keys::CLOCK_TICKS.end()).unwrap_or(i16::MAX);
             let mut all = Vec::new();
@@ -102,10 +104,32 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
             Some(Offset::OneOf(all))
         }
         _ => {
-            let number = reader.number(field, keys::CLOCK_TICKS);
+            let number = reader.time(field, keys::CLOCK_TICKS);
             number.map(Offset::Apart)
         }
     }
+}
+
+/// Validates one duration or a list of them, which may be negative.
+fn check_offsets(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<()> {
+    for node in field
+        .node
+        .list()
+        .unwrap_or(std::slice::from_ref(field.node))
+    {
+        let mut size = node.clone();
+        if let Some(text) = field
+            .node
+            .list()
+            .and(node.text())
+            .and_then(|it| it.strip_prefix('-'))
+        {
+            size.value = Value::Text(text.to_string());
+        }
+        let path = field.path.clone();
+        reader.time(&Field { path, node: &size }, keys::CLOCK_TICKS)?;
+    }
+    Some(())
 }
 
 fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
@@ -121,7 +145,10 @@ fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
             rates.push(rate);
         }
     }
-    let phases: u16 = rates.iter().map(|rate| rate.of).sum();
+    let phases = match reader.times.is_timed() {
+        true => rates.len(),
+        false => rates.iter().map(|rate| usize::from(rate.of)).sum(),
+    };
     if rates.is_empty() || phases > MAX_PHASES {
         let allowed = "a list of one rate or a few, such as `[\"7/8\", \"1\", \"9/8\"]`";
         reader.errors.push(field.must_be(allowed));
@@ -131,14 +158,19 @@ fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
 }
 
 /// The initial phase is one nondeterministic choice, which has at most 255 options.
-const MAX_PHASES: u16 = 255;
+const MAX_PHASES: usize = 255;
 
 /// `"9/8"`, `1`, `"speed/8"`: both sides may be parameters.
 fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
+    let range = if reader.times.is_timed() {
+        keys::TIMED_RATE
+    } else {
+        keys::RATE
+    };
     let allowed = format!(
         "a rate such as `\"9/8\"`, with numbers from {} to {}",
-        keys::RATE.start(),
-        keys::RATE.end()
+        range.start(),
+        range.end()
     );
     let text = match &field.node.value {
         Value::Whole(number) => number.to_string(),
@@ -157,7 +189,7 @@ fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
         let path = field.path.clone();
         let value = reader.value(&Field { path, node: &node })?;
         let value = u16::try_from(value).ok();
-        let value = value.filter(|value| keys::RATE.contains(value));
+        let value = value.filter(|value| range.contains(value));
         if value.is_none() {
             reader.errors.push(field.must_be(&allowed));
         }
@@ -182,7 +214,7 @@ fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {
     let fields = reader.fields(&field.path, field.node, keys::JUMP)?;
     let mut ticks = |key| match fields.optional(key) {
         None => Some(0),
-        Some(field) => reader.number(&field, keys::CLOCK_TICKS),
+        Some(field) => reader.time(&field, keys::CLOCK_TICKS),
     };
     let (ahead, back) = (ticks("ahead")?, ticks("back")?);
     if (ahead, back) == (0, 0)

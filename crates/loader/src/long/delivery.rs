@@ -13,7 +13,7 @@ use fencepost_language::document::wording::quoted;
 use fencepost_language::program::Delay;
 
 use super::reader::Reader;
-use crate::keys;
+use crate::{keys, times};
 
 const DELAY: &str = keys::DELIVERY[0];
 const IN_FLIGHT: &str = keys::DELIVERY[1];
@@ -125,13 +125,15 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
         return Some(None);
     }
     if matches!(&node.value, Value::Text(word) if word == "any") {
+        let least = if reader.times.is_timed() { 0 } else { 1 };
         return Some(Some(Delay {
             endless: true,
-            ..Delay::new(1, 1)
+            ..Delay::new(least, least)
         }));
     }
     let (least, most) = match &node.value {
         _ if node.whole().is_some() => (node, node),
+        Value::Text(_) if reader.times.is_timed() || times::has_unit(node) => (node, node),
         Value::List(list) if list.len() == 2 => (&list[0], &list[1]),
         _ => {
             let wanted = "`\"none\"`, `\"any\"`, a number of ticks, or a minimum and a maximum number, such as \
@@ -146,10 +148,11 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
     }
     let mut ticks = |node| {
         let path = field.path.clone();
-        reader.number(&Field { path, node }, keys::DELAY)
+        reader.time(&Field { path, node }, keys::DELAY)
     };
     let (least, most) = (ticks(least)?, ticks(most)?);
-    if most < least {
+    if reader.times.length(most) < reader.times.length(least) {
+        let [least, most] = [least, most].map(|time| reader.times.in_toml(time));
         let title = "the minimum delay exceeds the maximum";
         let error = SpecError::at(&node.place, title, format!("write `[{most}, {least}]`"));
         reader.errors.push(error);

@@ -25,12 +25,16 @@ use fencepost_language::document::{Errors, Location};
 use super::code::{ParseCache, Source};
 use super::keys;
 use crate::fencing::Fencing;
+use crate::times::Times;
 use reader::{Broken, Reader};
 
 /// The resolver's input, with locations and descriptions for reports.
 #[derive(Debug)]
 pub(super) struct LongForm {
     pub decl: ModelDecl,
+    pub times: Times,
+    /// Whether a parameter that may be a duration is invalid. Its placeholder would cause errors wherever it is used.
+    pub has_invalid_durations: bool,
     pub sources: Vec<Source>,
     /// Indexed by location key.
     pub places: Vec<Location>,
@@ -69,6 +73,7 @@ pub(super) fn read(
         parse_cache,
         directory: directory.map(Path::to_path_buf),
         decl: ModelDecl::default(),
+        times: Times::default(),
         sources: Vec::new(),
         places: Vec::new(),
         rules: Vec::new(),
@@ -76,23 +81,29 @@ pub(super) fn read(
         as_written,
     };
     let mut bounds = Vec::new();
+    let mut has_invalid_durations = false;
     if let Some(fields) = reader.fields("", root, &keys::model()) {
         bounds = reader.front_matter(&fields);
+        reader.times = Times::read(&fields, reader.errors);
         parameter::read_all(&mut reader, &fields);
         service::read_all(&mut reader, &fields);
         reader.broken.services = reader.broken.any;
         client::read_all(&mut reader, &fields);
+        has_invalid_durations =
+            !reader.errors.is_empty() && (reader.times.is_timed() || parameter::any_has_unit(root));
         program_text::read_nodes(&mut reader, &fields);
         adversary::read(&mut reader, &fields);
         network::read(&mut reader, &fields);
         clock::read(&mut reader, &fields);
     }
-    bounds.extend(bounds::of(&reader.decl.adversary));
+    bounds.extend(bounds::of(&reader.decl.adversary, &reader.times));
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
     LongForm {
         fencing: reader.fencing(),
-        line: summary::line(&reader.decl),
+        line: summary::line(&reader.decl, &reader.times),
         decl: reader.decl,
+        times: reader.times,
+        has_invalid_durations,
         sources: reader.sources,
         places: reader.places,
         bounds,

@@ -6,9 +6,11 @@ use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed};
+use fencepost_language::duration;
 
 use super::reader::{Reader, name};
-use crate::keys;
+use crate::evaluate::Amount;
+use crate::{keys, times};
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = fields.optional("parameter") else {
@@ -34,9 +36,9 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
         Value::Table(_) => {
             choice(reader, field).map_or((None, None), |(value, one_of)| (Some(value), one_of))
         }
-        _ => (reader.errors.take(constant(field)), None),
+        _ => (constant(reader, field), None),
     };
-    let lacks_words = matches!((&value, &one_of), (Some(Constant::Word(_)), None));
+    let lacks_words = matches!((&value, &one_of), (Some(word @ Constant::Word(_)), None) if word.duration().is_none());
     Parameter {
         name: field.path.clone(),
         // Do not also report an invalid parameter as unused.
@@ -47,7 +49,19 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
     }
 }
 
-pub(super) fn constant(field: &Field<'_>) -> Result<Constant, SpecError> {
+fn constant(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Constant> {
+    let Some(text) = field.node.text().filter(|_| times::has_unit(field.node)) else {
+        return reader.errors.take(number_or_flag(field));
+    };
+    let value = match duration::parse(text) {
+        Ok(nanos) if reader.times.is_timed() => Ok(Constant::of_duration(nanos)),
+        Ok(_) => Err(times::needs_step(field)),
+        Err(cause) => Err(times::invalid(field, &cause)),
+    };
+    reader.errors.take(value)
+}
+
+fn number_or_flag(field: &Field<'_>) -> Result<Constant, SpecError> {
     match (field.node.whole(), &field.node.value) {
         (Some(number), _) if i32::try_from(number).is_ok() => Ok(Constant::Number(number)),
         (_, Value::Flag(flag)) => Ok(Constant::YesNo(*flag)),
@@ -69,7 +83,7 @@ fn choice(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Constant, Optio
     let fields = reader.fields(&field.path, field.node, keys::CHOICE)?;
     let value = reader.errors.take(fields.required("value"))?;
     let Some(list) = fields.optional("one-of") else {
-        let value = reader.errors.take(constant(&value))?;
+        let value = constant(reader, &value)?;
         return Some((value, None));
     };
     let Some(words) = reader.errors.take(words(&list)) else {
@@ -124,8 +138,11 @@ pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Opt
             let word = reader.errors.take(one_of(field, words));
             Constant::Word(word.or_else(|| words.first().cloned())?)
         }
-        (Value::Text(_), None) => Constant::Number(reader.value(field).unwrap_or(1)),
-        _ => reader.errors.take(constant(field))?,
+        (Value::Text(_), None) => match reader.amount(field).unwrap_or(Amount::Number(1)) {
+            Amount::Number(number) => Constant::Number(number),
+            Amount::Duration(_) => evaluated_duration(reader, field)?,
+        },
+        _ => constant(reader, field)?,
     };
     Some(Parameter {
         name: name.to_string(),
@@ -177,6 +194,9 @@ fn component_argument(
     field: &Field<'_>,
     words: &[&str],
 ) -> Option<Constant> {
+    if words.is_empty() && reader.times.is_timed() {
+        return evaluated_duration(reader, field);
+    }
     if words.is_empty() {
         let number = reader.number(field, 0..=keys::MAX_PARAMETER)?;
         return Some(Constant::Number(i64::from(number)));
@@ -202,4 +222,14 @@ fn component_argument(
         reader.errors.push(error);
     }
     known.map(|word| Constant::Word((*word).to_string()))
+}
+
+fn evaluated_duration(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Constant> {
+    let nanos = times::nanos(field, &mut reader.decl.parameters);
+    reader.errors.take(nanos).map(Constant::of_duration)
+}
+
+pub(super) fn any_has_unit(root: &Node) -> bool {
+    let table = root.entry("parameter").and_then(|it| it.node.table());
+    table.is_some_and(|it| it.entries.iter().any(|entry| times::has_unit(&entry.node)))
 }

@@ -46,7 +46,10 @@ fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Vec<String>, Bou
     let count = reader.budget(&times)?;
     let length = match fields.optional("length") {
         None => None,
-        Some(field) => reader.errors.take(field.bound(keys::PARTITION_LENGTH))?,
+        Some(field) => {
+            let length = reader.length(&field, keys::PARTITION_LENGTH);
+            reader.errors.take(length)?
+        }
     };
     let between = match fields.optional("between") {
         None => Vec::new(),

@@ -12,7 +12,9 @@ use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
 
 use crate::code::{ParseCache, Source};
+use crate::evaluate::Amount;
 use crate::fencing::Fencing;
+use crate::times::{self, Times};
 use crate::{evaluate, keys};
 
 pub(super) struct Reader<'a> {
@@ -21,6 +23,7 @@ pub(super) struct Reader<'a> {
     /// The base directory of included files.
     pub(super) directory: Option<PathBuf>,
     pub(super) decl: ModelDecl,
+    pub(super) times: Times,
     pub(super) sources: Vec<Source>,
     pub(super) places: Vec<Location>,
     /// The fencing rules of the library components in use.
@@ -90,23 +93,43 @@ impl Reader<'_> {
 
     /// Evaluates a number or expression.
     pub(super) fn value(&mut self, field: &Field<'_>) -> Option<i64> {
-        match &field.node.value {
-            Value::Whole(number) => Some(*number),
-            Value::Text(text) => match evaluate::number(text, &mut self.decl.parameters) {
-                Ok(value) => Some(value),
-                Err(why) => {
-                    let title = format!("{} has no value", quoted(&field.path));
-                    let error = SpecError::at(&field.node.place, title, why.what);
-                    self.errors.push(error.help(why.help));
-                    None
-                }
-            },
-            _ => {
-                self.errors
-                    .push(field.must_be("a whole number, or a parameter in quotes"));
-                None
-            }
+        match self.amount(field)? {
+            Amount::Number(number) => Some(number),
+            Amount::Duration(_) => self.errors.take(Err(times::invalid(
+                field,
+                "expected a number, not a duration",
+            ))),
         }
+    }
+
+    /// Evaluates a number, or in a timed model also a duration.
+    pub(super) fn amount(&mut self, field: &Field<'_>) -> Option<Amount> {
+        let amount = match evaluate::field(field, &mut self.decl.parameters) {
+            Ok(Amount::Duration(_)) if !self.times.is_timed() => Err(times::needs_step(field)),
+            other => other,
+        };
+        self.errors.take(amount)
+    }
+
+    /// Reads a number of ticks in this range, or in a timed model any duration.
+    pub(super) fn time(&mut self, field: &Field<'_>, ticks: RangeInclusive<u16>) -> Option<u16> {
+        match self.times.is_timed() {
+            true => self.errors.take(self.times.time(
+                field,
+                0..=*ticks.end(),
+                &mut self.decl.parameters,
+            )),
+            false => self.number(field, ticks),
+        }
+    }
+
+    /// Reads the length of a fault: a positive time, or `any`.
+    pub(super) fn length(
+        &mut self,
+        field: &Field<'_>,
+        ticks: RangeInclusive<u16>,
+    ) -> Result<Bound, SpecError> {
+        self.times.bound(field, ticks, &mut self.decl.parameters)
     }
 
     /// Registers a location and returns its key.

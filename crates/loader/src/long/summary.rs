@@ -5,11 +5,13 @@ use fencepost_language::declaration::{
     PauseDecl, ServiceDecl,
 };
 use fencepost_language::document::wording::counted;
+use fencepost_language::duration;
 use fencepost_language::program::Delay;
 
 use super::bounds;
+use crate::times::Times;
 
-pub(super) fn line(decl: &ModelDecl) -> String {
+pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
     let parameters: Vec<String> = decl
         .parameters
         .iter()
@@ -20,32 +22,45 @@ pub(super) fn line(decl: &ModelDecl) -> String {
         each("service", "services", decl.services.iter().map(service)),
         each("client", "clients", decl.clients.iter().map(client)),
         parameters.join(", "),
-        pauses(adversary),
+        times.summary().unwrap_or_default(),
+        pauses(adversary, times),
         all(adversary.faults.iter().filter_map(fault)),
         all(adversary.losses.iter().map(loss)),
         all(adversary.crashes.iter().map(crash)),
-        all(adversary.partition.iter().flat_map(partition)),
-        all(adversary.clocks.iter().flat_map(bounds::clocks)),
-        network(&decl.services),
+        all(adversary
+            .partition
+            .iter()
+            .flat_map(|it| partition(it, times))),
+        all(adversary
+            .clocks
+            .iter()
+            .flat_map(|it| bounds::clocks(it, times))),
+        network(&decl.services, times),
         all(decl.services.iter().filter_map(bounds::in_flight)),
     ];
     let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
     parts.join("; ")
 }
 
-fn network(services: &[ServiceDecl]) -> String {
+fn network(services: &[ServiceDecl], times: &Times) -> String {
     let first = services.first().and_then(|service| service.delay);
     if services.iter().all(|service| service.delay == first) {
-        return first.map_or("instant network".to_string(), describe_delay);
+        return first.map_or("instant network".to_string(), |it| {
+            describe_delay(it, times)
+        });
     }
     let each = services.iter().map(|service| match service.delay {
         None => format!("{} is reached at once", service.name),
-        Some(delay) => format!("{} to and from {}", describe_delay(delay), service.name),
+        Some(delay) => format!(
+            "{} to and from {}",
+            describe_delay(delay, times),
+            service.name
+        ),
     });
     all(each)
 }
 
-fn describe_delay(delay: Delay) -> String {
+fn describe_delay(delay: Delay, times: &Times) -> String {
     let overtake = if delay.reorders {
         " overtake one another and"
     } else {
@@ -54,10 +69,13 @@ fn describe_delay(delay: Delay) -> String {
     if delay.endless {
         return format!("messages{overtake} take any time");
     }
-    let most = counted(delay.most, "tick");
+    let most = times.described(delay.most);
     match delay.least == delay.most {
         true => format!("messages{overtake} take {most}"),
-        false => format!("messages{overtake} take {} to {most}", delay.least),
+        false => format!(
+            "messages{overtake} take {} to {most}",
+            times.brief(delay.least)
+        ),
     }
 }
 
@@ -76,7 +94,9 @@ fn constant(value: &Constant) -> String {
         Constant::Number(number) => number.to_string(),
         Constant::YesNo(true) => "yes".to_string(),
         Constant::YesNo(false) => "no".to_string(),
-        Constant::Word(word) => word.clone(),
+        Constant::Word(word) => value
+            .duration()
+            .map_or_else(|| word.clone(), duration::format),
     }
 }
 
@@ -111,13 +131,13 @@ fn in_parentheses(name: &str, parts: &[String]) -> String {
     }
 }
 
-fn pauses(adversary: &AdversaryDecl) -> String {
+fn pauses(adversary: &AdversaryDecl, times: &Times) -> String {
     let rules = &adversary.pauses;
     if rules.is_empty() {
         return "no pauses".to_string();
     }
     let rule = |rule: &PauseDecl| {
-        let pauses = crate::short::pauses(rule.count, rule.length);
+        let pauses = crate::short::pauses(rule.count, rule.length, times);
         if rule.of.is_empty() {
             pauses
         } else {
@@ -148,8 +168,8 @@ fn crash(rule: &CrashDecl) -> String {
     })
 }
 
-fn partition(rule: &PartitionDecl) -> Vec<String> {
-    let settings = bounds::partition(rule);
+fn partition(rule: &PartitionDecl, times: &Times) -> Vec<String> {
+    let settings = bounds::partition(rule, times);
     match rule.count {
         Some(_) => settings,
         None => ["any number of partitions".to_string()]

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::parts::{
     bound, budget, client_name, described, expectations, file_format, kebab_case, list, number,
-    one_of, table, words,
+    one_of, or_duration, table, time, words,
 };
 use crate::keys;
 use crate::library::{COMPONENTS, Component, ComponentParameter};
@@ -27,7 +27,7 @@ fn of_model(key: &str) -> Value {
         ),
         "parameter" => described(
             named(parameter()),
-            "Constants of a check: numbers, yes or no, or one of several words.",
+            "Constants of a check: numbers, durations, yes or no, or one of several words.",
         ),
         "service" => described(
             named(service()),
@@ -43,6 +43,7 @@ fn of_model(key: &str) -> Value {
             "Message delivery (`delay`, `under-way`, `reorder`), globally or per service; message faults (`loss`, `lost-answers`, `duplicates`), also per operation; and `partition`.",
         ),
         "clock" => described(clock(), "Clock skew, drift and jumps."),
+        "time" => time(),
         "adversary" => described(adversary(), "The allowed faults."),
         "variant" => described(
             json!({ "type": "array", "items": table(VARIANT, &["name"], of_variant) }),
@@ -61,7 +62,7 @@ fn parameter() -> Value {
 }
 
 fn constant() -> Value {
-    json!({ "type": ["integer", "boolean"] })
+    or_duration(json!({ "type": ["integer", "boolean"] }))
 }
 
 fn of_choice(key: &str) -> Value {
@@ -205,11 +206,11 @@ fn of_jump(key: &str) -> Value {
     match key {
         "ahead" => described(
             number_or_expression(&keys::CLOCK_TICKS),
-            "The largest forward jump, in ticks.",
+            "The largest forward jump, in ticks or with a unit.",
         ),
         "back" => described(
             number_or_expression(&keys::CLOCK_TICKS),
-            "The largest backward jump, in ticks.",
+            "The largest backward jump, in ticks or with a unit.",
         ),
         "times" => described(bound(&keys::JUMPS), "The maximum number of jumps."),
         _ => Value::Bool(true),
@@ -249,8 +250,8 @@ fn of_pauses(key: &str) -> Value {
             "The maximum number of pauses.",
         ),
         "length" => described(
-            bound(&range::PAUSE_LENGTH),
-            "The maximum length of a pause, in ticks.",
+            number_or_expression(&range::PAUSE_LENGTH),
+            "The maximum length of a pause, in ticks or with a unit.",
         ),
         "of" => described(
             json!({ "anyOf": [words(), { "type": "array", "items": words() }] }),

@@ -1,7 +1,7 @@
 //! JSON Schema building blocks shared by both forms.
 
 use fencepost_language::document::client;
-use fencepost_language::document::keys::{Key, names};
+use fencepost_language::document::keys::{Key, TIME, names};
 use fencepost_semantics::property::Property;
 use serde_json::{Map, Value, json};
 
@@ -83,4 +83,28 @@ pub(super) fn kebab_case() -> Value {
 
 pub(super) fn client_name() -> String {
     format!("^[A-Za-z][A-Za-z0-9_-]{{0,{}}}$", client::MAX_NAME_LEN - 1)
+}
+
+/// A duration with a unit.
+fn duration() -> Value {
+    json!({ "type": "string", "pattern": r"^([0-9]+(\.[0-9]+)? *[A-Za-zµ]+ *)+$" })
+}
+
+/// Also allows a duration, for timed models.
+pub(super) fn or_duration(ticks: Value) -> Value {
+    json!({ "anyOf": [ticks, duration()] })
+}
+
+pub(super) fn time() -> Value {
+    described(
+        table(TIME, &["step"], |_| step()),
+        "Makes the model timed: times are durations with units instead of ticks.",
+    )
+}
+
+pub(super) fn step() -> Value {
+    described(
+        duration(),
+        "The longest time that a ready thread takes for its next step.",
+    )
 }

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::parts::{
     bound, client_name, described, expectations, file_format, kebab_case, list, number, one_of,
-    table, words,
+    or_duration, step, table, time, words,
 };
 use crate::fencing::Fencing;
 use crate::short::read::{lock, program};
@@ -43,6 +43,7 @@ fn of_model(key: &str) -> Value {
             table(keys::RESOURCE, &["fencing"], of_resource),
             "The protected resource and its fencing rule.",
         ),
+        "time" => time(),
         "adversary" => described(
             table(keys::ADVERSARY, &["pauses"], of_adversary),
             "The allowed faults.",
@@ -62,8 +63,8 @@ fn of_lock(key: &str) -> Value {
             "How many lock servers there are; a majority has to grant.",
         ),
         "ttl" => described(
-            number(&range::TTL),
-            "The length of a lease in ticks; a running client needs one tick for each step.",
+            or_duration(number(&range::TTL)),
+            "The length of a lease, with a unit or in ticks; a running client needs one tick for each step.",
         ),
         "token" => described(
             one_of(lock::TOKENS.map(|(word, ())| word)),
@@ -93,7 +94,7 @@ fn of_client(key: &str) -> Value {
             "The steps of one round of its work; the adversary may pause it before each.",
         ),
         "arrives" => described(
-            bound(&range::ARRIVES),
+            or_duration(bound(&range::ARRIVES)),
             "When it first requests the lock: at any time (`any`, the default), or at this tick.",
         ),
         "rounds" => described(
@@ -155,8 +156,8 @@ fn of_pauses(key: &str) -> Value {
     match key {
         "count" => described(bound(&range::PAUSE_COUNT), "The maximum number of pauses."),
         "length" => described(
-            bound(&range::PAUSE_LENGTH),
-            "The maximum length of a pause, in ticks.",
+            or_duration(bound(&range::PAUSE_LENGTH)),
+            "The maximum length of a pause, in ticks or with a unit.",
         ),
         _ => Value::Bool(true),
     }
@@ -182,6 +183,7 @@ fn settings() -> Value {
     let mut put = |table: &str, keys: &[Key], of: fn(&str) -> Value| {
         fixed.extend(names(keys).map(|key| (format!("{table}.{key}"), of(key))));
     };
+    put("time", keys::TIME, |_| step());
     put("lock", keys::LOCK, of_lock);
     put("resource", keys::RESOURCE, of_resource);
     put("adversary", keys::ADVERSARY, of_adversary);

@@ -57,8 +57,9 @@ impl Code<'_> {
     fn arrival(&mut self) {
         match self.client.arrives {
             Arrival::At(tick) if tick > 0 => {
+                let time = self.short.times.in_code(tick);
                 self.line(&format!(
-                    "wait {tick}                        # arrival time"
+                    "wait {time}                        # arrival time"
                 ));
             }
             Arrival::At(_) | Arrival::Any => {}

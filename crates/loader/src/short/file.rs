@@ -1,6 +1,7 @@
 //! Expands a short form to the text of an equivalent long-form model file.
 
 use fencepost_language::document::node::{Node, Value};
+use fencepost_language::duration;
 
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
@@ -19,6 +20,13 @@ pub(crate) fn expanded(root: &Node, short: &Short) -> String {
     let codes: Vec<String> = kinds.iter().map(|kind| kind.code.clone()).collect();
     let mut file = File(String::new());
     file.front_matter(root, &bounds::of(short));
+    if let Some(timing) = &short.times.timing {
+        file.table("time");
+        file.line(&format!(
+            "step = {}",
+            string(&duration::literal(timing.step))
+        ));
+    }
     file.parameters(short, &services);
     let mut programs = File(String::new());
     for service in &services {
@@ -118,7 +126,10 @@ impl File {
             let ComponentParameter { key, one_of, .. } = wanted;
             let name = key.name;
             if one_of.is_empty() {
-                self.line(&format!("{name:7} = {}", short.lock.ttl));
+                self.line(&format!(
+                    "{name:7} = {}",
+                    short.times.in_toml(short.lock.ttl)
+                ));
                 continue;
             }
             let value = match name {
@@ -177,15 +188,16 @@ impl File {
             .collect();
         let all = pausable.len() == short.clients.len();
         let Pauses { count, length } = short.pauses;
+        let longest = length.map_or_else(|| bound(None), |time| short.times.in_toml(time));
         let pauses = match (count, length) {
             (Some(0), _) => "\"none\"".to_string(),
             _ if pausable.is_empty() => "\"none\"".to_string(),
             (None, None) if all => "\"any\"".to_string(),
-            _ if all => format!("{{ count = {}, length = {} }}", bound(count), bound(length)),
+            _ if all => format!("{{ count = {}, length = {} }}", bound(count), longest),
             _ => format!(
                 "{{ count = {}, length = {}, of = [{}] }}",
                 bound(count),
-                bound(length),
+                longest,
                 pausable.join(", ")
             ),
         };

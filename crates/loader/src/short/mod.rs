@@ -21,6 +21,7 @@ pub(super) use shape::Step;
 pub(super) use shape::{Expiry, Short};
 pub(super) use summary::line;
 
+use crate::times::Times;
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::program::Bound;
 
@@ -38,6 +39,6 @@ pub(super) fn is_long(root: &Node) -> bool {
     is_long || (names_clients && !is_short)
 }
 
-pub(super) fn pauses(count: Bound, length: Bound) -> String {
-    summary::pauses(shape::Pauses { count, length })
+pub(super) fn pauses(count: Bound, length: Bound, times: &Times) -> String {
+    summary::pauses(shape::Pauses { count, length }, times)
 }

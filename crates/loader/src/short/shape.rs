@@ -4,11 +4,14 @@ use fencepost_language::program::Bound;
 
 use super::seeded_fault::SeededFault;
 use crate::fencing::Fencing;
+use crate::times::Times;
 
 pub(crate) type Ticks = u16;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Short {
+    /// The meaning of the `Ticks` in the other fields.
+    pub times: Times,
     pub lock: Lock,
     pub clients: Vec<ClientSetup>,
     pub fencing: Fencing,

@@ -1,20 +1,21 @@
 //! The one-line summary of a short-form model's settings, shown in reports.
 
-use fencepost_language::document::wording::counted;
 use fencepost_language::program::Bound;
 
 use super::bounds::often;
 use super::shape::{Arrival, ClientSetup, Expiry, Pauses, Reach, Short};
 use crate::fencing::Fencing;
+use crate::times::Times;
 
 pub(crate) fn line(short: &Short) -> String {
     let mut parts = vec![
         servers(short),
         clients(short),
         format!("fencing {}", short.fencing.name()),
-        pauses(short.pauses),
+        pauses(short.pauses, &short.times),
         "instant network".to_string(),
     ];
+    parts.extend(short.times.summary());
     parts.extend(
         short
             .seeded_fault
@@ -30,7 +31,7 @@ fn servers(short: &Short) -> String {
         servers => format!("{servers} lock servers, quorum {}", lock.servers / 2 + 1),
     };
     let lease = match lock.expiry {
-        Expiry::Clock => format!("leases of {}", ticks(lock.ttl)),
+        Expiry::Clock => format!("leases of {}", short.times.described(lock.ttl)),
         Expiry::Never => "leases that never expire".to_string(),
     };
     let reach = match lock.reach {
@@ -44,7 +45,7 @@ fn servers(short: &Short) -> String {
 fn clients(short: &Short) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for client in &short.clients {
-        let does = client_line(client, short.fencing);
+        let does = client_line(client, short);
         match groups.iter_mut().find(|(other, _)| *other == does) {
             Some((_, names)) => names.push(client.name.clone()),
             None => groups.push((does, vec![client.name.clone()])),
@@ -59,7 +60,7 @@ fn clients(short: &Short) -> String {
     described.collect::<Vec<_>>().join("; ")
 }
 
-fn client_line(client: &ClientSetup, fencing: Fencing) -> String {
+fn client_line(client: &ClientSetup, short: &Short) -> String {
     let steps: Vec<_> = client.program.iter().map(|step| step.name()).collect();
     let rounds = times(client.rounds, "for ever", "round");
     let attempts = match client.attempts {
@@ -68,14 +69,14 @@ fn client_line(client: &ClientSetup, fencing: Fencing) -> String {
     };
     let arrives = match client.arrives {
         Arrival::Any => String::new(),
-        Arrival::At(tick) => format!(", arriving at {tick}"),
+        Arrival::At(tick) => format!(", arriving at {}", short.times.brief(tick)),
     };
     let pausable = if client.pausable {
         ""
     } else {
         ", never paused"
     };
-    let asks = if fencing == Fencing::Ask {
+    let asks = if short.fencing == Fencing::Ask {
         " (write in two steps)"
     } else {
         ""
@@ -94,18 +95,18 @@ fn times(bound: Bound, unbounded: &str, what: &str) -> String {
     }
 }
 
-pub(crate) fn pauses(pauses: Pauses) -> String {
+pub(crate) fn pauses(pauses: Pauses, times: &Times) -> String {
     match (pauses.count, pauses.length) {
         (Some(0), _) => "no pauses".to_string(),
         (None, None) => "pauses of any number and length".to_string(),
-        (None, Some(length)) => format!("any number of pauses of up to {}", ticks(length)),
+        (None, Some(length)) => {
+            format!("any number of pauses of up to {}", times.described(length))
+        }
         (Some(1), None) => "1 pause of any length".to_string(),
-        (Some(1), Some(length)) => format!("1 pause of up to {}", ticks(length)),
+        (Some(1), Some(length)) => format!("1 pause of up to {}", times.described(length)),
         (Some(count), None) => format!("up to {count} pauses of any length"),
-        (Some(count), Some(length)) => format!("up to {count} pauses of up to {}", ticks(length)),
+        (Some(count), Some(length)) => {
+            format!("up to {count} pauses of up to {}", times.described(length))
+        }
     }
-}
-
-fn ticks(ticks: u16) -> String {
-    counted(ticks, "tick")
 }

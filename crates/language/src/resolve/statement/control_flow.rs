@@ -230,6 +230,7 @@ impl Lower<'_, '_> {
         let Some((place, member, most)) = self.collection(of) else {
             return;
         };
+        self.check_comparable(&member, &of.span);
         let is_queue = matches!(place.ty, Type::Queue(..));
         let ty = place.ty.clone();
         let copy = self.temporary(&format!("members for {}", name.node), Some(ty.clone()));

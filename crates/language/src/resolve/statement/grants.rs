@@ -87,7 +87,12 @@ impl Lower<'_, '_> {
         {
             self.report.error(
                 &at.span,
-                format!("{said} ticks are promised, and the lock is kept for {kept} at most"),
+                match self.env.durations {
+                    Some(_) => "the promised duration is longer than the lease".to_string(),
+                    None => format!(
+                        "{said} ticks are promised, and the lock is kept for {kept} at most"
+                    ),
+                },
             );
         }
         let ticks = |one: &Option<(Expr, Ticks)>| one.as_ref().map(|(_, most)| *most);
@@ -106,9 +111,15 @@ impl Lower<'_, '_> {
     pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.ticks(expr)?;
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
+            let (zero, least) = match self.is_timed() {
+                true => ("0 s", "a positive duration"),
+                false => ("0 ticks", "at least 1 tick"),
+            };
             self.report
-                .error(&expr.span, "a lease cannot last 0 ticks")
-                .help("use at least 1 tick; without `for` it lasts until released");
+                .error(&expr.span, format!("a lease cannot last {zero}"))
+                .help(format!(
+                    "use {least}; without `for` it lasts until released"
+                ));
             return None;
         }
         Some(ticks)

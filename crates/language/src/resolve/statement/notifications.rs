@@ -23,6 +23,7 @@ impl Lower<'_, '_> {
         let client = self.expected(client, &Type::Client);
         let value = value.map(|value| (value, self.expr(value, None)));
         let within = self.max_delay(within);
+        let within = self.with_message_delay(within, span).unwrap_or(within);
         let ty = value.as_ref().map(|(_, typed)| typed.ty.clone());
         let number = self.declare_notification(notice, ty, span);
         if let Some(client) = client {

@@ -5,7 +5,12 @@ use crate::program::{Expr, Instruction, Literal};
 use crate::resolve::lower::{Context, Lower};
 
 impl Lower<'_, '_> {
-    pub(super) fn wait(&mut self, least: &SpannedExpr, most: Option<&MaxWait>, span: &Span) {
+    pub(in crate::resolve) fn wait(
+        &mut self,
+        least: &SpannedExpr,
+        most: Option<&MaxWait>,
+        span: &Span,
+    ) {
         let in_thread = matches!(self.context, Context::Thread(..));
         if !in_thread && !matches!(self.context, Context::Operation(..)) {
             self.only_in(false, "wait", "a thread or an operation", span);
@@ -14,7 +19,7 @@ impl Lower<'_, '_> {
         let Some((value, high)) = self.ticks(least) else {
             return;
         };
-        if in_thread && high < 1 && !self.dead {
+        if in_thread && high < 1 && !self.dead && !self.is_timed() {
             self.report
                 .error(&least.span, "a thread waits for at least 1 tick")
                 .note("`wait 1` is the ordinary next tick");

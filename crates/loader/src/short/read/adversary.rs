@@ -6,8 +6,9 @@ use fencepost_language::document::keys::{self, range};
 use fencepost_language::document::node::{Node, Value};
 
 use crate::short::shape::Pauses;
+use crate::times::Times;
 
-pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Pauses> {
+pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Option<Pauses> {
     let fields = errors.fields("adversary", "", node, keys::ADVERSARY)?;
     let field = errors.take(fields.required("pauses"))?;
     match &field.node.value {
@@ -19,7 +20,7 @@ pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Pauses> {
             count: Some(0),
             length: None,
         }),
-        Value::Table(_) => bounded(&field, errors),
+        Value::Table(_) => bounded(&field, times, errors),
         _ => {
             errors.push(
                 field.must_be("`any`, `none` or a table such as `{ count = 1, length = 14 }`"),
@@ -29,14 +30,18 @@ pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Pauses> {
     }
 }
 
-fn bounded(field: &Field<'_>, errors: &mut Errors) -> Option<Pauses> {
+fn bounded(field: &Field<'_>, times: &mut Times, errors: &mut Errors) -> Option<Pauses> {
     let fields = errors.fields(field.path.clone(), "", field.node, keys::PAUSES)?;
-    let mut bound = |key, range| {
-        let field = fields.required(key);
-        errors.take(field.and_then(|field| field.bound(range)))
-    };
-    let count = bound("count", range::PAUSE_COUNT);
-    let length = bound("length", range::PAUSE_LENGTH);
+    let count = errors.take(
+        fields
+            .required("count")
+            .and_then(|field| field.bound(range::PAUSE_COUNT)),
+    );
+    let length = errors.take(
+        fields
+            .required("length")
+            .and_then(|field| times.bound(&field, range::PAUSE_LENGTH, &mut [])),
+    );
     Some(Pauses {
         count: count?,
         length: length?,

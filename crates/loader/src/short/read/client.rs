@@ -7,8 +7,13 @@ use fencepost_language::document::{Errors, SpecError};
 
 use super::program;
 use crate::short::shape::{Arrival, ClientSetup};
+use crate::times::Times;
 
-pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<ClientSetup>> {
+pub(super) fn read_all(
+    field: &Field<'_>,
+    times: &mut Times,
+    errors: &mut Errors,
+) -> Option<Vec<ClientSetup>> {
     let nodes = errors.take(tables(field, "client"))?;
     if nodes.is_empty() {
         errors.push(field.must_be("a list of at least one client"));
@@ -34,12 +39,17 @@ pub(super) fn read_all(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Cli
             }
             names.push(name);
         }
-        clients.extend(read(fields, name.map(|(name, _)| name), errors));
+        clients.extend(read(fields, name.map(|(name, _)| name), times, errors));
     }
     Some(clients)
 }
 
-fn read(fields: Fields<'_>, name: Option<&str>, errors: &mut Errors) -> Option<ClientSetup> {
+fn read(
+    fields: Fields<'_>,
+    name: Option<&str>,
+    times: &mut Times,
+    errors: &mut Errors,
+) -> Option<ClientSetup> {
     let fields = match name {
         Some(name) => fields.renamed(format!("client.{name}")),
         None => fields,
@@ -48,11 +58,13 @@ fn read(fields: Fields<'_>, name: Option<&str>, errors: &mut Errors) -> Option<C
     let program = program.and_then(|field| program::read(&field, errors));
     let pausable = fields.optional("pausable");
     let pausable = errors.take(pausable.map_or(Ok(true), |field| field.flag()));
+    let arrives = errors.take(fields.optional("arrives").map_or(Ok(None), |field| {
+        times.bound(&field, range::ARRIVES, &mut [])
+    }));
     let mut bound = |key, range| {
         let field = fields.optional(key);
         errors.take(field.map_or(Ok(None), |field| field.bound(range)))
     };
-    let arrives = bound("arrives", range::ARRIVES);
     let rounds = bound("rounds", range::ROUNDS);
     let attempts = bound("attempts", range::ATTEMPTS);
     Some(ClientSetup {

@@ -5,6 +5,7 @@ use fencepost_language::document::keys::{self, range};
 use fencepost_language::document::node::Node;
 
 use crate::short::shape::{Expiry, Lock, Reach};
+use crate::times::Times;
 
 /// The token is the highest counter among the granting servers. It is the only rule, but is
 /// required so that it is never a silent default.
@@ -15,14 +16,18 @@ pub(crate) const EXPIRIES: [(&str, Expiry); 2] =
 
 pub(crate) const REACHES: [(&str, Reach); 2] = [("all", Reach::All), ("any", Reach::Any)];
 
-pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Lock> {
+pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Option<Lock> {
     let fields = errors.fields("lock", "", node, keys::LOCK)?;
-    let mut whole = |key, range| {
-        let field = fields.required(key);
-        errors.take(field.and_then(|field| field.whole(range)))
-    };
-    let servers = whole("servers", range::SERVERS);
-    let ttl = whole("ttl", range::TTL);
+    let servers = errors.take(
+        fields
+            .required("servers")
+            .and_then(|field| field.whole(range::SERVERS)),
+    );
+    let ttl = errors.take(
+        fields
+            .required("ttl")
+            .and_then(|field| times.time(&field, range::TTL, &mut [])),
+    );
     let token = fields.required("token");
     errors.take(token.and_then(|field| field.choice(&TOKENS)));
     let expiry = fields.optional("expiry");

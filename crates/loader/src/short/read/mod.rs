@@ -13,6 +13,7 @@ use fencepost_language::document::{Errors, SpecError};
 
 use super::seeded_fault::SeededFault;
 use super::shape::Short;
+use crate::times::Times;
 
 /// Conflicts between values are checked only once each value is valid.
 pub(crate) fn read(root: &Node) -> Result<Short, Vec<SpecError>> {
@@ -44,15 +45,17 @@ fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
     let seeded_fault = fields
         .optional("seeded-fault")
         .and_then(|field| errors.take(field.choice(&faults)));
+    let mut times = Times::read(&fields, errors);
     let lock = errors.take(fields.required("lock"));
-    let lock = lock.and_then(|field| lock::read(field.node, errors));
+    let lock = lock.and_then(|field| lock::read(field.node, &mut times, errors));
     let clients = errors.take(fields.required("client"));
-    let clients = clients.and_then(|field| client::read_all(&field, errors));
+    let clients = clients.and_then(|field| client::read_all(&field, &mut times, errors));
     let resource = errors.take(fields.required("resource"));
     let fencing = resource.and_then(|field| resource::read(field.node, errors));
     let adversary = errors.take(fields.required("adversary"));
-    let pauses = adversary.and_then(|field| adversary::read(field.node, errors));
+    let pauses = adversary.and_then(|field| adversary::read(field.node, &mut times, errors));
     Some(Short {
+        times,
         lock: lock?,
         clients: clients?,
         fencing: fencing?,

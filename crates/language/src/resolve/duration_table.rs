@@ -1,0 +1,118 @@
+//! Builds the sorted duration table of a timed program.
+//!
+//! Lowering needs final indexes, but only lowering finds the durations. So the model is resolved repeatedly, each time
+//! with the durations that the previous attempt lacked.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
+use super::diagnostics::Diagnostics;
+use super::number::to_id;
+use super::types::{can_be_none, is_duration};
+use crate::declaration::{Constant, LocatedDiagnostic, ModelDecl, Parameter};
+use crate::program::{Program, Ticks, Type};
+use crate::rewrite::Part;
+use crate::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
+
+/// The durations known to one attempt.
+pub(super) struct DurationTable {
+    pub timing: Timing,
+    missing: RefCell<BTreeSet<Nanos>>,
+}
+
+impl DurationTable {
+    /// The index of a duration. `None` causes another attempt.
+    pub(super) fn index(&self, nanos: Nanos) -> Option<Ticks> {
+        let found = self.timing.durations.binary_search(&nanos).ok();
+        if found.is_none() {
+            self.missing.borrow_mut().insert(nanos);
+        }
+        found.map(to_id)
+    }
+}
+
+/// Resolves a timed model. The times in `decl` are indexes into `declared`, which need not be sorted.
+///
+/// # Errors
+/// All independent errors, in source order.
+pub fn resolve_timed(
+    decl: &ModelDecl,
+    declared: &Timing,
+) -> Result<Program, Vec<LocatedDiagnostic>> {
+    let mut known: BTreeSet<Nanos> = declared.durations.iter().copied().collect();
+    while known.len() <= usize::from(MAX_DURATIONS) + 1 {
+        let table = DurationTable {
+            timing: Timing::new(declared.step, known.iter().copied().collect()),
+            missing: RefCell::default(),
+        };
+        let result = super::resolve_once(&reindexed(decl, declared, &table), Some(&table));
+        let missing = table.missing.into_inner();
+        if missing.is_empty() {
+            return result
+                .map(with_numeric_durations)
+                .map_err(once_per_parameter);
+        }
+        known.extend(missing);
+    }
+    let mut report = Diagnostics::default();
+    report
+        .unlocated(format!(
+            "the model has more than {MAX_DURATIONS} distinct durations"
+        ))
+        .help("use the same duration in several places");
+    Err(report.into_sorted())
+}
+
+/// The declarations with indexes into `table`, and with the step as a parameter. Clock offsets are left alone: only
+/// `now` can observe them.
+fn reindexed(decl: &ModelDecl, declared: &Timing, table: &DurationTable) -> ModelDecl {
+    let mut decl = decl.clone();
+    let adversary = &mut decl.adversary;
+    let delays = decl.services.iter_mut().flat_map(|it| &mut it.delay);
+    let jumps = adversary.clocks.iter_mut().flat_map(|it| &mut it.jump);
+    let times = delays
+        .flat_map(|it| [&mut it.least, &mut it.most])
+        .chain(jumps.flat_map(|(it, _)| [&mut it.ahead, &mut it.back]))
+        .chain(adversary.pauses.iter_mut().flat_map(|it| &mut it.length))
+        .chain(adversary.partition.iter_mut().flat_map(|it| &mut it.length));
+    for time in times {
+        *time = table
+            .index(declared.duration(*time))
+            .expect("the table starts with the declared durations");
+    }
+    decl.parameters.push(Parameter {
+        name: STEP_KEY.to_string(),
+        value: Constant::of_duration(declared.step),
+        one_of: None,
+        place: u32::MAX,
+        used: true,
+    });
+    decl
+}
+
+/// Replaces the resolver's type of durations by that of programs, [`Type::is_duration`].
+fn with_numeric_durations(mut program: Program) -> Program {
+    program.rewrite(&mut |part| {
+        if let Part::Type(ty) = part
+            && is_duration(ty)
+        {
+            *ty = Type::Number {
+                low: 0,
+                high: DURATION_BOUND,
+                optional: can_be_none(ty),
+            };
+        }
+    });
+    program
+}
+
+/// Reports a parameter that lacks a unit only at its first use.
+fn once_per_parameter(mut errors: Vec<LocatedDiagnostic>) -> Vec<LocatedDiagnostic> {
+    let mut seen = BTreeSet::new();
+    errors.retain(|it| {
+        it.source
+            .and(it.parameter)
+            .is_none_or(|place| seen.insert(place))
+    });
+    errors
+}

@@ -1,0 +1,173 @@
+//! Lowers durations to indexes, and rejects what has no meaning in continuous time.
+//!
+//! Code that the parameters make unreachable is exempt, so one program can serve tick and timed variants.
+
+use super::constant::{self, NotConstant};
+use super::dimensions;
+use super::lower::{Lower, Typed};
+use super::number::to_id;
+use super::types::{self, Ty, contains_timer, is_duration, is_zero, type_name};
+use crate::ast::{self, BinaryOp, Span, SpannedExpr};
+use crate::declaration::Constant;
+use crate::duration;
+use crate::program::{Expr, Literal, Ticks, Type};
+use crate::timing::Nanos;
+
+impl Typed {
+    pub(super) fn is_duration(&self) -> bool {
+        self.ty.known().is_some_and(is_duration)
+    }
+}
+
+impl Lower<'_, '_> {
+    pub(super) fn is_timed(&self) -> bool {
+        self.env.durations.is_some()
+    }
+
+    /// Folds a constant expression that mentions a duration or is used as one; `None` for any other expression.
+    pub(super) fn fold_durations(
+        &mut self,
+        expr: &SpannedExpr,
+        expected: Option<&Type>,
+    ) -> Option<Typed> {
+        match &expr.node {
+            ast::Expr::Name(text) if duration::has_unit(text) => {}
+            // Their right operand may be unreachable.
+            ast::Expr::Binary(_, operator, _)
+                if matches!(operator.node, BinaryOp::And | BinaryOp::Or) =>
+            {
+                return None;
+            }
+            _ if !self.is_timed() => return None,
+            _ => {}
+        }
+        let parameters = self.text().parameters.clone();
+        let is_expected = expected.is_some_and(is_duration);
+        if !dimensions::mentions_duration(expr, &parameters, &mut self.env.used)? && !is_expected {
+            return None;
+        }
+        let nanos = match constant::evaluate(expr, &parameters, &mut self.env.used) {
+            Ok(value) if is_expected || value.duration().is_some() => {
+                dimensions::as_duration((expr, &value), &parameters)
+            }
+            Ok(Constant::Number(number)) => return Some(self.constant_number(number, &expr.span)),
+            Ok(Constant::YesNo(value)) => {
+                return Some(Typed::yes_no(Expr::Value(Literal::YesNo(value))));
+            }
+            Ok(Constant::Word(_)) => return None,
+            Err(error) => Err(error),
+        };
+        Some(match nanos {
+            Ok(nanos) => self.constant_duration(nanos, &expr.span),
+            Err(error) => self.reject(error),
+        })
+    }
+
+    fn constant_duration(&mut self, nanos: Nanos, span: &Span) -> Typed {
+        let index = match duration::checked(nanos) {
+            _ if self.dead => Some(0),
+            Ok(nanos) => self.env.durations.and_then(|table| table.index(nanos)),
+            Err(cause) => return self.reject(NotConstant::new(span, cause)),
+        };
+        index.map_or_else(Typed::unknown, |index| {
+            Typed::new(
+                Expr::Value(Literal::Number(index.into())),
+                types::duration(),
+            )
+        })
+    }
+
+    fn reject(&mut self, error: NotConstant) -> Typed {
+        if !self.dead {
+            error.report(self.report);
+        }
+        Typed::unknown()
+    }
+
+    pub(super) fn unsupported(&mut self, span: &Span, what: &str, instead: &str) -> Typed {
+        let title = format!("{what} is not supported in a timed model");
+        self.reject(
+            NotConstant::new(span, title)
+                .help(format!("{instead}; or check in ticks, without `time.step`")),
+        )
+    }
+
+    /// Rejects an operation that compares values, if these contain a timer.
+    pub(super) fn check_comparable(&mut self, ty: &Type, span: &Span) {
+        if self.is_timed() && contains_timer(ty) {
+            self.unsupported(
+                span,
+                "comparing values that contain timers",
+                "keep timers out of sets and queues, in a table such as `timer per client`",
+            );
+        }
+    }
+
+    /// A time operand and the highest index that it can evaluate to.
+    pub(super) fn duration(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
+        let typed = self.expr(expr, Some(&types::duration()));
+        let found = match &typed.ty {
+            _ if self.dead => return Some((Expr::Value(Literal::Number(0)), 0)),
+            Ty::Unknown => return None,
+            Ty::Is(ty) if is_duration(ty) || is_zero(ty) => {
+                let last = to_id(self.env.durations?.timing.durations.len() - 1);
+                let highest = constant_index(&typed.expr).unwrap_or(last);
+                return Some((typed.expr, highest));
+            }
+            Ty::Is(ty) => type_name(ty),
+            Ty::None => "none".to_string(),
+        };
+        self.report.error(&expr.span, format!("this is {found}, not a duration"))
+            .help("in a timed model, use a value with a unit, or a variable of a type such as `0..30s`");
+        None
+    }
+
+    /// A time operand that must be constant.
+    pub(super) fn fixed_duration(&mut self, expr: &SpannedExpr) -> Option<Ticks> {
+        let index = constant_index(&self.duration(expr)?.0);
+        if index.is_none() {
+            self.report
+                .error(&expr.span, "a constant duration is needed here");
+        }
+        index
+    }
+
+    /// A sum or difference of durations that inlining or a condition has made constant.
+    pub(super) fn duration_sum(
+        &mut self,
+        one: &Typed,
+        right: &SpannedExpr,
+        plus: bool,
+        span: &Span,
+    ) -> Typed {
+        let (Some(table), Some((other, _))) = (self.env.durations, self.duration(right)) else {
+            return Typed::unknown();
+        };
+        let nanos = |expr| constant_index(expr).map(|index| table.timing.duration(index));
+        match (nanos(&one.expr), nanos(&other)) {
+            (Some(one), Some(other)) => {
+                self.constant_duration(if plus { one + other } else { one - other }, span)
+            }
+            _ => self.unsupported(
+                span,
+                "arithmetic on a duration in a variable",
+                "choose between constant durations with `if`",
+            ),
+        }
+    }
+
+    /// Adds the current service's longest message delay to the delay of a notification. Tick programs do that later.
+    pub(super) fn with_message_delay(&mut self, within: Ticks, span: &Span) -> Option<Ticks> {
+        let timing = &self.env.durations?.timing;
+        let delay = self.env.decl.services[self.context.service()?].delay?;
+        let sum = timing.duration(within) + timing.duration(delay.most);
+        constant_index(&self.constant_duration(sum, span).expr)
+    }
+}
+
+fn constant_index(expr: &Expr) -> Option<Ticks> {
+    match expr {
+        Expr::Value(Literal::Number(index)) => Ticks::try_from(*index).ok(),
+        _ => None,
+    }
+}

@@ -1,0 +1,271 @@
+//! Durations with units: what they resolve to, and the errors for their misuse.
+
+use fencepost_language::duration;
+use fencepost_language::program::{Expr, Instruction, Literal, Program};
+use fencepost_loader::{Model, ModelFile, Override};
+
+const LONG: &str = r#"
+name = "timed"
+time.step = "10ms"
+network.delay = ["1ms", "50ms"]
+
+[parameter]
+ttl = "30s"
+factor = 2
+slack = 0
+
+[service.lock]
+code = """
+state
+  owner: grant
+operation acquire(length: 0..ttl)
+  refuse unless owner is nobody
+  owner = caller for length
+operation renew
+  if owner is not caller
+    notify caller of lost within factor * 1s + slack
+    return 0
+  return ttl
+"""
+
+[client.A]
+code = """
+record entry
+  expiry: timer
+state
+  t: timer
+  entries: set of entry at most 2
+wait any
+start t for ttl
+if t is over and entries is empty
+  stop
+CODE
+"""
+"#;
+
+const SHORT: &str = r#"
+name = "short"
+lock = { servers = 1, ttl = 10, token = "counter" }
+client = [{ name = "A", program = ["acquire", "write"] }]
+resource.fencing = "off"
+adversary.pauses = "none"
+"#;
+
+fn load(text: &str, settings: &[&str]) -> Result<Model, String> {
+    let shown = |errors: Vec<_>| errors.iter().map(ToString::to_string).collect::<String>();
+    let file = ModelFile::parse("test.toml", text).map_err(shown)?;
+    let settings: Vec<_> = settings
+        .iter()
+        .map(|it| Override::parse(it).expect("a setting"))
+        .collect();
+    file.model(None, &settings).map_err(shown)
+}
+
+fn with_code(code: &str, settings: &[&str]) -> Result<Model, String> {
+    load(&LONG.replace("CODE", code), settings)
+}
+
+fn shown(program: &Program, index: impl Into<i32>) -> String {
+    let timing = program.timing.as_ref().expect("a timed program");
+    assert!(timing.durations.is_sorted_by(|a, b| a < b) && timing.durations[0] == 0);
+    duration::format(timing.duration(index.into().try_into().expect("an index")))
+}
+
+/// The upper bounds of the constant waits.
+fn waits(program: &Program) -> Vec<String> {
+    let lines = program.thread_code(0).lines.iter();
+    lines
+        .filter_map(|line| match line {
+            Instruction::Wait {
+                most: Some(Expr::Value(Literal::Number(index))),
+                ..
+            } => Some(shown(program, *index)),
+            _ => None,
+        })
+        .collect()
+}
+
+#[test]
+fn time_expressions_are_exact() {
+    for (code, expected) in [
+        ("wait 200ms", "200 ms"),
+        ("wait 0.5m..1m30s", "90 s"),
+        ("wait 1", "10 ms"),
+        ("wait 0..slack + 2", "20 ms"),
+        ("wait ttl + 1 - slack", "30.01 s"),
+        ("wait 1s - ttl + 1m", "31 s"),
+        ("wait ttl * factor / 3", "20 s"),
+        ("wait (ttl if ttl > 0 else factor)", "30 s"),
+        ("repeat ttl / 30s\n  wait 3s", "3 s"),
+        ("if slack > 0\n  wait factor..left of t\nwait 2s", "2 s"),
+        ("nap(2s)\nprocedure nap(d: 0..ttl)\n  wait d + 1", "2.01 s"),
+        ("retry lock.acquire(ttl) every 200ms", "200 ms"),
+    ] {
+        let model = with_code(code, &[]).unwrap_or_else(|error| panic!("{error}"));
+        assert_eq!(waits(&model.program), [expected], "{code}");
+    }
+}
+
+#[test]
+fn fault_keys_index_the_sorted_table() {
+    let model = with_code(
+        "lock.renew",
+        &[
+            "adversary.pauses={count=1,length='ttl / 2 + 1 s'}",
+            "network.partition={times=1,length='3ms'}",
+            "clock.jump={ahead='1h',back='2ms',times=1}",
+            "clock.rate=['9999/10000','101/100']",
+            "clock.offset=['-1s','1s']",
+        ],
+    )
+    .unwrap();
+    let (program, adversary) = (&model.program, &model.program.adversary);
+    let (delay, jump) = (
+        program.network.delay(0).unwrap(),
+        &adversary.clocks.jumps[0],
+    );
+    let times = [
+        delay.least,
+        delay.most,
+        jump.ahead,
+        jump.back,
+        adversary.pauses[0].length.unwrap(),
+        adversary.partition.as_ref().unwrap().length.unwrap(),
+        program.notice_delay(0, 0).unwrap(),
+    ];
+    assert_eq!(
+        times.map(|it| shown(program, it)),
+        ["1 ms", "50 ms", "1 h", "2 ms", "16 s", "3 ms", "2.05 s"]
+    );
+    assert_eq!(adversary.clocks.all[0].beats.len(), 2);
+    assert_eq!(program.network.links[0].room, 4);
+    for phrase in [
+        "ttl 30 s",
+        "steps take up to 10 ms",
+        "1 ms to 50 ms",
+        "by at most 1 h",
+    ] {
+        assert!(model.line().contains(phrase), "{}", model.line());
+    }
+    assert!(
+        model
+            .bounds()
+            .contains(&"no pause longer than 16 s".to_string())
+    );
+}
+
+#[test]
+fn durations_can_be_returned_compared_and_passed() {
+    let code = "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nlock.acquire(d) within d";
+    let program = with_code(code, &[]).unwrap().program;
+    assert!(program.thread_code(0).locals[0].ty.is_duration());
+    assert!(program.services[0].operations[1].answers[0].is_duration());
+}
+
+#[test]
+fn an_interval_keeps_a_retry_recognisable() {
+    let retries = |code| {
+        let program = with_code(code, &[]).unwrap().program;
+        (0..20)
+            .filter(|pc| program.thread_code(0).is_retry(*pc))
+            .count()
+    };
+    assert_eq!(retries("retry lock.renew every 1s"), 1);
+    assert_eq!(
+        retries("loop\n  if lock.acquire(ttl)\n    break\n  wait 1s"),
+        0
+    );
+}
+
+#[test]
+fn the_short_form_takes_durations() {
+    let model = load(
+        SHORT,
+        &[
+            "time.step=1ms",
+            "lock.ttl=30 s",
+            "client.A.arrives=2s",
+            "adversary.pauses={count=1,length='8s'}",
+        ],
+    )
+    .unwrap();
+    assert_eq!(waits(&model.program), ["2 s"]);
+    assert_eq!(
+        shown(&model.program, model.program.locks[0].longest.unwrap()),
+        "30 s"
+    );
+    assert!(model.line().contains("1 pause of up to 8 s"));
+    assert!(
+        load(SHORT, &["lock.ttl=30s"])
+            .unwrap_err()
+            .contains("requires `time.step`")
+    );
+    assert!(
+        load(SHORT, &["time.step=1ms"])
+            .unwrap_err()
+            .contains("10 has no unit")
+    );
+}
+
+#[test]
+fn copies_and_components_take_durations() {
+    let text = LONG.replace("CODE", "wait nap")
+        + "copies = [{ name = 'B', nap = 'ttl / 4' }]\n[service.other]\nuse = 'library/lock'\nttl = '2 * ttl'";
+    let program = load(&text, &[]).unwrap().program;
+    assert_eq!(waits(&program), ["7.5 s"]);
+    assert_eq!(shown(&program, program.locks[1].longest.unwrap()), "60 s");
+}
+
+#[test]
+fn invalid_settings_name_the_cause() {
+    for (setting, cause) in [
+        ("ttl=30", "`ttl` is used as a duration, but 30 has no unit"),
+        ("ttl=-1s", "cannot be negative"),
+        ("ttl=400d", "too long"),
+        ("ttl=3fortnights", "unknown unit"),
+        ("factor=2s", "a duration, not a number"),
+        ("time.step=0s", "must be positive"),
+        ("time.step=5", "5 has no unit"),
+        ("network.delay=[1,2]", "1 has no unit"),
+        ("network.delay=-1s", "cannot be negative"),
+        ("network.delay=ttl + 1", "one side has no unit"),
+        ("network.delay=['2s','1s']", "exceeds the maximum"),
+        ("lock.servers=ttl", "not a duration"),
+    ] {
+        let error = with_code("", &[setting]).expect_err(setting);
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn unsupported_code_is_rejected() {
+    let many: String = (1..=201).map(|it| format!("wait {it}s\n")).collect();
+    for (code, cause) in [
+        ("wait left of t", "`left of` is not supported"),
+        ("wait until now < now", "`now` is not supported"),
+        ("push entry(expiry: t) to entries", "contain timers"),
+        ("d = lock.renew\nwait d + 1s", "arithmetic on a duration"),
+        ("n = 3\nwait n", "a number, not a duration"),
+        ("n = 3\nwait until n is ttl", "different types"),
+        ("repeat ttl\n  wait 1", "a duration, not a number"),
+        ("d = any x in 0..ttl\nwait d", "cannot be enumerated"),
+        ("wait ttl / 7", "30 s / 7 has a remainder"),
+        ("wait 1s - ttl", "cannot be negative"),
+        ("wait ttl * 1000000000000", "too long"),
+        ("wait 2s..1s", "wrong way round"),
+        ("wait 3parsecs", "unknown unit"),
+        (&many, "more than 200 distinct durations"),
+    ] {
+        let error = with_code(code, &[]).expect_err(code);
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn the_formatter_keeps_literals_whole() {
+    let formatted = fencepost_language::format("wait 0.5s .. 1m30s-1\nretry a.b every(2s)\n");
+    assert_eq!(
+        formatted.unwrap(),
+        "wait 0.5s..1m30s - 1\nretry a.b every (2s)\n"
+    );
+}
