@@ -9,7 +9,7 @@ use super::resolve::visit::{each_expr, each_part};
 
 impl Type {
     /// How many scalars of a kind a value of this type can contain.
-    pub(super) fn count(&self, is_kind: fn(&Type) -> bool, program: &Program) -> usize {
+    pub fn count(&self, is_kind: fn(&Type) -> bool, program: &Program) -> usize {
         use super::program::Domain;
         match self {
             Type::Queue(of, most) | Type::Set(of, most) => {

@@ -54,7 +54,7 @@ impl<'a> Grants<'a> {
                         .filter(|(key, to)| key.0 == lock && **to == client)
                         .count();
                     let expires =
-                        lease.map_or(u64::MAX, |ticks| history.tick(at) + u64::from(ticks));
+                        lease.map_or(u64::MAX, |ticks| history.tick(at) + history.duration(ticks));
                     let lease = Lease {
                         lock,
                         server,

@@ -45,6 +45,9 @@ impl<'a> History<'a> {
         };
         let mut in_flight = BTreeMap::new();
         for step in &execution.steps {
+            if step.event.as_time().is_some() {
+                history.now += step.event.duration();
+            }
             for at in 0..=step.seen.len() {
                 for (_, signal) in step.signals.iter().filter(|(before, _)| *before == at) {
                     history.records.push(Record {
@@ -106,6 +109,14 @@ impl<'a> History<'a> {
                 What::Seen(seen) => Some((at, seen)),
                 What::Signal(_) => None,
             })
+    }
+
+    /// A duration of the program in the history's unit: ticks, or nanoseconds if the program is timed.
+    pub(super) fn duration(&self, ticks: u16) -> u64 {
+        self.program
+            .timing
+            .as_ref()
+            .map_or(ticks.into(), |it| it.duration(ticks).unsigned_abs())
     }
 
     /// The tick just before a position.

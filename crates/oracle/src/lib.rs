@@ -75,7 +75,7 @@ fn confirm(
     events.extend_from_within(found.loop_from.unwrap_or(events.len())..);
     let mut execution = Execution::new(program);
     for (number, event) in (1..).zip(&events) {
-        if !execution.events().contains(event) {
+        if !execution.allows(event) {
             return Err(format!("step {number} is not enabled"));
         }
         execution.push(event).map_err(|error| error.message)?;
@@ -94,7 +94,7 @@ fn events_of(program: &Arc<Program>, found: &Counterexample) -> Result<Vec<Event
         if found.loop_from == Some(at) {
             entry = Some(node.state.clone());
         }
-        let event = checked.events(&node).into_iter().nth(*choice);
+        let event = checked.event(&node, *choice);
         let event = event.ok_or_else(|| format!("step {} does not exist", at + 1))?;
         node = checked.step(&node, &event).map_err(|error| error.message)?;
         events.push(event);

@@ -41,7 +41,7 @@ impl<'a> Cycle<'a> {
                     .iter()
                     .any(|step| step.after.has_nothing_to_do(history.program, thread))
         };
-        let is_fair = steps.iter().any(|step| step.event == Event::Tick)
+        let is_fair = steps.iter().any(|step| step.event.duration() > 0)
             && steps.iter().all(|step| step.faults == 0)
             && (0..).take(history.program.threads.len()).all(is_scheduled);
         is_fair.then_some(cycle)

@@ -111,12 +111,24 @@ pub(super) fn pass_through(payload: Box<dyn Any + Send>) -> Box<dyn Any + Send> 
     }
 }
 
+/// A checkpoint that also publishes progress and enforces the limit on states, and optionally that on memory.
+pub(super) fn report(progress: crate::Progress, checks_memory: bool) {
+    cancel_if(|it| {
+        it.limits
+            .exceeded(it.begin, progress)
+            .or_else(|| checks_memory.then(|| it.lacks(0))?)
+    });
+}
+
 #[cold]
 fn cancel_at_limit(poll: Poll) {
-    let reached = |deadline: &Deadline| match poll {
+    cancel_if(|deadline| match poll {
         Poll::Time => deadline.expired(),
         Poll::Memory(bytes) => deadline.lacks(bytes),
-    };
+    });
+}
+
+fn cancel_if(reached: impl FnOnce(&Deadline) -> Option<Limit>) {
     if cfg!(panic = "unwind")
         && let Some(limit) = CURRENT.with_borrow(|it| it.as_ref().and_then(reached))
     {

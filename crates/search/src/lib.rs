@@ -4,6 +4,8 @@
 //! - [`Reference`] searches the interpreter's states and is the oracle for the others.
 //! - [`StaterightBfs`] is an independent cross-check.
 //!
+//! Each of them hands a timed program to the zone engine.
+//!
 //! [`explore`] drives an engine. It splits the properties into passes, and searches again whenever
 //! an abstraction turns out to be inexact.
 
@@ -23,6 +25,7 @@ pub(crate) mod symbolic;
 #[cfg(test)]
 mod tests;
 mod threads;
+mod zones;
 
 use std::sync::Arc;
 
@@ -160,6 +163,12 @@ fn explore_values(
         let Some(class) = outcome.lagged else {
             let met = Cutoff::ALL.into_iter().filter(|it| outcome.has_met(*it));
             bounds.extend(met.map(|it| it.reason().to_owned()));
+            bounds.extend(
+                outcome
+                    .bounds
+                    .into_iter()
+                    .filter(|it| it.starts_with(zones::UNCONFIRMED)),
+            );
             outcome.bounds = bounds;
             if outcome.has_met(Cutoff::ClockDrift) {
                 // These paths were found as if `now` did not drift.
@@ -185,6 +194,9 @@ fn all_passes(
     task: &Task,
     limits: &Limits,
 ) -> Result<Outcome, Failure> {
+    if task.program.timing.is_some() {
+        return zones::explore(task, limits);
+    }
     let mut walks = walks(task.asked).into_iter();
     let of = |asked| Task {
         asked,

@@ -283,6 +283,7 @@ impl Outcome {
         let own = self
             .bounds
             .iter()
+            .filter(|bound| !bound.starts_with(crate::zones::UNCONFIRMED))
             .filter(|bound| Cutoff::ALL.iter().all(|it| it.reason() != *bound));
         model.bounds().into_iter().chain(own.cloned()).collect()
     }
@@ -302,6 +303,9 @@ impl Outcome {
     /// cuts off the executions that matter. The verdict is then [`Verdict::Unknown`], unless there is a counterexample.
     #[must_use]
     pub fn undecided(&self, property: Property) -> Option<&'static str> {
+        if self.bounds.contains(&crate::zones::unconfirmed(property)) {
+            return Some(crate::zones::UNCONFIRMED);
+        }
         let is_vacuous = self.vacuity(property).is_some();
         let affects = |cutoff: &Cutoff| match cutoff {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),

@@ -171,7 +171,7 @@ fn walk(
         if last.faults > 0 {
             visited.clear();
         }
-        if last.event == Event::Tick {
+        if last.event.duration() > 0 {
             let mut state = last.after.clone();
             state.rename(ranked, &mut [], &[]);
             if let Some(from) = visited.insert(state, execution.steps.len())
@@ -201,10 +201,14 @@ fn judge_loop(execution: &mut Execution, from: usize, found: &mut Found) {
             fencepost_semantics::interpreter::Observation::Granted { lease, .. } => *lease,
             _ => None,
         });
-    let ticks = events.iter().filter(|it| **it == Event::Tick).count();
-    let rounds = usize::from(leases.max().unwrap_or(0)) / ticks + 2;
+    let longest = crate::History::of(execution).duration(leases.max().unwrap_or(0));
+    let rounds =
+        usize::try_from(longest / events.iter().map(Event::duration).sum::<u64>() + 2).unwrap();
+    if rounds > 1_000 {
+        return;
+    }
     let mut repeated = events.iter().cycle().take(rounds * events.len());
-    if repeated.all(|event| execution.events().contains(event) && execution.push(event).is_ok()) {
+    if repeated.all(|event| execution.allows(event) && execution.push(event).is_ok()) {
         judge(execution, Some(execution.steps.len() - events.len()), found);
     }
     execution.steps.truncate(length);

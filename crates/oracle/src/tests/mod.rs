@@ -3,6 +3,7 @@
 mod explore;
 mod laws;
 mod protocols;
+mod timed;
 
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Fast, Limits, Reference};

@@ -14,7 +14,7 @@ use super::run::{Executor, Fallible, Run};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
 use super::time::{Elapsed, pass};
 
-fn owners(program: &Program) -> Vec<ClockOwner> {
+pub(super) fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
     for (service, it) in (0..).zip(&program.services) {
         owners.extend((0..it.servers).map(|server| ClockOwner::Server(service, server)));
@@ -41,7 +41,14 @@ impl Run<'_> {
                     beat.moves.into()
                 }
             };
-            self.pass_on(owner, Elapsed { own, real: 1 });
+            self.pass_on(
+                owner,
+                Elapsed {
+                    own,
+                    real: 1,
+                    ends: 0,
+                },
+            );
         }
     }
 
@@ -50,7 +57,11 @@ impl Run<'_> {
         let clocks = &self.program().adversary.clocks;
         let clock = clocks.of(ClockOwner::Node(self.program().node_of(thread)));
         let keeps_time = clock.is_none_or(|clock| clocks.keeps_time(clock));
-        if ticks == 1 && !keeps_time { 0 } else { ticks }
+        if ticks == 1 && !keeps_time && self.program().timing.is_none() {
+            0
+        } else {
+            ticks
+        }
     }
 
     /// The offset of the executor's clock from true time.
@@ -95,12 +106,17 @@ impl Run<'_> {
     pub(super) fn jump(&mut self, rule: u8, clock: u8) -> Fallible<()> {
         let clocks = &self.program().adversary.clocks;
         let it = &clocks.jumps[usize::from(rule)];
-        let ways = usize::from(it.ahead) + usize::from(it.back);
-        let way = i32::try_from(self.choose(ways)?).unwrap_or(0);
-        let by = match way - i32::from(it.ahead) {
-            back @ 0.. => -back - 1,
-            _ => way + 1,
+        let timing = self.program().timing.as_ref();
+        // In continuous time a clock jumps the whole distance. The zone engine's proofs also cover shorter jumps.
+        let up_to = |most: u16| {
+            (1..=most)
+                .filter(move |by| timing.is_none() || *by == most)
+                .map(i32::from)
         };
+        let distances: Vec<i32> = up_to(it.ahead)
+            .chain(up_to(it.back).map(|by| -by))
+            .collect();
+        let by = distances[self.choose(distances.len())?];
         let left = &mut self.state.clocks.jumps_left[usize::from(rule)];
         *left = left.map(|left| left - 1);
         self.faults += 1;
@@ -109,7 +125,17 @@ impl Run<'_> {
         if it.is_read {
             self.state.clocks.all[usize::from(clock)].ahead += by;
         }
-        self.pass_on(it.of, Elapsed { own: by, real: 0 });
+        match timing {
+            Some(timing) => self.shift_timers(timing, clock, by),
+            None => self.pass_on(
+                it.of,
+                Elapsed {
+                    own: by,
+                    real: 0,
+                    ends: 0,
+                },
+            ),
+        }
         Ok(())
     }
 

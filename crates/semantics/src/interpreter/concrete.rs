@@ -85,6 +85,11 @@ impl Execution {
         events
     }
 
+    /// Whether an event is enabled at the end of the execution. Not every possible delay is among the events.
+    pub fn allows(&self, event: &Event) -> bool {
+        self.state().allows(self.program(), &self.events(), event)
+    }
+
     /// Executes an enabled event.
     pub fn push(&mut self, event: &Event) -> Result<(), ModelError> {
         let mut seen = Vec::new();

@@ -33,13 +33,15 @@ pub enum Cutoff {
     BufferedSnapshot,
     /// The timer of a `hold while` has a variable index.
     TimerIndex,
+    /// In continuous time, a running timer is passed to a machine with another clock.
+    MovedTimer,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 14] = [
+    pub const ALL: [Cutoff; 15] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -53,6 +55,7 @@ impl Cutoff {
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
         Cutoff::TimerIndex,
+        Cutoff::MovedTimer,
         Cutoff::LiveIds,
     ];
 
@@ -97,6 +100,9 @@ impl Cutoff {
             }
             Cutoff::TimerIndex => {
                 "the timer of a `hold while` has a variable index; use a separate timer"
+            }
+            Cutoff::MovedTimer => {
+                "a running timer is passed between clocks that drift or jump; start a new timer at the receiver"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -3,14 +3,14 @@
 //!
 //! [`fencepost_language::live_variables`] computes the dead set of each yield point.
 
-use fencepost_language::program::{ClientId, DeadVariables, Program, ThreadId};
+use fencepost_language::program::{ClientId, DeadVariables, Program, ThreadId, Type, Variable};
 
 use super::run::Run;
 use super::{Observation, State};
 
 impl Run<'_> {
     pub(super) fn reset_dead_variables(&mut self, client: ClientId) {
-        if self.keeps_everything {
+        if self.keeps_everything && self.program().timing.is_none() {
             return;
         }
         let program = self.program();
@@ -25,10 +25,14 @@ impl Run<'_> {
         for (at, variable) in (0..).zip(&program.kinds[usize::from(kind)].state) {
             if places.iter().all(|(_, place)| place.state.contains(&at))
                 && !program.outlasts_restarts(kind, at)
+                && is_reset(program, self.keeps_everything, variable)
             {
                 self.state.clients[usize::from(client)].state[usize::from(at)] =
                     super::state::initial(program, variable);
             }
+        }
+        if self.keeps_everything {
+            return;
         }
         for (thread, place) in &places {
             for data in (0..).take(program.data.len()) {
@@ -53,9 +57,21 @@ impl Run<'_> {
             .find(|rest| thread.running && rest.pc == thread.pc);
         for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
             let at = usize::from(*local);
-            thread.locals[at] = super::state::initial(program, &code.locals[at]);
+            if is_reset(program, self.keeps_everything, &code.locals[at]) {
+                thread.locals[at] = super::state::initial(program, &code.locals[at]);
+            }
         }
     }
+}
+
+/// Whether a dead variable is reset. In continuous time a timer always is, because its expiry would be an event.
+pub(super) fn is_reset(program: &Program, keeps_everything: bool, variable: &Variable) -> bool {
+    !keeps_everything
+        || program.timing.is_some()
+            && variable
+                .ty
+                .count(|ty| matches!(ty, Type::Timer(_)), program)
+                > 0
 }
 
 fn dead_variables(program: &Program, state: &State, id: ThreadId) -> DeadVariables {

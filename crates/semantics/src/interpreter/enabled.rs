@@ -178,7 +178,7 @@ impl State {
         }
     }
 
-    fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
+    pub(super) fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
         let node = program.clients[usize::from(client)].node;
         let is_paused = self
             .paused
@@ -225,46 +225,32 @@ impl Interpreter {
         highest: &[u16],
         cutoffs: &Cutoffs,
     ) -> (Vec<Event>, bool) {
-        let mut list = EventList {
-            world: self,
-            cutoffs,
-            state,
-            highest,
-            events: Vec::new(),
-            is_cut: false,
-        };
-        if !state.has_begun {
-            list.with_choices(&Event::Begin {
-                choices: Choices::new(),
-            });
-            return (list.events, list.is_cut);
-        }
-        let due = list.due_acts();
-        if due.is_empty() && state.has_to_arrive(&self.program) {
-            (0..)
-                .take(self.program.clients.len())
-                .for_each(|client| list.deliveries(client));
-            list.faults();
-            list.crashes();
-            list.partitions();
-            list.jumps();
-        } else if due.is_empty() {
-            list.clients();
-            list.late_notices();
-            list.late_acts();
-            list.faults();
-            list.crashes();
-            list.partitions();
-            list.jumps();
-            if list.can_tick() {
-                list.events.push(Event::Tick);
-            }
-        } else {
-            for instance in due {
-                list.serve(&instance);
-            }
+        let mut list = EventList::new(self, state, highest, Some(cutoffs));
+        list.all();
+        if let Some(timing) = &self.program.timing {
+            state.restrict_by_timers(&self.program, timing, &mut list.events);
         }
         (list.events, list.is_cut)
+    }
+
+    /// The enabled events, each once and with no choices made. Timers are ignored.
+    pub(super) fn events_without_choices(&self, state: &State) -> Vec<Event> {
+        let mut list = EventList::new(self, state, &[], None);
+        list.all();
+        list.events
+    }
+
+    /// An event with each combination of its choices.
+    pub(super) fn with_choices(
+        &self,
+        state: &State,
+        highest: &[u16],
+        cutoffs: &Cutoffs,
+        event: &Event,
+    ) -> Vec<Event> {
+        let mut list = EventList::new(self, state, highest, Some(cutoffs));
+        list.with_choices(event);
+        list.events
     }
 
     /// Executes an event and appends its observations to `seen`. `highest` holds the maximum of
@@ -462,11 +448,16 @@ impl Run<'_> {
             Event::Part { .. } => self.partition()?,
             Event::Heal => self.heal(),
             Event::Begin { .. } => self.initialise()?,
-            Event::Jump { rule, clock, .. } => self.jump(*rule, *clock)?,
+            Event::Jump { rule, clock, .. } => match event.as_time() {
+                Some(time) => self.pass_time(time),
+                None => self.jump(*rule, *clock)?,
+            },
             Event::Tick => self.tick()?,
         }
         self.follow_timers()?;
-        self.count_down()
+        self.count_down()?;
+        self.settle();
+        Ok(())
     }
 }
 
@@ -480,7 +471,8 @@ fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize
 
 /// The events of one state.
 struct EventList<'a> {
-    cutoffs: &'a Cutoffs,
+    /// `None` if choices are not enumerated.
+    cutoffs: Option<&'a Cutoffs>,
     world: &'a Interpreter,
     state: &'a State,
     highest: &'a [u16],
@@ -488,13 +480,66 @@ struct EventList<'a> {
     is_cut: bool,
 }
 
-impl EventList<'_> {
+impl<'a> EventList<'a> {
+    fn new(
+        world: &'a Interpreter,
+        state: &'a State,
+        highest: &'a [u16],
+        cutoffs: Option<&'a Cutoffs>,
+    ) -> Self {
+        EventList {
+            world,
+            cutoffs,
+            state,
+            highest,
+            events: Vec::new(),
+            is_cut: false,
+        }
+    }
+
+    fn all(&mut self) {
+        if !self.state.has_begun {
+            self.with_choices(&Event::Begin {
+                choices: Choices::new(),
+            });
+            return;
+        }
+        let due = self.due_acts();
+        if due.is_empty() && self.state.has_to_arrive(self.program()) {
+            (0..)
+                .take(self.program().clients.len())
+                .for_each(|client| self.deliveries(client));
+            self.faults();
+            self.crashes();
+            self.partitions();
+            self.jumps();
+        } else if due.is_empty() {
+            self.clients();
+            self.late_notices();
+            self.late_acts();
+            self.faults();
+            self.crashes();
+            self.partitions();
+            self.jumps();
+            if self.can_tick() {
+                self.events.push(Event::Tick);
+            }
+        } else {
+            for instance in due {
+                self.serve(&instance);
+            }
+        }
+    }
+
     fn program(&self) -> &Program {
         &self.world.program
     }
 
     /// Adds an event once per combination of its choices, except those that exceed a bound.
     fn with_choices(&mut self, event: &Event) {
+        let Some(cutoffs) = self.cutoffs else {
+            return self.events.push(event.clone());
+        };
         let mut script = Some(Choices::new());
         while let Some(next) = script {
             cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
@@ -503,7 +548,7 @@ impl EventList<'_> {
             let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);
             // A failing event is listed like any other; applying it reports the error.
             let _ = run.dispatch(&event.clone().with(run.chooser.script.clone()));
-            run.cutoff.into_iter().for_each(|it| self.cutoffs.note(it));
+            run.cutoff.into_iter().for_each(|it| cutoffs.note(it));
             if !run.is_pruned {
                 self.events
                     .push(event.clone().with(run.chooser.chosen.clone()));
@@ -812,9 +857,9 @@ impl EventList<'_> {
         let mut messages = links.flat_map(Link::letters);
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
-        nobody_is_due
+        // In continuous time, threads and handlers have deadlines instead.
+        (program.timing.is_some() || nobody_is_due && nobody_hears)
             && nothing_proceeds
-            && nobody_hears
             && nothing_has_to_arrive
             && no_delivery_is_due
     }

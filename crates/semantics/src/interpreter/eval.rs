@@ -323,7 +323,9 @@ impl<'a> Run<'a> {
                     .map(|((_, ty), value)| self.coerce(ty, value.clone()));
                 Ok(Value::Record(fitted.collect::<Fallible<_>>()?))
             }
-            (Type::Timer(most), Value::Timer(left)) if *left > self.longest(*most) => {
+            (Type::Timer(most), Value::Timer(left))
+                if *left > self.longest(*most) && self.program().timing.is_none() =>
+            {
                 Err(self.error(format!("a timer of {left} ticks, where {most} is the most")))
             }
             _ => Ok(value),

@@ -67,6 +67,12 @@ impl Run<'_> {
     pub(super) fn run_internal_action(&mut self, instance: &Instance) -> Fallible<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
+        if self.program().timing.is_some()
+            && let Some(at) = acts(self.program(), instance.service).position(|it| it == *instance)
+        {
+            // An action that stays enabled gets a new deadline.
+            self.state.services[usize::from(instance.service)].countdowns[at] = None;
+        }
         self.emit(Observation::Acted {
             service: instance.service,
             server: instance.server,

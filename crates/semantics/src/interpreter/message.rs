@@ -51,7 +51,7 @@ impl DeliveryStage {
 
 impl Message {
     /// The maximum remaining delay, if the message is in flight.
-    fn remaining_delay(&self) -> Option<Ticks> {
+    pub(super) fn remaining_delay(&self) -> Option<Ticks> {
         match self.way {
             DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } => Some(left),
             DeliveryStage::Works(_) | DeliveryStage::Answered(_) | DeliveryStage::Lost => None,
@@ -151,7 +151,9 @@ impl State {
         }
         let (left, delay) = (it.remaining_delay()?, program.network.delay(link.service)?);
         // A client's restart counts as its step, and must not hold up a message that is due.
-        let may = delay.is_due(left) || self.nobody_has_acted() && delay.may_arrive(left);
+        let may = program.timing.is_some()
+            || delay.is_due(left)
+            || self.nobody_has_acted() && delay.may_arrive(left);
         let is_next = !it.asks()
             || delay.reorders
             || match link.from.server {

@@ -37,6 +37,7 @@ mod state;
 mod step;
 mod thread_status;
 mod time;
+pub mod timed;
 mod update;
 mod zeno;
 

@@ -183,10 +183,14 @@ impl Run<'_> {
     fn rest(&self, frame: &Frame, pc: Pc, left: u16) -> BlockedOperation {
         let code = &self.program().codes[usize::from(frame.code)];
         let mut locals = frame.locals.clone();
-        if !self.keeps_everything {
-            let rest = code.rests.iter().find(|rest| rest.pc == pc);
-            for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
-                let at = usize::from(*local);
+        let rest = code.rests.iter().find(|rest| rest.pc == pc);
+        for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
+            let at = usize::from(*local);
+            if super::dead_variables::is_reset(
+                self.program(),
+                self.keeps_everything,
+                &code.locals[at],
+            ) {
                 locals[at] = super::state::initial(self.program(), &code.locals[at]);
             }
         }
@@ -225,6 +229,9 @@ impl Run<'_> {
         let most = self.ticks(frame, most)?;
         if most < least {
             return Err(self.error("a wait whose most is less than its least"));
+        }
+        if self.program().timing.is_some() {
+            return Ok(super::timed::interval(least, most));
         }
         let choice = self.choose(usize::from(most - least) + 1)?;
         Ok(least + u16::try_from(choice).unwrap_or(0))

@@ -150,12 +150,15 @@ impl Product {
         seen: &mut Vec<Observation>,
     ) -> Result<ObservedStep, ModelError> {
         let before = seen.len();
-        let (successor, signals) =
+        let (mut successor, signals) =
             self.world
                 .execute(&node.state, event, &self.highest(node), &mut 0, seen)?;
         let mut memory = node.memory.clone();
         let mut violated = PropertySet::EMPTY;
         let mut marks = 0;
+        successor
+            .state
+            .end_promises(&node.state, &self.monitors, &mut memory);
         for at in before..=seen.len() {
             let mut is_new = false;
             for (_, signal) in signals.iter().filter(|(before, _)| *before == at) {
@@ -177,6 +180,11 @@ impl Product {
             let judged = self.monitors.observe_with(&mut memory, observation, is_new);
             violated = violated.union(judged.violated);
             marks |= judged.marks;
+            if let Some(timing) = &self.world.program.timing {
+                successor
+                    .state
+                    .track_promises(timing, &self.monitors, &memory, observation);
+            }
             if judged.is_full {
                 self.cutoffs.note(Cutoff::Jobs);
             }

@@ -42,6 +42,8 @@ pub struct State {
     pub clocks: ClocksState,
     /// Whether the initial choices have been made. Until then only `Begin` is enabled.
     pub has_begun: bool,
+    /// The running timers of a timed program.
+    pub timers: Vec<super::timed::Timer>,
 }
 
 /// The state of a service.
@@ -300,6 +302,7 @@ impl State {
                 .and_then(|rule| rule.count),
             clocks: ClocksState::initial(program),
             has_begun: !program.is_open(),
+            timers: Vec::new(),
         }
     }
 

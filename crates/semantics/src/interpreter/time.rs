@@ -90,6 +90,8 @@ pub(super) struct Elapsed {
     pub(super) own: i32,
     /// Ticks of true time.
     pub(super) real: i32,
+    /// In a timed program, the handle of the timer that expires. Otherwise 0.
+    pub(super) ends: Ticks,
 }
 
 impl Elapsed {
@@ -97,6 +99,7 @@ impl Elapsed {
     pub(super) fn off(self, left: Ticks) -> Ticks {
         match left {
             0 => 0,
+            left if left == self.ends => 0,
             left => u16::try_from((i32::from(left) - self.own).max(0)).unwrap_or(u16::MAX),
         }
     }

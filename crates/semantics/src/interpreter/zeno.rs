@@ -40,7 +40,7 @@ pub fn may_stop_time(program: &Program) -> bool {
 
 /// Whether an event rules out that its source state is in a trap.
 pub fn is_progress(event: &Event) -> bool {
-    matches!(event, Event::Tick | Event::Act { .. })
+    event.duration() > 0 || matches!(event, Event::Act { .. })
 }
 
 /// A cycle that time cannot get out of.

@@ -1,0 +1,239 @@
+//! The zone engine against explicit enumeration of the timed semantics on a grid, and against the oracle.
+
+use std::sync::Arc;
+
+use fencepost_language::program::{ClassId, Program};
+use fencepost_language::timing::Nanos;
+use fencepost_search::{Limits, Outcome, Verdict, reference};
+use fencepost_semantics::interpreter::timed::TimeEvent;
+use fencepost_semantics::interpreter::{Product, ProductState};
+use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
+use fencepost_semantics::property::{PropertySet, marks};
+use fencepost_semantics::space::{StateSpace, Transition};
+use fencepost_test_support::effort::scale;
+use fencepost_test_support::random_model;
+use fencepost_test_support::rng::{each_seed, seeds};
+
+use super::explore::{Effort, compare};
+use super::protocols::Protocol;
+use super::{effort, model};
+
+const SECOND: Nanos = 1_000_000_000;
+
+/// The executions whose delays are multiples of `grid`.
+struct Grid {
+    product: Product,
+    grid: Nanos,
+}
+
+impl StateSpace for Grid {
+    type State = ProductState;
+
+    fn initial(&self) -> ProductState {
+        self.product.initial()
+    }
+
+    fn transitions(&self, node: &ProductState) -> Vec<Transition<ProductState>> {
+        let (listed, delay) = (
+            self.product.events(node),
+            TimeEvent::Delay(self.grid).into(),
+        );
+        let may_wait = node
+            .state
+            .allows(&self.product.world.program, &listed, &delay);
+        let events = listed
+            .iter()
+            .filter(|it| it.duration() == 0)
+            .chain(may_wait.then_some(&delay));
+        events
+            .map(|event| {
+                let step = self.product.told(node, event).map_err(|it| it.message)?;
+                let marks = step.marks | if *event == delay { marks::TICK } else { 0 };
+                Ok((
+                    TransitionLabel {
+                        faults: step.faults.try_into().unwrap(),
+                        marks,
+                    },
+                    step.node,
+                ))
+            })
+            .collect()
+    }
+
+    fn violated(&self, node: &ProductState) -> PropertySet {
+        node.violated
+    }
+
+    fn facts(&self, node: &ProductState) -> u64 {
+        self.product.facts(node)
+    }
+
+    fn loops(&self) -> Vec<AcceptanceCondition> {
+        self.product.loops()
+    }
+
+    fn lagged(&self) -> Option<ClassId> {
+        None
+    }
+}
+
+/// A tick model with one second for each tick. Numbers in code are steps already.
+fn in_seconds(text: &str) -> String {
+    let (mut timed, mut key, mut is_code) = (String::new(), "", false);
+    for word in text.split_inclusive(|it: char| !it.is_alphanumeric() && it != '-') {
+        let (token, rest) = word.split_at(
+            word.trim_end_matches(|it: char| !it.is_alphanumeric())
+                .len(),
+        );
+        if token.parse::<i32>().is_ok()
+            && !is_code
+            && ["delay", "length", "ahead", "back", "offset"].contains(&key)
+        {
+            timed += &format!("\"{token}s\"{rest}");
+            continue;
+        }
+        timed += word;
+        is_code ^= timed.ends_with("\"\"\"") || timed.ends_with("'''");
+        key = if token.is_empty() { key } else { token };
+    }
+    timed + "\n[time]\nstep = \"1s\"\n"
+}
+
+/// Compares the verdicts, on finer grids while one misses a violation. `false` if the grid has too many states.
+fn agrees_with_grid(program: &Arc<Program>, zones: &Outcome) -> Result<bool, String> {
+    let limits = Limits {
+        states: Some(scale(1_000, 6_000)),
+        ..Limits::default()
+    };
+    for parts in [1, 2, 4, 12] {
+        let space = Grid {
+            product: Product::new(program, zones.asked),
+            grid: SECOND / parts,
+        };
+        let grid = reference::walk(&space, zones.asked, &limits).map_err(|it| it.message)?;
+        if let Some(property) = grid
+            .violations
+            .keys()
+            .find(|it| zones.verdict(**it, &[]) == Verdict::Proved)
+        {
+            return Err(format!("{property:?} is proved, but violated on the grid"));
+        }
+        if grid.cut_off.is_some() || grid.violations.keys().eq(zones.violations.keys()) {
+            return Ok(grid.cut_off.is_none());
+        }
+    }
+    Err("no grid gives the same verdicts".into())
+}
+
+#[test]
+fn zones_agree_with_a_grid_and_with_the_oracle() {
+    let compared = each_seed(seeds(12, 300), |seed| {
+        let text = in_seconds(&if seed % 2 == 0 {
+            Protocol::new(seed).text()
+        } else {
+            random_model::text(seed)
+        });
+        let Ok(model) = model(&text) else {
+            return Ok(false);
+        };
+        let effort = Effort {
+            states: scale(300, 1_500),
+            executions: 10,
+            walks: scale(1, 3),
+            ..effort()
+        };
+        let result = compare(&model.program, effort).and_then(|zones| match zones {
+            Some(zones) if zones.bounds.is_empty() => agrees_with_grid(&model.program, &zones),
+            Some(zones) => {
+                println!("seed {seed}: {:?}", zones.bounds);
+                Ok(false)
+            }
+            None => Ok(false),
+        });
+        result.map_err(|why| format!("{why}\n{text}"))
+    });
+    let count = compared.iter().filter(|it| **it).count();
+    println!("{count} of {} programs compared", compared.len());
+    assert!(6 * count >= compared.len());
+}
+
+#[test]
+#[ignore = "scratch"]
+fn scratch() {
+    let args = std::env::var("ARGS").unwrap();
+    let args: Vec<&str> = args.split(';').collect();
+    let text = match args[0].parse::<u64>() {
+        Ok(seed) => {
+            let t = in_seconds(&if seed % 2 == 0 {
+                Protocol::new(seed).text()
+            } else {
+                random_model::text(seed)
+            });
+            std::fs::write("/tmp/seed.toml", &t).unwrap();
+            t
+        }
+        _ => std::fs::read_to_string(args[0]).unwrap(),
+    };
+    let sets: Vec<_> = args[3..]
+        .iter()
+        .map(|it| fencepost_loader::Override::parse(it).unwrap())
+        .collect();
+    let m = fencepost_loader::ModelFile::parse("x", &text)
+        .and_then(|f| f.model(Some(args[1]).filter(|it| *it != "-"), &sets))
+        .unwrap_or_else(|e| panic!("{}", e[0].render(false)));
+    let asked = super::explore::asked(&m.program)
+        .iter()
+        .filter(|it| {
+            args[2] == "all" || args[2] == "safety" && !it.is_about_loops() || args[2] == it.name()
+        })
+        .collect();
+    let limits = Limits {
+        time: Some(std::time::Duration::from_secs(
+            std::env::var("T").map_or(15, |it| it.parse().unwrap()),
+        )),
+        ..Limits::default()
+    };
+    let (o, p) =
+        fencepost_search::explore_widened(&fencepost_search::Reference, &m.program, asked, &limits)
+            .unwrap();
+    print!(
+        "= zones {} trans {} cut {:?} {:?} ",
+        o.states,
+        o.transitions,
+        o.cut_off,
+        o.bounds
+            .iter()
+            .map(|it| &it[it.len().saturating_sub(30)..])
+            .collect::<Vec<_>>()
+    );
+    for (k, v) in &o.violations {
+        print!("{}:{} ", k.name(), v.choices.len());
+    }
+    println!("{:?}", crate::confirm_all(&p, &o).map_err(|it| it.message));
+    if std::env::var("V").is_ok() {
+        for (k, v) in &o.violations {
+            println!("= {k:?} {:?}", v.loop_from);
+            let pr = Product::new(&p, asked);
+            let mut n = pr.initial();
+            let mut t = 0;
+            for (i, c) in v.choices.iter().enumerate() {
+                let e = pr.event(&n, *c).unwrap();
+                t += e.duration();
+                let mut seen = vec![];
+                pr.step_for_people(&n, &e, &mut seen).unwrap();
+                if e.duration() == 0 && (i < 45 || i + 25 > v.choices.len()) {
+                    seen.retain(|it| !format!("{it:?}").starts_with(['F', 'I']));
+                    println!(
+                        "= {i} {} {} {seen:?}",
+                        t as f64 / 1e9,
+                        match e.as_time() {
+                            Some(TimeEvent::Expiry(x)) => format!("{:?}", n.state.timers[x].site),
+                            _ => format!("{e:?}"),
+                        }
+                    );
+                }
+                n = pr.step(&n, &e).unwrap();
+            }
+        }
+    }
+}

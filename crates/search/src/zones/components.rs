@@ -1,0 +1,250 @@
+//! The parts of the automaton in which a run that violates a liveness property could stay for ever.
+//!
+//! Every step here only removes locations and edges that no fault-free run with diverging time passes infinitely
+//! often. If nothing is left, the property holds. What is left need not contain such a run.
+
+use std::collections::{BTreeMap, HashSet};
+
+use fencepost_semantics::next_state::AcceptanceCondition;
+use fencepost_semantics::property::marks;
+use petgraph::graph::DiGraph;
+
+use super::automaton::{Automaton, EdgeId, LocationId};
+use super::reach::{Reach, Strategy};
+use super::successor::Abstraction;
+
+/// The liveness facts of the reachable locations.
+pub(super) type Facts = BTreeMap<LocationId, u64>;
+
+/// A subgraph of the automaton. Both lists are sorted.
+#[derive(Default)]
+pub(super) struct Component {
+    pub(super) locations: Vec<LocationId>,
+    pub(super) edges: Vec<EdgeId>,
+}
+
+/// An acceptance condition, applied to the automaton.
+#[derive(Clone, Copy)]
+pub(super) struct Acceptance<'a> {
+    pub(super) condition: &'a AcceptanceCondition,
+    pub(super) facts: &'a Facts,
+}
+
+impl Acceptance<'_> {
+    fn allows_location(&self, at: LocationId) -> bool {
+        let AcceptanceCondition { with, without, .. } = *self.condition;
+        self.facts
+            .get(&at)
+            .is_some_and(|it| it & with == with && it & without == 0)
+    }
+
+    fn allows_edge(&self, automaton: &Automaton, edge: EdgeId) -> bool {
+        let edge = &automaton.edges[edge];
+        edge.faults == 0
+            && edge.marks & self.condition.never == 0
+            && self.allows_location(edge.from)
+            && self.allows_location(edge.to)
+    }
+
+    /// The requirements that entering a location with these marks does not meet, one bit each.
+    pub(super) fn unmet(&self, automaton: &Automaton, at: LocationId, marks: u32) -> u128 {
+        let marks = marks
+            | if automaton.location(at).may_wait {
+                marks::TICK
+            } else {
+                0
+            };
+        let required = self
+            .condition
+            .each
+            .iter()
+            .map(|it| (*it, 0))
+            .chain(self.condition.fair.iter().copied());
+        required.fold(0, |unmet, it| {
+            unmet << 1 | u128::from(it.0 & marks == 0 && it.1 & self.facts[&at] == 0)
+        })
+    }
+
+    /// Whether a run that takes exactly these edges infinitely often is accepted, timing aside.
+    pub(super) fn accepts(&self, automaton: &Automaton, edges: &[EdgeId]) -> bool {
+        edges.iter().all(|it| self.allows_edge(automaton, *it))
+            && edges
+                .iter()
+                .map(|it| &automaton.edges[*it])
+                .fold(u128::MAX, |unmet, it| {
+                    unmet & self.unmet(automaton, it.to, it.marks)
+                })
+                == 0
+    }
+
+    /// The candidate components among the edges that a complete search has taken.
+    pub(super) fn components(&self, automaton: &Automaton, reachable: &Reach) -> Vec<Component> {
+        let whole = Component {
+            locations: self
+                .facts
+                .keys()
+                .copied()
+                .filter(|it| self.allows_location(*it))
+                .collect(),
+            edges: (0..automaton.edges.len())
+                .filter(|it| reachable.has_taken(*it) && self.allows_edge(automaton, *it))
+                .collect(),
+        };
+        self.split(automaton, whole)
+    }
+
+    /// The strongly connected parts that meet the condition, and in which every timer can end.
+    fn split(&self, automaton: &Automaton, whole: Component) -> Vec<Component> {
+        let (mut open, mut found) = (vec![whole], Vec::new());
+        while let Some(graph) = open.pop() {
+            for mut part in graph.strongly_connected(automaton) {
+                crate::cancel::checkpoint();
+                if self.unmet(automaton, part.locations[0], 0) == 0
+                    || self.accepts(automaton, &part.edges)
+                {
+                    match part.remove_blocked(automaton) {
+                        true => open.push(part),
+                        false => found.push(part),
+                    }
+                }
+            }
+        }
+        found
+    }
+
+    /// Removes edges whose timing does not let them recur, and splits the rest again.
+    ///
+    /// An edge that recurs is taken after any number of other edges of its class. `rounds` is that number.
+    pub(super) fn refine(
+        &self,
+        automaton: &mut Automaton,
+        mut part: Component,
+        reachable: &Reach,
+        abstraction: &Abstraction,
+        rounds: usize,
+    ) -> Vec<Component> {
+        let mut classes: BTreeMap<_, Vec<EdgeId>> = BTreeMap::new();
+        for id in &part.edges {
+            let edge = &automaton.edges[*id];
+            let timer = edge
+                .guard
+                .map(|it| automaton.timers(edge.from)[it].site)
+                .filter(|it| it.expires());
+            if timer.is_some() || edge.marks != 0 {
+                classes
+                    .entry((timer.is_none(), timer, edge.marks))
+                    .or_default()
+                    .push(*id);
+            }
+        }
+        for class in classes.values() {
+            let mut after = part.search_after(automaton, class, reachable, abstraction);
+            for _ in 1..rounds {
+                after = part.search_after(automaton, class, &after, abstraction);
+            }
+            // A run either takes the class infinitely often and stays within `after`, or stops taking it.
+            let mut without = Component {
+                locations: part.locations.clone(),
+                edges: part.edges.clone(),
+            };
+            without.edges.retain(|it| class.binary_search(it).is_err());
+            let without = self.split(automaton, without);
+            let kept: HashSet<EdgeId> = without.into_iter().flat_map(|it| it.edges).collect();
+            part.edges
+                .retain(|it| after.has_taken(*it) || kept.contains(it));
+        }
+        self.split(automaton, part)
+    }
+}
+
+impl Component {
+    pub(super) fn has_edge(&self, edge: EdgeId) -> bool {
+        self.edges.binary_search(&edge).is_ok()
+    }
+
+    fn strongly_connected(&self, automaton: &Automaton) -> Vec<Component> {
+        let mut graph = DiGraph::<(), (), usize>::default();
+        let nodes: Vec<_> = self.locations.iter().map(|_| graph.add_node(())).collect();
+        let ends = |edge: EdgeId| {
+            let position = |at| self.locations.binary_search(at).ok();
+            Some((
+                edge,
+                position(&automaton.edges[edge].from)?,
+                position(&automaton.edges[edge].to)?,
+            ))
+        };
+        let edges: Vec<_> = self.edges.iter().filter_map(|it| ends(*it)).collect();
+        graph.extend_with_edges(edges.iter().map(|it| (nodes[it.1], nodes[it.2])));
+        let (mut parts, mut part_of) = (Vec::new(), vec![0; nodes.len()]);
+        for mut members in petgraph::algo::kosaraju_scc(&graph) {
+            members.sort_unstable();
+            members
+                .iter()
+                .for_each(|it| part_of[it.index()] = parts.len());
+            let locations = members
+                .iter()
+                .map(|it| self.locations[it.index()])
+                .collect();
+            parts.push(Component {
+                locations,
+                edges: Vec::new(),
+            });
+        }
+        for (edge, from, _) in edges
+            .into_iter()
+            .filter(|it| part_of[it.1] == part_of[it.2])
+        {
+            parts[part_of[from]].edges.push(edge);
+        }
+        parts
+    }
+
+    /// Removes the locations with a timer that no path in the component ends: time cannot pass its deadline.
+    fn remove_blocked(&mut self, automaton: &Automaton) -> bool {
+        let mut incoming: BTreeMap<LocationId, Vec<_>> = BTreeMap::new();
+        let mut waiting = Vec::new();
+        for edge in self.edges.iter().map(|it| &automaton.edges[*it]) {
+            incoming.entry(edge.to).or_default().push(edge);
+            let ended =
+                (0..automaton.timers(edge.from).len()).filter(|it| edge.carry(*it).is_none());
+            waiting.extend(ended.map(|it| (edge.from, it)));
+        }
+        let mut can_end = HashSet::new();
+        while let Some((at, timer)) = waiting.pop() {
+            if can_end.insert((at, timer)) {
+                let edges = incoming.get(&at).into_iter().flatten();
+                waiting.extend(edges.filter_map(|it| Some((it.from, it.origins().nth(timer)??))));
+            }
+        }
+        let before = self.locations.len();
+        self.locations
+            .retain(|at| (0..automaton.timers(*at).len()).all(|it| can_end.contains(&(*at, it))));
+        self.locations.len() < before
+    }
+
+    /// Everything that is reachable in the component after one of these edges, taken from a zone of `before`.
+    fn search_after(
+        &self,
+        automaton: &mut Automaton,
+        edges: &[EdgeId],
+        before: &Reach,
+        abstraction: &Abstraction,
+    ) -> Reach {
+        let mut after = Reach::empty(abstraction.clone(), Strategy::Largest);
+        for id in edges.iter().filter(|it| self.has_edge(**it)) {
+            let (from, to, guard) = (
+                automaton.edges[*id].from,
+                automaton.edges[*id].to,
+                automaton.edges[*id].guard,
+            );
+            for zone in before.zones_at(from) {
+                if let Some(enabled) = abstraction.enable(automaton, from, guard, zone) {
+                    let zone = abstraction.follow(automaton, *id, &enabled);
+                    after.add(automaton, None, to, zone, 0);
+                }
+            }
+        }
+        while after.next(automaton, &|it| self.has_edge(it)).is_some() {}
+        after
+    }
+}

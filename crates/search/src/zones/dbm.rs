@@ -1,0 +1,132 @@
+//! Zones: convex sets of clock values, as canonical difference-bound matrices (DBMs).
+//!
+//! Clocks are numbered from 0. Row and column 0 of the matrix are the constant zero, so clock `c` is at `c + 1`.
+
+use fencepost_language::timing::Nanos;
+
+/// An upper bound: `2c` for `< c`, and `2c + 1` for `≤ c`.
+type Bound = i64;
+
+const UNBOUNDED: Bound = Bound::MAX;
+const ZERO: Bound = 1;
+
+fn add(a: Bound, b: Bound) -> Bound {
+    if a == UNBOUNDED || b == UNBOUNDED {
+        UNBOUNDED
+    } else {
+        a + b - ((a | b) & 1)
+    }
+}
+
+/// The constraints that the future puts on a clock.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Window {
+    /// The largest value that it must reach.
+    pub(super) least: Nanos,
+    /// The value that it must not exceed.
+    pub(super) most: Option<Nanos>,
+}
+
+/// A non-empty zone.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Zone {
+    size: usize,
+    /// Entry `i * size + j` bounds `x_i - x_j`.
+    bounds: Box<[Bound]>,
+}
+
+impl Zone {
+    /// All clocks at 0.
+    pub(super) fn zero(clocks: usize) -> Zone {
+        let size = clocks + 1;
+        Zone {
+            size,
+            bounds: vec![ZERO; size * size].into(),
+        }
+    }
+
+    pub(super) fn clocks(&self) -> usize {
+        self.size - 1
+    }
+
+    fn at(&self, i: usize, j: usize) -> Bound {
+        self.bounds[i * self.size + j]
+    }
+
+    /// The supremum of a clock.
+    pub(super) fn latest(&self, clock: usize) -> Nanos {
+        self.at(clock + 1, 0) >> 1
+    }
+
+    pub(super) fn at_least(self, clock: usize, time: Nanos) -> Option<Zone> {
+        self.constrain(0, clock + 1, 1 - 2 * time)
+    }
+
+    pub(super) fn at_most(self, clock: usize, time: Nanos) -> Option<Zone> {
+        self.constrain(clock + 1, 0, 2 * time + 1)
+    }
+
+    pub(super) fn below(self, clock: usize, time: Nanos) -> Option<Zone> {
+        self.constrain(clock + 1, 0, 2 * time)
+    }
+
+    fn constrain(mut self, i: usize, j: usize, bound: Bound) -> Option<Zone> {
+        if add(bound, self.at(j, i)) < ZERO {
+            return None;
+        }
+        if bound < self.at(i, j) {
+            for from in 0..self.size {
+                let to_j = add(self.at(from, i), bound);
+                if to_j < self.at(from, j) {
+                    for to in 0..self.size {
+                        self.bounds[from * self.size + to] =
+                            self.at(from, to).min(add(to_j, self.at(j, to)));
+                    }
+                }
+            }
+        }
+        Some(self)
+    }
+
+    /// A zone over new clocks, each a copy of an old one or 0.
+    pub(super) fn assign(&self, origins: impl Iterator<Item = Option<usize>>) -> Zone {
+        let rows = std::iter::once(0).chain(origins.map(|it| it.map_or(0, |clock| clock + 1)));
+        let rows: smallvec::SmallVec<[usize; 24]> = rows.collect();
+        let mut bounds = Vec::with_capacity(rows.len() * rows.len());
+        for i in &rows {
+            bounds.extend(rows.iter().map(|j| self.at(*i, *j)));
+        }
+        Zone {
+            size: rows.len(),
+            bounds: bounds.into(),
+        }
+    }
+
+    /// Lets any amount of time pass.
+    pub(super) fn delay(&mut self) {
+        for i in 1..self.size {
+            self.bounds[i * self.size] = UNBOUNDED;
+        }
+    }
+
+    /// Grows to the smallest zone that also contains `other`.
+    pub(super) fn join(&mut self, other: &Zone) {
+        for (own, other) in self.bounds.iter_mut().zip(&other.bounds) {
+            *own = (*own).max(*other);
+        }
+    }
+
+    /// Whether every behaviour from `other` is possible from this zone. This is the LU-simulation test of Herbreteau,
+    /// Srivathsan and Walukiewicz, "Better abstractions for timed automata", for clocks within their upper bounds.
+    pub(super) fn subsumes(&self, other: &Zone, windows: &[Window]) -> bool {
+        (0..self.size).all(|y| {
+            let least = y.checked_sub(1).map_or(0, |it| windows[it].least);
+            y > 0 && least == 0
+                || (0..self.size).all(|x| {
+                    self.at(y, x) >= other.at(y, x)
+                        || x > 0 && windows[x - 1].most.is_none()
+                        || add(self.at(y, x), -2 * least) >= other.at(0, x)
+                })
+        })
+    }
+}

@@ -1,0 +1,125 @@
+//! Detection of busy loops: cycles that one thread can run alone without changing the location.
+//!
+//! Each round of such a loop lets only a little more time pass, so an exact search needs one zone per round. The
+//! search therefore lifts the thread's step deadline in that location. Lifting a deadline only adds behaviour, so
+//! this module affects speed and never soundness.
+
+use std::collections::{HashMap, VecDeque};
+
+use fencepost_language::program::{PauseTarget, ThreadId};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::timed::Site;
+use smallvec::SmallVec;
+
+use super::automaton::{Automaton, EdgeId, LocationId};
+
+/// The most locations that the search for one loop visits.
+const MAX_VISITED: usize = 48;
+
+/// Which loops are accelerated. Each level includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Loops {
+    None,
+    WithoutWaits,
+    WithoutFaults,
+    All,
+}
+
+pub(super) type LoopCache =
+    HashMap<(LocationId, ThreadId, Loops), bool, foldhash::fast::FixedState>;
+
+impl Automaton {
+    /// Whether a timer is the step deadline of a thread in a busy loop.
+    pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
+        let Site::Step(thread) = self.timers(at)[timer].site else {
+            return false;
+        };
+        self.loops
+            .get(&(at, thread, loops))
+            .copied()
+            .unwrap_or_else(|| {
+                let is_busy = self.busy_loop(at, thread, loops).is_some();
+                self.loops.insert((at, thread, loops), is_busy);
+                is_busy
+            })
+    }
+
+    /// A cycle of one thread through a location, which leaves all other timers running.
+    pub(super) fn busy_loop(
+        &mut self,
+        start: LocationId,
+        thread: ThreadId,
+        loops: Loops,
+    ) -> Option<Vec<EdgeId>> {
+        if loops == Loops::None {
+            return None;
+        }
+        let is_kept = |site: Site| {
+            site.thread() != Some(thread) && !matches!(site, Site::Step(_) | Site::Handler(..))
+        };
+        let timers = self.timers(start);
+        let kept: SmallVec<[usize; 8]> = (0..timers.len())
+            .filter(|it| is_kept(timers[*it].site))
+            .collect();
+        let mut visited = vec![start];
+        let mut waiting = VecDeque::from([(start, kept, Vec::new())]);
+        while let Some((at, kept, path)) = waiting.pop_front() {
+            for action in self.next_actions(at, thread, loops, at == start) {
+                for id in self.edges_of(at, action) {
+                    let edge = &self.edges[id];
+                    let kept = kept.iter().map(|it| edge.carry(*it)).collect::<Option<_>>();
+                    let Some(kept) = kept.filter(|_| edge.faults == 0 || loops == Loops::All)
+                    else {
+                        continue;
+                    };
+                    let path = [&path[..], &[id]].concat();
+                    if edge.to == start {
+                        return Some(path);
+                    }
+                    if visited.len() < MAX_VISITED && !visited.contains(&edge.to) {
+                        visited.push(edge.to);
+                        waiting.push_back((edge.to, kept, path));
+                    }
+                }
+            }
+        }
+        None
+    }
+
+    /// What a thread does next when it runs alone, and its pause if `may_pause`.
+    fn next_actions(
+        &self,
+        at: LocationId,
+        thread: ThreadId,
+        loops: Loops,
+        may_pause: bool,
+    ) -> impl Iterator<Item = usize> + use<> {
+        let targets = [
+            PauseTarget::Thread(thread),
+            PauseTarget::Node(self.program().node_of(thread)),
+        ];
+        let has_deadline = self
+            .timers(at)
+            .iter()
+            .any(|it| it.site == Site::Step(thread));
+        let actions = &self.location(at).actions;
+        let ranked = actions.iter().enumerate().filter_map(|(number, action)| {
+            let rank = match &action.event {
+                Event::Resume(of) if targets.contains(of) => 0,
+                event if self.thread(at, event, action.guard) != Some(thread) => return None,
+                Event::Deliver { .. } | Event::Proceed { .. } => 1,
+                Event::Act { .. } => has_deadline.then_some(2)?,
+                _ => (loops > Loops::WithoutWaits).then_some(3)?,
+            };
+            Some((rank, number))
+        });
+        let pause = actions
+            .iter()
+            .position(|it| matches!(it.event, Event::Pause(of) if targets.contains(&of)));
+        ranked
+            .min()
+            .map(|it| it.1)
+            .into_iter()
+            .chain(pause.filter(|_| may_pause && loops == Loops::All))
+    }
+}

@@ -1,0 +1,135 @@
+//! The successors of a zone, under a chosen over-approximation.
+
+use fencepost_language::clocks::Rate;
+use fencepost_semantics::interpreter::timed::{Timer, true_time};
+use smallvec::SmallVec;
+
+use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::dbm::{Window, Zone};
+use super::loops::Loops;
+
+/// The behaviour that a search adds to the model's.
+#[derive(Clone, Debug)]
+pub(super) struct Abstraction {
+    pub(super) loops: Loops,
+    /// The rate of each clock. With `None`, each timer runs at any rate in its clock's range.
+    pub(super) rates: Option<Vec<Rate>>,
+}
+
+impl Abstraction {
+    pub(super) fn new(loops: Loops) -> Abstraction {
+        Abstraction { loops, rates: None }
+    }
+
+    /// When a timer can end. A jump of its clock may have covered any part of its distance.
+    fn window(&self, automaton: &Automaton, timer: &Timer) -> Window {
+        let (least, most) = match (timer.clock.map(usize::from), &self.rates) {
+            (None, _) => (timer.least, timer.most),
+            (Some(clock), Some(rates)) => (
+                timer.bounds(rates).0,
+                true_time(timer.most + timer.back, rates[clock]).1,
+            ),
+            (Some(clock), None) => {
+                let phases = automaton.program().adversary.clocks.all[clock].beats.iter();
+                phases.fold((i64::MAX, 0), |(least, most), it| {
+                    (
+                        least.min(true_time(timer.least - timer.ahead, it.rate).0),
+                        most.max(true_time(timer.most + timer.back, it.rate).1),
+                    )
+                })
+            }
+        };
+        Window {
+            least,
+            most: Some(most),
+        }
+    }
+
+    pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> SmallVec<[Window; 16]> {
+        automaton
+            .timers(at)
+            .iter()
+            .map(|it| self.window(automaton, it))
+            .collect()
+    }
+
+    /// The initial zone. It has `extra` clocks after the timers, which are never reset.
+    pub(super) fn initial(&self, automaton: &mut Automaton, extra: usize) -> Zone {
+        let zone = Zone::zero(automaton.timers(INITIAL).len() + extra);
+        self.wait(automaton, INITIAL, zone)
+    }
+
+    /// The part of a zone in which an action is enabled.
+    pub(super) fn enable(
+        &self,
+        automaton: &Automaton,
+        at: LocationId,
+        guard: Option<usize>,
+        zone: &Zone,
+    ) -> Option<Zone> {
+        let timers = automaton.timers(at);
+        let mut zone = zone.clone();
+        if let Some(guard) = guard {
+            zone = zone.at_least(guard, self.window(automaton, &timers[guard]).least)?;
+            if timers[guard].site.is_half_open() {
+                return Some(zone);
+            }
+        }
+        let mut leases = timers
+            .iter()
+            .enumerate()
+            .filter(|it| it.1.site.is_half_open());
+        leases.try_fold(zone, |zone, (clock, timer)| {
+            zone.below(clock, self.window(automaton, timer).most?)
+        })
+    }
+
+    /// The zone after an edge and any delay, given the zone in which the edge is enabled.
+    pub(super) fn follow(&self, automaton: &mut Automaton, edge: EdgeId, enabled: &Zone) -> Zone {
+        let edge = &automaton.edges[edge];
+        let extra = automaton.timers(edge.from).len()..enabled.clocks();
+        let (to, zone) = (
+            edge.to,
+            enabled.assign(edge.origins().chain(extra.map(Some))),
+        );
+        self.wait(automaton, to, zone)
+    }
+
+    fn wait(&self, automaton: &mut Automaton, at: LocationId, mut zone: Zone) -> Zone {
+        if !automaton.location(at).may_wait {
+            return zone;
+        }
+        zone.delay();
+        for (clock, window) in self.windows(automaton, at).into_iter().enumerate() {
+            if automaton.is_lifted(at, clock, self.loops) {
+                zone = zone.assign((0..zone.clocks()).map(|it| (it != clock).then_some(it)));
+            } else if let Some(most) = window.most {
+                zone = zone
+                    .at_most(clock, most)
+                    .expect("no edge shortens a window");
+            }
+        }
+        zone
+    }
+
+    /// The edges that are enabled somewhere in a zone and that `allows` accepts, each with its successor.
+    pub(super) fn successors(
+        &self,
+        automaton: &mut Automaton,
+        at: LocationId,
+        zone: &Zone,
+        allows: &dyn Fn(EdgeId) -> bool,
+    ) -> Vec<(EdgeId, Zone)> {
+        crate::cancel::checkpoint();
+        let mut successors = Vec::new();
+        for action in 0..automaton.location(at).actions.len() {
+            let guard = automaton.location(at).actions[action].guard;
+            if let Some(enabled) = self.enable(automaton, at, guard, zone) {
+                for edge in automaton.take(at, action).filter(|it| allows(*it)) {
+                    successors.push((edge, self.follow(automaton, edge, &enabled)));
+                }
+            }
+        }
+        successors
+    }
+}

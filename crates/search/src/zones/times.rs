@@ -1,0 +1,136 @@
+//! The earliest times for the edges of a path, as the least solution of its difference constraints.
+
+use fencepost_language::clocks::Rate;
+use fencepost_language::timing::Nanos;
+
+use super::automaton::{Automaton, EdgeId, INITIAL};
+use super::loops::Loops;
+
+/// The gaps tried for a strict inequality. Coarse ones give readable times.
+const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];
+
+/// The solver gives up after this many passes in each direction.
+const MAX_PASSES: usize = 300;
+
+/// Constraints on times. Time 0 is the start, and time `n` is that of the `n`th edge.
+#[derive(Clone)]
+pub(super) struct Constraints {
+    times: usize,
+    all: Vec<Constraint>,
+}
+
+/// `time[later] ≥ time[earlier] + distance`. The distance may be negative.
+#[derive(Clone, Copy)]
+struct Constraint {
+    earlier: usize,
+    later: usize,
+    distance: Nanos,
+    is_strict: bool,
+}
+
+/// The choices that turn a path of the automaton into an execution.
+#[derive(Clone, Debug)]
+pub(super) struct Clocks {
+    pub(super) rates: Vec<Rate>,
+    /// Whether a timer that expires after a forward jump does so at the instant of the jump.
+    pub(super) jumps_expire: bool,
+}
+
+impl Constraints {
+    /// The constraints of a path from the initial state, without the deadlines that `loops` lifts.
+    pub(super) fn of(
+        automaton: &mut Automaton,
+        path: &[EdgeId],
+        clocks: &Clocks,
+        loops: Loops,
+    ) -> Constraints {
+        let mut constraints = Constraints {
+            times: path.len() + 1,
+            all: Vec::new(),
+        };
+        let mut starts = vec![0; automaton.timers(INITIAL).len()];
+        for (now, id) in (1..).zip(path) {
+            let (at, guard) = (automaton.edges[*id].from, automaton.edges[*id].guard);
+            let mut may_wait = automaton.location(at).may_wait;
+            let ends_lease = guard.is_some_and(|it| automaton.timers(at)[it].site.is_half_open());
+            constraints.at_least(now - 1, now, 0);
+            for (number, start) in starts.iter_mut().enumerate() {
+                if automaton.is_lifted(at, number, loops) {
+                    *start = now;
+                    continue;
+                }
+                let timer = &automaton.timers(at)[number];
+                let (least, most) = timer.bounds(&clocks.rates);
+                if guard == Some(number) {
+                    constraints.at_least(*start, now, least);
+                }
+                if clocks.jumps_expire
+                    && timer.ahead > 0
+                    && expires(automaton, &path[now - 1..], number)
+                {
+                    may_wait = false;
+                } else {
+                    let is_strict = timer.site.is_half_open() && !ends_lease;
+                    constraints.all.push(Constraint {
+                        earlier: now,
+                        later: *start,
+                        distance: -most,
+                        is_strict,
+                    });
+                }
+            }
+            if !may_wait {
+                constraints.at_least(now, now - 1, 0);
+            }
+            starts = automaton.edges[*id]
+                .origins()
+                .map(|it| it.map_or(now, |old| starts[old]))
+                .collect();
+        }
+        constraints
+    }
+
+    pub(super) fn at_least(&mut self, earlier: usize, later: usize, distance: Nanos) {
+        self.all.push(Constraint {
+            earlier,
+            later,
+            distance,
+            is_strict: false,
+        });
+    }
+
+    /// The earliest times, as round as possible; `None` if none were found.
+    pub(super) fn solve(&self) -> Option<Vec<Nanos>> {
+        GAPS.into_iter().find_map(|gap| self.solve_with(gap))
+    }
+
+    /// Bellman-Ford, with passes in alternating directions. Strict inequalities hold by at least `gap`.
+    pub(super) fn solve_with(&self, gap: Nanos) -> Option<Vec<Nanos>> {
+        let mut times: Vec<Nanos> = vec![0; self.times];
+        for _ in 0..MAX_PASSES {
+            crate::cancel::checkpoint();
+            let mut is_stable = true;
+            for it in self.all.iter().chain(self.all.iter().rev()) {
+                let least =
+                    times[it.earlier].checked_add(it.distance + gap * Nanos::from(it.is_strict))?;
+                is_stable &= times[it.later] >= least;
+                times[it.later] = times[it.later].max(least);
+            }
+            if is_stable || times[0] > 0 {
+                return is_stable.then_some(times);
+            }
+        }
+        None
+    }
+}
+
+/// Whether a timer of a path's first location runs out on the path.
+fn expires(automaton: &Automaton, path: &[EdgeId], mut timer: usize) -> bool {
+    for edge in path.iter().map(|it| &automaton.edges[*it]) {
+        match edge.carry(timer) {
+            Some(next) => timer = next,
+            None => return edge.guard == Some(timer),
+        }
+    }
+    false
+}

@@ -1,0 +1,191 @@
+//! Restores the deadlines that acceleration lifted from a path, by inserting rounds of the busy loops.
+//!
+//! This is an exact zone search that may only take the path's next edge or an edge of one of its busy loops.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashMap};
+
+use fencepost_language::program::{Pc, ThreadId};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::timed::Site;
+
+use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::dbm::{Window, Zone};
+use super::loops::Loops;
+use super::reach::Paths;
+use super::successor::Abstraction;
+use super::times::{Clocks, Constraints};
+
+/// The search gives up after this many zones.
+const MAX_ZONES: usize = 500_000;
+
+/// It also gives up after this many zones that get neither further along the path nor later in time.
+const MAX_BACKTRACKING: usize = 5_000;
+
+/// A new zone is only compared with this many recent ones of its location.
+const RECENT: usize = 8;
+
+/// Identifies an edge independently of what other threads are doing.
+#[derive(Clone, PartialEq)]
+struct Label {
+    /// The event, or the timer that expires.
+    what: Result<Event, Site>,
+    /// The thread, and its program counter before and after.
+    thread: Option<(ThreadId, [Pc; 2])>,
+}
+
+impl Label {
+    fn of(automaton: &Automaton, edge: EdgeId) -> Label {
+        let edge = &automaton.edges[edge];
+        let what = match (edge.event.as_time(), edge.guard) {
+            (Some(_), Some(timer)) => Err(automaton.timers(edge.from)[timer].site),
+            _ => Ok(edge.event.clone()),
+        };
+        let counters = |thread| {
+            [edge.from, edge.to].map(|it| automaton.state(it).state.threads[usize::from(thread)].pc)
+        };
+        let thread = automaton
+            .thread(edge.from, &edge.event, edge.guard)
+            .map(|it| (it, counters(it)));
+        Label { what, thread }
+    }
+}
+
+/// A path that was found with acceleration.
+pub(super) struct Accelerated<'a> {
+    pub(super) path: &'a [EdgeId],
+    pub(super) loops: Loops,
+    /// The positions of the edges that must start in their original location.
+    pub(super) anchors: &'a [usize],
+    /// Where the result may end.
+    pub(super) is_goal: &'a dyn Fn(&Automaton, LocationId) -> bool,
+}
+
+impl Accelerated<'_> {
+    /// An exact path, and the positions of the anchors in it.
+    pub(super) fn unroll(
+        &self,
+        automaton: &mut Automaton,
+        clocks: &Clocks,
+    ) -> Option<(Vec<EdgeId>, Vec<usize>)> {
+        if Constraints::of(automaton, self.path, clocks, Loops::None)
+            .solve_with(1)
+            .is_some()
+        {
+            return Some((self.path.to_vec(), self.anchors.to_vec()));
+        }
+        let earliest = Constraints::of(automaton, self.path, clocks, self.loops).solve_with(1)?;
+        let insertable = self.insertable(automaton);
+        let exact = Abstraction {
+            loops: Loops::None,
+            rates: Some(clocks.rates.clone()),
+        };
+        // The extra clock is absolute time.
+        let absolute = Window {
+            least: earliest[self.path.len()],
+            most: None,
+        };
+        let (mut paths, mut positions) = (Paths::default(), vec![0]);
+        let mut waiting = BTreeMap::from([(
+            (0, 0, Reverse(paths.add(None))),
+            (INITIAL, exact.initial(automaton, 1)),
+        )]);
+        let mut stored: HashMap<(usize, LocationId), Vec<Zone>> = HashMap::new();
+        let (mut furthest, mut backtracked) = ((0, 0), 0);
+        while let Some(((position, time, Reverse(node)), (at, zone))) = waiting.pop_last() {
+            if (position == self.path.len() || self.anchors.is_empty())
+                && (self.is_goal)(automaton, at)
+            {
+                let links = paths.links(node);
+                let anchors = self
+                    .anchors
+                    .iter()
+                    .map(|anchor| links.partition_point(|it| positions[it.0] <= *anchor) - 1);
+                return Some((paths.to(node), anchors.collect()));
+            }
+            backtracked = if (position, time) > furthest
+                && position < self.path.len()
+                && time <= absolute.least
+            {
+                0
+            } else {
+                backtracked + 1
+            };
+            furthest = furthest.max((position, time));
+            if paths.len() > MAX_ZONES || backtracked > MAX_BACKTRACKING {
+                return None;
+            }
+            let mut successors = Vec::new();
+            if let Some(&next) = self.path.get(position)
+                && (automaton.edges[next].from == at || !self.anchors.contains(&position))
+                && let Some(zone) = zone
+                    .clone()
+                    .at_least(zone.clocks() - 1, earliest[position + 1])
+            {
+                let label = Label::of(automaton, next);
+                let all = exact
+                    .successors(automaton, at, &zone, &|_| true)
+                    .into_iter();
+                successors.extend(
+                    all.filter(|it| Label::of(automaton, it.0) == label)
+                        .map(|it| (position + 1, it)),
+                );
+            }
+            let all = exact
+                .successors(automaton, at, &zone, &|_| true)
+                .into_iter();
+            successors.extend(
+                all.filter(|it| insertable[position].contains(&Label::of(automaton, it.0)))
+                    .map(|it| (position, it)),
+            );
+            for (position, (edge, zone)) in successors {
+                let to = automaton.edges[edge].to;
+                let mut windows = exact.windows(automaton, to);
+                windows.push(absolute);
+                let recent = stored.entry((position, to)).or_default();
+                if !recent.iter().any(|it| it.subsumes(&zone, &windows)) {
+                    recent.truncate(RECENT - 1);
+                    recent.insert(0, zone.clone());
+                    positions.push(position);
+                    let key = (
+                        position,
+                        zone.latest(zone.clocks() - 1),
+                        Reverse(paths.add(Some((node, edge)))),
+                    );
+                    waiting.insert(key, (to, zone));
+                }
+            }
+        }
+        None
+    }
+
+    /// For each position, the edges of the loops in which threads have been since their last edge on the path.
+    fn insertable(&self, automaton: &mut Automaton) -> Vec<Vec<Label>> {
+        let mut open: Vec<(ThreadId, Label)> = Vec::new();
+        let mut insertable = Vec::new();
+        for edge in self.path {
+            let at = automaton.edges[*edge].from;
+            for timer in 0..automaton.timers(at).len() {
+                let Site::Step(thread) = automaton.timers(at)[timer].site else {
+                    continue;
+                };
+                let mut levels = [self.loops.min(Loops::WithoutFaults), self.loops].into_iter();
+                for edge in levels
+                    .find_map(|it| automaton.busy_loop(at, thread, it))
+                    .unwrap_or_default()
+                {
+                    let entry = (thread, Label::of(automaton, edge));
+                    if !open.contains(&entry) {
+                        open.push(entry);
+                    }
+                }
+            }
+            insertable.push(open.iter().map(|it| it.1.clone()).collect());
+            if let Event::Act { thread, .. } = automaton.edges[*edge].event {
+                open.retain(|it| it.0 != thread);
+            }
+        }
+        insertable.push(open.into_iter().map(|it| it.1).collect());
+        insertable
+    }
+}

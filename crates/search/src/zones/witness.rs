@@ -1,0 +1,231 @@
+//! Turns paths and cycles of the automaton into executions with concrete times, which the interpreter replays.
+
+use std::collections::BTreeSet;
+
+use fencepost_language::timing::Nanos;
+use fencepost_semantics::interpreter::timed::TimeEvent;
+use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
+
+use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::loops::Loops;
+use super::times::{Clocks, Constraints};
+use super::unroll::Accelerated;
+use crate::Counterexample;
+
+/// How many rounds of a cycle are unrolled to find one that can repeat.
+const ROUNDS: usize = 4;
+
+/// How many periods are tried for a cycle.
+const MAX_PERIODS: usize = 16;
+
+/// A concrete execution.
+pub(super) struct Witness {
+    pub(super) choices: Vec<usize>,
+    pub(super) end: ProductState,
+    /// The model error that its last event raises.
+    pub(super) error: Option<ModelError>,
+}
+
+impl Witness {
+    fn new(automaton: &Automaton) -> Witness {
+        Witness {
+            choices: Vec::new(),
+            end: automaton.product.initial(),
+            error: None,
+        }
+    }
+
+    /// Executes an event; `None` if it is not enabled.
+    fn push(&mut self, automaton: &Automaton, event: &Event) -> Option<()> {
+        self.choices
+            .push(automaton.product.choice(&self.end, event)?);
+        match automaton.product.step(&self.end, event) {
+            Ok(next) => self.end = next,
+            Err(error) => (self.error, self.end.is_mistake) = (Some(error), true),
+        }
+        Some(())
+    }
+
+    /// Executes edges. `times` has the current time, then that of each edge.
+    fn extend(&mut self, automaton: &Automaton, path: &[EdgeId], times: &[Nanos]) -> Option<()> {
+        let mut now = times[0];
+        for (number, edge) in (1..).zip(path) {
+            crate::cancel::checkpoint();
+            let edge = &automaton.edges[*edge];
+            let is_ghost = edge
+                .guard
+                .is_some_and(|it| automaton.timers(edge.from)[it].site.is_ghost());
+            if times[number] > now && (!is_ghost || number == path.len()) {
+                self.push(automaton, &TimeEvent::Delay(times[number] - now).into())?;
+                now = times[number];
+            }
+            if !is_ghost {
+                self.push(automaton, &edge.event)?;
+            }
+        }
+        Some(())
+    }
+}
+
+/// The path once for each way in which its first edge can set the clocks.
+pub(super) fn clock_choices(
+    automaton: &mut Automaton,
+    path: &[EdgeId],
+) -> Vec<(Vec<EdgeId>, Clocks)> {
+    let initial = automaton.product.initial();
+    let mut choices = vec![(path.to_vec(), initial.state.rates(automaton.program()))];
+    if let (false, Some((first, rest))) = (initial.state.has_begun, path.split_first()) {
+        let edges = automaton
+            .edges_of(INITIAL, 0)
+            .filter(|it| automaton.edges[*it].to == automaton.edges[*first].to);
+        let each = edges.map(|edge| {
+            let begun = automaton
+                .product
+                .step(&initial, &automaton.edges[edge].event);
+            (
+                [&[edge], rest].concat(),
+                begun
+                    .as_ref()
+                    .unwrap_or(&initial)
+                    .state
+                    .rates(automaton.program()),
+            )
+        });
+        choices = each.collect();
+    }
+    let has_jump = path.iter().any(|it| {
+        automaton
+            .timers(automaton.edges[*it].from)
+            .iter()
+            .any(|it| it.ahead > 0)
+    });
+    let each = choices.into_iter().flat_map(|(path, rates)| {
+        let ways = [false].into_iter().chain(has_jump.then_some(true));
+        ways.map(move |jumps_expire| {
+            (
+                path.clone(),
+                Clocks {
+                    rates: rates.clone(),
+                    jumps_expire,
+                },
+            )
+        })
+    });
+    each.collect()
+}
+
+/// An execution that follows an accelerated path to a goal.
+pub(super) fn finite(
+    automaton: &mut Automaton,
+    path: &[EdgeId],
+    loops: Loops,
+    is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
+) -> Option<Witness> {
+    clock_choices(automaton, path)
+        .into_iter()
+        .find_map(|(path, clocks)| {
+            let (path, _) = Accelerated {
+                path: &path,
+                loops,
+                anchors: &[],
+                is_goal,
+            }
+            .unroll(automaton, &clocks)?;
+            let times = Constraints::of(automaton, &path, &clocks, Loops::None).solve()?;
+            let mut witness = Witness::new(automaton);
+            witness.extend(automaton, &path, &times).map(|()| witness)
+        })
+}
+
+/// An execution that follows `stem` and then repeats `cycle` for ever, with the same delays in every round. The
+/// cycle ends every timer that runs at its start. `accepts` judges it again after unrolling.
+pub(super) fn lasso(
+    automaton: &mut Automaton,
+    stem: &[EdgeId],
+    cycle: &[EdgeId],
+    loops: Loops,
+    accepts: &dyn Fn(&Automaton, &[EdgeId]) -> bool,
+) -> Option<Counterexample> {
+    let entry = stem.last().map_or(INITIAL, |it| automaton.edges[*it].to);
+    let is_goal = &|_: &Automaton, at| at == entry;
+    let step = automaton.program().timing.as_ref()?.step;
+    if cycle.is_empty() {
+        let mut witness = finite(automaton, stem, loops, is_goal)?;
+        let loop_from = Some(witness.choices.len());
+        witness.push(automaton, &TimeEvent::Delay(step).into())?;
+        return Some(Counterexample {
+            choices: witness.choices,
+            loop_from,
+        });
+    }
+    let anchors: Vec<usize> = (0..ROUNDS)
+        .map(|it| stem.len() + it * cycle.len())
+        .collect();
+    clock_choices(automaton, &[stem, &cycle.repeat(ROUNDS)].concat())
+        .into_iter()
+        .find_map(|(path, clocks)| {
+            let (path, mut starts) = Accelerated {
+                path: &path,
+                loops,
+                anchors: &anchors,
+                is_goal,
+            }
+            .unroll(automaton, &clocks)?;
+            starts.push(path.len());
+            starts.windows(2).find_map(|round| {
+                let (stem, cycle) = path[..round[1]].split_at(round[0]);
+                accepts(automaton, cycle).then(|| {
+                    [step, 1]
+                        .into_iter()
+                        .find_map(|shortest| periodic(automaton, stem, cycle, &clocks, shortest))
+                })?
+            })
+        })
+}
+
+/// Looks for times at which an exact cycle repeats with a fixed period of at least `shortest`.
+fn periodic(
+    automaton: &mut Automaton,
+    stem: &[EdgeId],
+    cycle: &[EdgeId],
+    clocks: &Clocks,
+    shortest: Nanos,
+) -> Option<Counterexample> {
+    let (path, length) = ([stem, &cycle.repeat(3)].concat(), cycle.len());
+    let repeated = stem.len() + 1..=path.len() - length;
+    let mut constraints = Constraints::of(automaton, &path, clocks, Loops::None);
+    repeated
+        .clone()
+        .for_each(|it| constraints.at_least(it, it + length, shortest));
+    // The distances in the earliest solution are the candidates for the period.
+    let times = constraints.solve()?;
+    let periods: BTreeSet<Nanos> = repeated
+        .clone()
+        .map(|it| times[it + length] - times[it])
+        .collect();
+    let (longest, shortest) = (periods.iter().rev(), periods.iter());
+    shortest
+        .take(MAX_PERIODS)
+        .chain(longest.take(periods.len().saturating_sub(MAX_PERIODS).min(MAX_PERIODS)))
+        .find_map(|period| {
+            let mut constraints = constraints.clone();
+            for it in repeated.clone() {
+                constraints.at_least(it, it + length, *period);
+                constraints.at_least(it + length, it, -period);
+            }
+            let times = constraints.solve()?;
+            let mut witness = Witness::new(automaton);
+            witness.extend(automaton, stem, &times)?;
+            for start in (stem.len()..path.len()).step_by(length) {
+                let (entry, loop_from) = (witness.end.clone(), Some(witness.choices.len()));
+                witness.extend(automaton, cycle, &times[start..])?;
+                if witness.end == entry && times[start + length] > times[start] {
+                    return Some(Counterexample {
+                        choices: witness.choices,
+                        loop_from,
+                    });
+                }
+            }
+            None
+        })
+}

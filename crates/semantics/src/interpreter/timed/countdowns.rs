@@ -1,0 +1,197 @@
+//! A traversal of every countdown in a state, in a fixed order.
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{Instruction, Program, Ticks};
+
+use super::Site;
+use crate::interpreter::instance::acts;
+use crate::interpreter::{DeliveryStage, Reply, State, Value};
+
+/// A running countdown.
+pub(super) struct Countdown<'a> {
+    pub(super) site: Site,
+    /// Whose clock drives it; `None` for true time.
+    pub(super) owner: Option<ClockOwner>,
+    /// The index of its shortest duration, if that is not stored in it.
+    pub(super) least: Option<Ticks>,
+    pub(super) value: &'a mut Ticks,
+}
+
+struct Walk<'a, F> {
+    program: &'a Program,
+    visit: F,
+    /// The number of timer variables and grants passed.
+    variables: u16,
+}
+
+impl State {
+    pub(super) fn each_countdown(&mut self, program: &Program, visit: impl FnMut(Countdown<'_>)) {
+        let mut walk = Walk {
+            program,
+            visit,
+            variables: 0,
+        };
+        walk.services(self);
+        walk.clients(self);
+        walk.threads(self);
+        walk.messages(self);
+        for pause in &mut self.paused {
+            walk.deadline(Site::Pause(pause.of), None, &mut pause.left);
+        }
+        if let Some(partition) = &mut self.partition {
+            walk.deadline(Site::Partition, None, &mut partition.left);
+        }
+    }
+}
+
+impl<F: FnMut(Countdown<'_>)> Walk<'_, F> {
+    fn one(
+        &mut self,
+        site: Site,
+        owner: Option<ClockOwner>,
+        least: Option<Ticks>,
+        value: &mut Ticks,
+    ) {
+        if *value > 0 {
+            (self.visit)(Countdown {
+                site,
+                owner,
+                least,
+                value,
+            });
+        }
+    }
+
+    fn deadline(&mut self, site: Site, owner: Option<ClockOwner>, value: &mut Option<Ticks>) {
+        if let Some(value) = value {
+            self.one(site, owner, Some(0), value);
+        }
+    }
+
+    fn values(&mut self, owner: ClockOwner, values: &mut [Value]) {
+        for value in values {
+            let (site, left) = match value {
+                Value::Timer(left) => (Site::Variable(self.variables), Some(left)),
+                Value::Grant { left, .. } => (Site::Lease(self.variables), left.as_mut()),
+                Value::List(parts) | Value::Record(parts) | Value::Table(parts) => {
+                    self.values(owner, parts);
+                    continue;
+                }
+                _ => continue,
+            };
+            self.variables += 1;
+            if let Some(left) = left {
+                self.one(site, Some(owner), None, left);
+            }
+        }
+    }
+
+    fn services(&mut self, state: &mut State) {
+        let program = self.program;
+        for (id, service) in (0..).zip(&mut state.services) {
+            for (server, values) in (0..).zip(&mut service.servers) {
+                self.values(ClockOwner::Server(id, server), values);
+            }
+            self.values(program.clock_of_shared(id), &mut service.shared);
+            if service.countdowns.iter().all(Option::is_none) {
+                continue;
+            }
+            for (left, act) in service.countdowns.iter_mut().zip(acts(program, id)) {
+                let owner = match program.services[usize::from(id)].acts[usize::from(act.number)]
+                    .of_each_server
+                {
+                    true => ClockOwner::Server(id, act.server),
+                    false => program.clock_of_shared(id),
+                };
+                self.deadline(Site::Action(id), Some(owner), left);
+            }
+        }
+    }
+
+    fn clients(&mut self, state: &mut State) {
+        for (node, values) in (0..).zip(&mut state.nodes) {
+            self.values(ClockOwner::Node(node), values);
+        }
+        for (id, client) in (0..).zip(&mut state.clients) {
+            let owner = ClockOwner::Node(self.program.clients[usize::from(id)].node);
+            self.values(owner, &mut client.state);
+            for pending in client.notices.iter_mut().flatten() {
+                self.values(owner, std::slice::from_mut(&mut pending.value));
+                self.deadline(Site::Notification(id), None, &mut pending.late);
+            }
+        }
+    }
+
+    fn threads(&mut self, state: &mut State) {
+        for (id, thread) in (0..).zip(&mut state.threads) {
+            let owner = ClockOwner::Node(self.program.node_of(id));
+            self.values(owner, &mut thread.locals);
+            self.one(Site::Wait(id), Some(owner), None, &mut thread.left);
+            let line = self
+                .program
+                .thread_code(id)
+                .lines
+                .get(usize::from(thread.pc));
+            let (Some(Instruction::Call(call)), Some(pending)) = (line, &mut thread.call) else {
+                continue;
+            };
+            for (server, reply) in &mut pending.replies {
+                let owner = ClockOwner::Server(call.service, *server);
+                match reply {
+                    Reply::Yes(values) => self.values(owner, values),
+                    Reply::Waits(blocked) => {
+                        self.values(owner, &mut blocked.locals);
+                        self.one(
+                            Site::Operation(id, *server),
+                            Some(owner),
+                            None,
+                            &mut blocked.left,
+                        );
+                    }
+                    Reply::No | Reply::Silence => {}
+                }
+            }
+        }
+    }
+
+    fn messages(&mut self, state: &mut State) {
+        for (link, messages) in self.program.network.links.iter().zip(&mut state.letters) {
+            let thread = link.from.thread;
+            let delay = self
+                .program
+                .network
+                .delay(link.service)
+                .filter(|it| !it.endless);
+            for message in messages {
+                let owner = match message.way {
+                    DeliveryStage::Asks { .. } | DeliveryStage::Works(_) => {
+                        ClockOwner::Server(link.service, link.server)
+                    }
+                    _ => ClockOwner::Node(self.program.node_of(thread)),
+                };
+                if let Some(values) = message.way.payload_mut() {
+                    self.values(owner, values);
+                }
+                match &mut message.way {
+                    DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } => {
+                        match delay {
+                            Some(delay) => {
+                                self.one(Site::Message(thread), None, Some(delay.least), left)
+                            }
+                            None => *left = 0,
+                        }
+                    }
+                    DeliveryStage::Works(blocked) => {
+                        self.one(
+                            Site::Operation(thread, link.server),
+                            Some(owner),
+                            None,
+                            &mut blocked.left,
+                        );
+                    }
+                    DeliveryStage::Answered(_) | DeliveryStage::Lost => {}
+                }
+            }
+        }
+    }
+}

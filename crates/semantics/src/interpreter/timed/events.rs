@@ -1,0 +1,235 @@
+//! The events of continuous time, and the conditions that timers put on all events.
+
+use fencepost_language::program::Program;
+use fencepost_language::timing::{Nanos, Timing};
+
+use super::settle::{handle, timer_of};
+use crate::interpreter::clocks::owners;
+use crate::interpreter::cutoff::Cutoffs;
+use crate::interpreter::run::Run;
+use crate::interpreter::time::Elapsed;
+use crate::interpreter::{Event, Product, ProductState, State};
+
+/// An event of continuous time. [`Event`] cannot gain variants, so it is stored as a jump of a reserved clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TimeEvent {
+    /// This much time passes.
+    Delay(Nanos),
+    /// The timer at this position of [`State::timers`] ends.
+    Expiry(usize),
+}
+
+const RESERVED: u8 = u8::MAX;
+
+/// In a path, this choice plus `d` stands for a delay of `d` nanoseconds.
+const FIRST_DELAY: usize = 1_000_000;
+
+impl From<TimeEvent> for Event {
+    fn from(event: TimeEvent) -> Event {
+        let (clock, choices) = match event {
+            TimeEvent::Delay(time) => (0, time.to_le_bytes()[..].into()),
+            TimeEvent::Expiry(timer) => (1, handle(timer).to_le_bytes()[..].into()),
+        };
+        Event::Jump {
+            rule: RESERVED,
+            clock,
+            choices,
+        }
+    }
+}
+
+impl Event {
+    /// The event of continuous time that this is, if any. Test this before matching [`Event::Jump`].
+    pub fn as_time(&self) -> Option<TimeEvent> {
+        let Event::Jump {
+            rule: RESERVED,
+            clock,
+            choices,
+        } = self
+        else {
+            return None;
+        };
+        Some(match clock {
+            0 => TimeEvent::Delay(Nanos::from_le_bytes(choices[..].try_into().ok()?)),
+            _ => TimeEvent::Expiry(timer_of(u16::from_le_bytes(choices[..].try_into().ok()?))?),
+        })
+    }
+
+    /// The time that the event takes: ticks, or nanoseconds in a timed program.
+    pub fn duration(&self) -> u64 {
+        match self.as_time() {
+            Some(TimeEvent::Delay(time)) => time.unsigned_abs(),
+            _ => u64::from(*self == Event::Tick),
+        }
+    }
+}
+
+impl State {
+    /// The timer that must have run for its shortest duration before an event.
+    pub fn awaited_timer(&self, program: &Program, event: &Event) -> Option<usize> {
+        match (event, event.as_time()) {
+            (_, Some(TimeEvent::Expiry(timer))) => Some(timer),
+            (Event::Deliver { letter, .. }, _) => {
+                let link = program.network.link_of(*letter)?;
+                let number = usize::from(letter - program.network.links[link].first);
+                timer_of(self.letters[link][number].remaining_delay()?)
+            }
+            _ => None,
+        }
+    }
+
+    /// Replaces the tick in a list of events by the expiries. Returns whether there was one.
+    fn replace_tick(&self, events: &mut Vec<Event>) -> bool {
+        let may_wait = events.pop_if(|it| *it == Event::Tick).is_some();
+        let expiring =
+            (0..self.timers.len()).filter(|it| self.has_begun && self.timers[*it].site.expires());
+        events.extend(expiring.map(|it| Event::from(TimeEvent::Expiry(it))));
+        may_wait
+    }
+
+    /// For each timer of the model, the shortest and the longest time until it ends.
+    fn remaining(&self, program: &Program) -> Vec<(Nanos, Nanos)> {
+        let rates = self.rates(program);
+        let timers = self.timers.iter().filter(|it| !it.site.is_ghost());
+        timers
+            .map(|it| (it.bounds(&rates).0 - it.age, it.bounds(&rates).1 - it.age))
+            .collect()
+    }
+
+    /// Keeps the events that the timers allow. Of all possible delays it lists two: up to the next bound of a timer,
+    /// and the longest.
+    pub(in crate::interpreter) fn restrict_by_timers(
+        &self,
+        program: &Program,
+        timing: &Timing,
+        events: &mut Vec<Event>,
+    ) {
+        let may_wait = self.replace_tick(events);
+        let remaining = self.remaining(program);
+        let is_lease = |timer: usize| self.timers[timer].site.is_half_open();
+        let lease_ends = (0..remaining.len()).any(|it| is_lease(it) && remaining[it].1 <= 0);
+        events.retain(|event| match self.awaited_timer(program, event) {
+            Some(timer) => {
+                remaining.get(timer).is_some_and(|it| it.0 <= 0) && (is_lease(timer) || !lease_ends)
+            }
+            None => !lease_ends,
+        });
+        let longest = remaining.iter().map(|it| it.1).min().unwrap_or(timing.step);
+        if may_wait && longest > 0 {
+            let next = remaining
+                .iter()
+                .map(|it| it.0)
+                .filter(|it| (1..longest).contains(it))
+                .min();
+            events.extend(
+                next.into_iter()
+                    .chain([longest])
+                    .map(|it| Event::from(TimeEvent::Delay(it))),
+            );
+        }
+    }
+
+    /// Whether an event is enabled, given those that are listed for this state.
+    pub fn allows(&self, program: &Program, listed: &[Event], event: &Event) -> bool {
+        match event.as_time() {
+            Some(TimeEvent::Delay(time)) if program.timing.is_some() => {
+                listed.iter().any(|it| it.duration() > 0)
+                    && time > 0
+                    && self.remaining(program).iter().all(|it| time <= it.1)
+            }
+            _ => listed.contains(event),
+        }
+    }
+}
+
+impl Product {
+    /// The event that a choice of a path stands for, if it is enabled.
+    pub fn event(&self, node: &ProductState, choice: usize) -> Option<Event> {
+        let events = self.events(node);
+        events.get(choice).cloned().or_else(|| {
+            let delay = TimeEvent::Delay(choice.checked_sub(FIRST_DELAY)?.try_into().ok()?).into();
+            node.state
+                .allows(&self.world.program, &events, &delay)
+                .then_some(delay)
+        })
+    }
+
+    /// The inverse of [`Product::event`].
+    pub fn choice(&self, node: &ProductState, event: &Event) -> Option<usize> {
+        let events = self.events(node);
+        events.iter().position(|it| it == event).or_else(|| {
+            let choice = FIRST_DELAY.checked_add(event.duration().try_into().ok()?)?;
+            node.state
+                .allows(&self.world.program, &events, event)
+                .then_some(choice)
+        })
+    }
+
+    /// The events that some ages of the timers would enable, without their choices, and whether time may pass.
+    pub fn untimed_events(&self, node: &ProductState) -> (Vec<Event>, bool) {
+        let mut events = self.world.events_without_choices(&node.state);
+        let may_wait = node.state.replace_tick(&mut events);
+        (events, may_wait)
+    }
+
+    /// One of the [`Product::untimed_events`] with each combination of its choices. Notes the guards that trip.
+    pub fn with_choices(
+        &self,
+        node: &ProductState,
+        event: &Event,
+        cutoffs: &Cutoffs,
+    ) -> Vec<Event> {
+        match event.choices().is_some() && event.as_time().is_none() {
+            true => self
+                .world
+                .with_choices(&node.state, &self.highest(node), cutoffs, event),
+            false => vec![event.clone()],
+        }
+    }
+}
+
+impl Run<'_> {
+    pub(in crate::interpreter) fn pass_time(&mut self, event: TimeEvent) {
+        match event {
+            TimeEvent::Delay(time) => {
+                for timer in &mut self.state.timers {
+                    timer.age += time;
+                    if timer.site.is_ghost() && timer.age >= timer.most {
+                        timer.promises.clear();
+                    }
+                }
+            }
+            TimeEvent::Expiry(timer) => {
+                self.state.timers[timer].promises.clear();
+                for owner in owners(self.program()) {
+                    self.pass_on(
+                        owner,
+                        Elapsed {
+                            own: 0,
+                            real: 0,
+                            ends: handle(timer),
+                        },
+                    );
+                }
+            }
+        }
+    }
+
+    /// Moves a clock by the duration with index `by`, backwards if that is negative.
+    pub(in crate::interpreter) fn shift_timers(&mut self, timing: &Timing, clock: u8, by: i32) {
+        let distance = timing.durations[by.unsigned_abs() as usize];
+        for timer in self
+            .state
+            .timers
+            .iter_mut()
+            .filter(|it| it.clock == Some(clock))
+        {
+            match by > 0 {
+                // A timer that is over gets no further over.
+                true => timer.ahead = (timer.ahead + distance).min(timer.most + timer.back),
+                false => timer.back += distance,
+            }
+        }
+    }
+}

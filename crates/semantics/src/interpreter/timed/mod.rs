@@ -1,0 +1,156 @@
+//! Continuous time, for programs that set `time.step`.
+//!
+//! Statements run as in tick programs, and start a countdown by storing the index of a duration in it. After each
+//! event, `settle` replaces such indexes by handles to the state's [`Timer`]s, so copying a `timer` variable shares
+//! its timer. [`TimeEvent`]s take the place of the tick.
+//!
+//! Only the enabling of events depends on the ages of the timers. Without the ages, a state is therefore a location
+//! of a timed automaton, which is how the zone engine sees it.
+
+mod countdowns;
+mod events;
+mod promises;
+mod settle;
+
+use fencepost_language::clocks::Rate;
+use fencepost_language::program::{
+    ClientId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+};
+use fencepost_language::timing::Nanos;
+use smallvec::SmallVec;
+
+pub use events::TimeEvent;
+pub(super) use settle::interval;
+
+use super::State;
+
+/// A running timer.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Timer {
+    /// What it measures. If it is shared, the first of its uses.
+    pub site: Site,
+    /// Its shortest duration, on its own clock.
+    pub least: Nanos,
+    /// Its longest duration, on its own clock.
+    pub most: Nanos,
+    /// The drifting or jumping clock that drives it; `None` for true time.
+    pub clock: Option<u8>,
+    /// How far that clock has jumped forwards since the start.
+    pub ahead: Nanos,
+    /// How far it has jumped backwards.
+    pub back: Nanos,
+    /// The true time since the start.
+    pub age: Nanos,
+    /// The leases of the monitors' ledger that are live while it runs.
+    promises: SmallVec<[(LockId, ServerId, ClientId); 2]>,
+}
+
+/// What a timer measures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Site {
+    /// A `grant` field, by its position among the state's timer variables and grants.
+    Lease(u16),
+    /// A `timer` variable, likewise.
+    Variable(u16),
+    /// The wait or timeout of a thread.
+    Wait(ThreadId),
+    /// The wait of an operation that a thread has called at a server.
+    Operation(ThreadId, ServerId),
+    /// The delay of a message to or from a thread.
+    Message(ThreadId),
+    /// The delay of a notification.
+    Notification(ClientId),
+    /// The deadline of a `when … within`.
+    Action(ServiceId),
+    /// The longest duration of a pause.
+    Pause(PauseTarget),
+    /// The longest duration of a partition.
+    Partition,
+    /// The deadline of a ready thread's next step.
+    Step(ThreadId),
+    /// The deadline of a client's handler for a notification.
+    Handler(ClientId, u8),
+    /// A promise that does not end together with a `grant` field. Only the monitors see it.
+    Promise,
+}
+
+impl Site {
+    /// Whether the timer ends by an event of its own. The others are deadlines for ordinary events.
+    pub fn expires(self) -> bool {
+        self.is_half_open()
+            || matches!(
+                self,
+                Site::Variable(_) | Site::Wait(_) | Site::Operation(..)
+            )
+    }
+
+    /// Whether the timer expires before all other events of the same instant.
+    pub fn is_half_open(self) -> bool {
+        matches!(self, Site::Lease(_) | Site::Promise)
+    }
+
+    /// Whether only the monitors see the timer. It expires during a delay, so that paths do not depend on them.
+    pub fn is_ghost(self) -> bool {
+        self == Site::Promise
+    }
+
+    /// The thread that waits for the timer.
+    pub fn thread(self) -> Option<ThreadId> {
+        match self {
+            Site::Wait(it) | Site::Operation(it, _) | Site::Message(it) | Site::Step(it) => {
+                Some(it)
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Timer {
+    fn new(site: Site, least: Nanos, most: Nanos, clock: Option<u8>) -> Timer {
+        Timer {
+            site,
+            least,
+            most,
+            clock,
+            ahead: 0,
+            back: 0,
+            age: 0,
+            promises: SmallVec::new(),
+        }
+    }
+
+    /// The earliest and the latest age at which it ends, given the rate of each clock.
+    pub fn bounds(&self, rates: &[Rate]) -> (Nanos, Nanos) {
+        let rate = self.clock.map_or(Rate::TRUE, |it| rates[usize::from(it)]);
+        let age = |own| true_time(own + self.back - self.ahead, rate).1;
+        (age(self.least), age(self.most))
+    }
+}
+
+/// The true time in which a clock advances by `own`, rounded down and up. It is 0 if `own` is negative.
+pub fn true_time(own: Nanos, rate: Rate) -> (Nanos, Nanos) {
+    let (own, speed, per) = (own.max(0), Nanos::from(rate.own), Nanos::from(rate.of));
+    let (whole, rest) = ((own / speed).saturating_mul(per), own % speed * per);
+    (
+        whole.saturating_add(rest / speed),
+        whole.saturating_add((rest + speed - 1) / speed),
+    )
+}
+
+impl State {
+    /// The rate of each modelled clock.
+    pub fn rates(&self, program: &Program) -> Vec<Rate> {
+        let clocks = program.adversary.clocks.all.iter().zip(&self.clocks.all);
+        clocks
+            .map(|(clock, state)| clock.beats[usize::from(state.beat)].rate)
+            .collect()
+    }
+
+    /// The longest true time that a countdown of a timed program has left.
+    pub fn time_left(&self, program: &Program, countdown: u16) -> Nanos {
+        let timer = settle::timer_of(countdown).map(|it| &self.timers[it]);
+        timer.map_or(0, |it| (it.bounds(&self.rates(program)).1 - it.age).max(0))
+    }
+}

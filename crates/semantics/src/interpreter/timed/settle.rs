@@ -1,0 +1,165 @@
+//! Rebuilds a state's list of timers after an event: starts the new ones and drops the unused ones.
+//!
+//! A countdown holds 0, the index of a duration, an [`interval`], or the handle of a timer.
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{Instruction, Program, Ticks};
+use fencepost_language::timing::{MAX_DURATIONS, Timing};
+
+use super::countdowns::Countdown;
+use super::{Site, Timer};
+use crate::interpreter::cutoff::Cutoff;
+use crate::interpreter::run::Run;
+use crate::interpreter::{Observation, State};
+
+const RADIX: Ticks = MAX_DURATIONS + 1;
+const FIRST_HANDLE: Ticks = RADIX * (RADIX + 1);
+
+/// The countdown that starts a wait between two durations.
+pub(in crate::interpreter) fn interval(least: Ticks, most: Ticks) -> Ticks {
+    if least == most {
+        most
+    } else {
+        (least + 1) * RADIX + most
+    }
+}
+
+pub(super) fn handle(timer: usize) -> Ticks {
+    Ticks::try_from(usize::from(FIRST_HANDLE) + timer).expect("the size of a state is limited")
+}
+
+pub(super) fn timer_of(countdown: Ticks) -> Option<usize> {
+    countdown.checked_sub(FIRST_HANDLE).map(usize::from)
+}
+
+/// Countdowns with equal keys share a timer.
+#[derive(PartialEq)]
+enum Key {
+    Running(usize),
+    Leases(Ticks, Option<u8>),
+    Variables(Ticks, Option<ClockOwner>),
+    Messages(Ticks, Option<Ticks>),
+    Single,
+}
+
+impl Key {
+    fn of(countdown: &Countdown<'_>, clock: Option<u8>) -> Key {
+        let value = *countdown.value;
+        match (timer_of(value), countdown.site) {
+            (Some(timer), _) => Key::Running(timer),
+            (_, Site::Lease(_)) => Key::Leases(value, clock),
+            (_, Site::Variable(_)) => Key::Variables(value, countdown.owner),
+            (_, Site::Message(_)) => Key::Messages(value, countdown.least),
+            _ => Key::Single,
+        }
+    }
+}
+
+impl Run<'_> {
+    /// Does nothing in a tick program.
+    pub(in crate::interpreter) fn settle(&mut self) {
+        let program = self.program();
+        let Some(timing) = &program.timing else {
+            return;
+        };
+        self.state.cancel_timeouts(program);
+        let old = std::mem::take(&mut self.state.timers);
+        let (mut keys, mut timers) = (Vec::new(), Vec::new());
+        let mut changes_clock = false;
+        self.state.each_countdown(program, |countdown| {
+            let clock = countdown
+                .owner
+                .and_then(|it| program.adversary.clocks.of(it));
+            let clock = clock.map(|it| u8::try_from(it).expect("clocks have 8-bit ids"));
+            let key = Key::of(&countdown, clock);
+            let shared = keys.iter().position(|it| *it == key && key != Key::Single);
+            let at = shared.unwrap_or_else(|| {
+                timers.push(match key {
+                    Key::Running(at) => Timer {
+                        site: countdown.site,
+                        ..old[at].clone()
+                    },
+                    _ => start(timing, &countdown, clock),
+                });
+                keys.push(key);
+                timers.len() - 1
+            });
+            changes_clock |= timers[at].clock != clock;
+            *countdown.value = handle(at);
+        });
+        if changes_clock {
+            self.cut(Cutoff::MovedTimer);
+        }
+        for (site, has_stepped) in self.ready() {
+            let running = old.iter().find(|it| it.site == site && !has_stepped);
+            timers.push(
+                running
+                    .cloned()
+                    .unwrap_or(Timer::new(site, 0, timing.step, None)),
+            );
+        }
+        for (at, timer) in old.into_iter().enumerate() {
+            if !timer.promises.is_empty() && !keys.contains(&Key::Running(at)) {
+                timers.push(Timer {
+                    site: Site::Promise,
+                    ..timer
+                });
+            }
+        }
+        self.state.timers = timers;
+    }
+
+    /// The threads and handlers that must take a step, and whether each has just taken one.
+    fn ready(&mut self) -> Vec<(Site, bool)> {
+        let program = self.program();
+        let mut ready = Vec::new();
+        for id in (0..).take(program.threads.len()) {
+            let has_stepped = std::mem::take(&mut self.state.threads[usize::from(id)].acted);
+            if self.state.is_due(program, id) {
+                ready.push((Site::Step(id), has_stepped));
+            }
+        }
+        for (id, client) in (0..).zip(&program.clients) {
+            for handler in &program.kinds[usize::from(client.kind)].handlers {
+                if self.state.can_handle(program, id, handler.notice) {
+                    let has_stepped = self
+                        .seen
+                        .contains(&Observation::TookNotice(id, handler.notice));
+                    ready.push((Site::Handler(id, handler.notice), has_stepped));
+                }
+            }
+        }
+        ready
+    }
+}
+
+fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer {
+    let (least, most) = (
+        (*countdown.value / RADIX).checked_sub(1),
+        *countdown.value % RADIX,
+    );
+    let least = countdown.least.or(least).unwrap_or(most);
+    Timer::new(
+        countdown.site,
+        timing.duration(least),
+        timing.duration(most),
+        clock,
+    )
+}
+
+impl State {
+    /// Stops the timeouts of calls that have their result.
+    fn cancel_timeouts(&mut self, program: &Program) {
+        for id in (0..).take(program.threads.len()) {
+            let thread = &self.threads[usize::from(id)];
+            if thread.left > 0
+                && let Instruction::Call(call) =
+                    &program.thread_code(id).lines[usize::from(thread.pc)]
+                && self.is_in_flight(program, id, call)
+                && self.is_call_decided(program, id, call)
+            {
+                self.threads[usize::from(id)].left = 0;
+            }
+        }
+    }
+}
