@@ -276,6 +276,7 @@ pub fn program(clients: u8, servers: u8, ttl: u16, fencing: Fencing) -> Program 
     let write = Instruction::Write(value(), Basis::LastRead);
     let [acquire, release] = lock_codes(ttl.into());
     Program {
+        timing: None,
         services: services(servers),
         clients: numbers
             .clone()
