@@ -386,6 +386,7 @@ const _: () = { fn f(x: &language::ast::StateWord) { match x {
 const _: () = { fn f() { implements!(language::ast::StateWord: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Copy + Debug + PartialEq + Eq); } };
 
 use fencepost::{language::ast::Stmt as _};
+// EXCEPTION language::ast::Stmt: gains `RetryEvery`, since `Retry` has no field for the interval.
 const _: () = { fn f(x: &language::ast::Stmt) { match x {
     language::ast::Stmt::Label { name, body } => { is::<language::ast::Name>(name); is::<language::ast::Block>(body); }
     language::ast::Stmt::Assign { targets, value } => { is::<Vec<language::ast::ExprAt>>(targets); is::<language::ast::ExprAt>(value); }
@@ -424,6 +425,7 @@ const _: () = { fn f(x: &language::ast::Stmt) { match x {
     language::ast::Stmt::Serve { 0: x0 } => { is::<language::ast::ExprAt>(x0); }
     language::ast::Stmt::Effect { name, job } => { is::<language::ast::Name>(name); is::<Option<language::ast::ExprAt>>(job); }
     language::ast::Stmt::Error => {}
+    _ => {}
 } } };
 const _: () = { fn f() { implements!(language::ast::Stmt: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq + Eq); } };
 
@@ -907,7 +909,7 @@ const _: () = { fn f(x: &language::program::Place) { match x { language::program
 const _: () = { fn f() { implements!(language::program::Place: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq); } };
 
 use fencepost::{language::program::Program as _};
-// EXCEPTION language::program::Program: the resolved syntax tree has a field for the durations of timed models
+// EXCEPTION language::program::Program: gains `properties` and `timing`, which the engines can only receive through it.
 const _: () = { fn f(x: &language::program::Program) { match x { language::program::Program { services, clients, kinds, nodes, threads, codes, locks, data, notices, effects, classes, adversary, network, .. } => { is::<Vec<language::program::Service>>(services); is::<Vec<language::program::Client>>(clients); is::<Vec<language::program::ClientKind>>(kinds); is::<Vec<language::program::Node>>(nodes); is::<Vec<language::program::Thread>>(threads); is::<Vec<language::program::Code>>(codes); is::<Vec<language::program::Lock>>(locks); is::<Vec<language::program::DataField>>(data); is::<Vec<language::program::Notice>>(notices); is::<Vec<String>>(effects); is::<Vec<language::program::Class>>(classes); is::<language::program::Adversary>(adversary); is::<language::program::Network>(network); } } } };
 const _: () = { fn f(a: &language::program::Program) -> Vec<String> { <language::program::Program>::assumptions(a) } };
 const _: () = { fn f(a: &language::program::Program) -> bool { <language::program::Program>::is_open(a) } };
@@ -2565,8 +2567,7 @@ const _: () = { fn f(x: &world::Stands) { match x {
 const _: () = { fn f() { implements!(world::Stands: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq + Eq); } };
 
 use fencepost::{world::State as _};
-// EXCEPTION world::State: the state has a field for the timers of timed models
-const _: () = { fn f(x: &world::State) { match x { world::State { services, clients, nodes, threads, letters, paused, pauses_left, losses_left, down, crashes_left, partition, partitions_left, clocks, has_begun, .. } => { is::<Vec<world::ServiceState>>(services); is::<Vec<world::ClientState>>(clients); is::<Vec<Vec<world::Held>>>(nodes); is::<Vec<world::ThreadState>>(threads); is::<Vec<Vec<world::Letter>>>(letters); is::<Vec<world::PausedState>>(paused); is::<Vec<language::program::Bound>>(pauses_left); is::<Vec<language::program::Bound>>(losses_left); is::<Vec<language::program::Machine>>(down); is::<Vec<language::program::Bound>>(crashes_left); is::<Option<world::Partition>>(partition); is::<language::program::Bound>(partitions_left); is::<world::ClocksState>(clocks); is::<bool>(has_begun); } } } };
+const _: () = { fn f(x: &world::State) { match x { world::State { services, clients, nodes, threads, letters, paused, pauses_left, losses_left, down, crashes_left, partition, partitions_left, clocks, has_begun } => { is::<Vec<world::ServiceState>>(services); is::<Vec<world::ClientState>>(clients); is::<Vec<Vec<world::Held>>>(nodes); is::<Vec<world::ThreadState>>(threads); is::<Vec<Vec<world::Letter>>>(letters); is::<Vec<world::PausedState>>(paused); is::<Vec<language::program::Bound>>(pauses_left); is::<Vec<language::program::Bound>>(losses_left); is::<Vec<language::program::Machine>>(down); is::<Vec<language::program::Bound>>(crashes_left); is::<Option<world::Partition>>(partition); is::<language::program::Bound>(partitions_left); is::<world::ClocksState>(clocks); is::<bool>(has_begun); } } } };
 const _: () = { fn f(a: &world::State, b: language::program::Machine) -> bool { <world::State>::is_up(a, b) } };
 const _: () = { fn f(a: &world::State, b: &language::program::Program, c: language::program::ThreadId) -> bool { <world::State>::is_due(a, b, c) } };
 const _: () = { fn f(a: &world::State, b: &language::program::Program, c: language::program::Machine, d: language::program::Machine) -> bool { <world::State>::reaches(a, b, c, d) } };

@@ -216,6 +216,7 @@ fn frame(servers: u8, clients: u8) -> Program {
         adversary: Adversary::default(),
         timing: None,
         network: Network::default(),
+        properties: fencepost_language::properties::Properties::default(),
     }
 }
 

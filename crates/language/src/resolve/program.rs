@@ -8,7 +8,7 @@ use super::env::{self, Env, VariableEnv};
 use super::lower::{Binding, Context, Lower};
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
-use super::types::type_name;
+use super::types::{is_duration, type_name};
 use super::{adversary, paths, summary, visit};
 use crate::ast::{self, Item, Spanned};
 use crate::declaration::OWN_FAULTS;
@@ -77,8 +77,9 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         effects: env.effects.clone(),
         classes: Vec::new(),
         adversary,
-        timing: None,
+        timing: env.durations.map(|it| it.timing.clone()),
         network,
+        properties: crate::properties::Properties::default(),
     }
 }
 
@@ -309,7 +310,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 .collect(),
             ..empty_service(made.servers)
         };
-        made.acts.push(InternalAction {
+        let action = InternalAction {
             name,
             binders: domains,
             of_each_server: summary::is_of_each_server(Some(&condition), code_made, &known),
@@ -317,7 +318,15 @@ impl ProgramBuilder<'_, '_, '_> {
             within,
             code,
             span: item.span.start..end,
-        });
+        };
+        if let Some(name) = action.given_name()
+            && made.acts.iter().any(|it| it.given_name() == Some(name))
+        {
+            self.report
+                .error(&action.span, format!("two rules are named `{name}`"))
+                .help("rename one of them");
+        }
+        made.acts.push(action);
     }
 
     fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
@@ -789,7 +798,9 @@ impl Lower<'_, '_> {
             Type::Client => Some(Domain::Client),
             Type::Server(service) => Some(Domain::Server(*service)),
             Type::Number { low, high, .. } => Some(Domain::Number(*low, *high)),
-            Type::Choice { words, .. } => Some(Domain::Choice(to_id(words.len()))),
+            Type::Choice { words, .. } if !is_duration(ty) => {
+                Some(Domain::Choice(to_id(words.len())))
+            }
             Type::YesNo => Some(Domain::YesNo),
             other => {
                 let title = format!(

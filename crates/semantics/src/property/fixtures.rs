@@ -253,6 +253,7 @@ impl Small {
             adversary: Adversary::default(),
             timing: None,
             network: Network::default(),
+            properties: fencepost_language::properties::Properties::default(),
         }
     }
 }
