@@ -46,7 +46,7 @@ CODE
 const SHORT: &str = r#"
 name = "short"
 lock = { servers = 1, ttl = 10, token = "counter" }
-client = [{ name = "A", program = ["acquire", "write"] }]
+client = [{ name = "A", program = ["acquire", "read", "write"] }]
 resource.fencing = "off"
 adversary.pauses = "none"
 "#;
@@ -95,7 +95,7 @@ fn time_expressions_are_exact() {
         ("wait ttl + 1 - slack", "30.01 s"),
         ("wait 1s - ttl + 1m", "31 s"),
         ("wait ttl * factor / 3", "20 s"),
-        ("wait (ttl if ttl > 0 else factor)", "30 s"),
+        ("wait 0..(ttl if ttl > 0 else factor)", "30 s"),
         ("repeat ttl / 30s\n  wait 3s", "3 s"),
         ("if slack > 0\n  wait factor..left of t\nwait 2s", "2 s"),
         ("nap(2s)\nprocedure nap(d: 0..ttl)\n  wait d + 1", "2.01 s"),
@@ -156,7 +156,7 @@ fn fault_keys_index_the_sorted_table() {
 
 #[test]
 fn durations_can_be_returned_compared_and_passed() {
-    let code = "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nlock.acquire(d) within d";
+    let code = "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nagain: lock.acquire(d) within d";
     let program = with_code(code, &[]).unwrap().program;
     assert!(program.thread_code(0).locals[0].ty.is_duration());
     assert!(program.services[0].operations[1].answers[0].is_duration());
