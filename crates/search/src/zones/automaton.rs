@@ -19,6 +19,9 @@ pub(super) type EdgeId = usize;
 
 pub(super) const INITIAL: LocationId = 0;
 
+/// Zones between two checks of the memory limit.
+const MEMORY_INTERVAL: usize = 4096;
+
 pub(super) struct Automaton {
     pub(super) product: Product,
     locations: IndexMap<ProductState, Location, foldhash::fast::FixedState>,
@@ -27,6 +30,7 @@ pub(super) struct Automaton {
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
     pub(super) lagged: Option<ClassId>,
+    polls: usize,
 }
 
 pub(super) struct Location {
@@ -85,9 +89,20 @@ impl Automaton {
             edges: Vec::new(),
             loops: LoopCache::default(),
             lagged: None,
+            polls: 0,
         };
         automaton.intern(automaton.product.initial());
         automaton
+    }
+
+    /// Publishes a search's progress, and cancels it at a limit.
+    pub(super) fn poll(&mut self, progress: crate::Progress) {
+        self.polls += 1;
+        crate::cancel::report(progress, self.polls.is_multiple_of(MEMORY_INTERVAL));
+    }
+
+    pub(super) fn locations(&self) -> usize {
+        self.locations.len()
     }
 
     pub(super) fn program(&self) -> &Program {

@@ -10,11 +10,18 @@ use fencepost_semantics::property::marks;
 use petgraph::graph::DiGraph;
 
 use super::automaton::{Automaton, EdgeId, LocationId};
-use super::reach::{Reach, Strategy};
+use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 
-/// The liveness facts of the reachable locations.
-pub(super) type Facts = BTreeMap<LocationId, u64>;
+/// What is known of each reachable location.
+pub(super) type Facts = BTreeMap<LocationId, Known>;
+
+pub(super) struct Known {
+    /// Its liveness facts, one bit each.
+    pub(super) facts: u64,
+    /// A lower bound on the faults that it takes to get there.
+    pub(super) faults: u32,
+}
 
 /// A subgraph of the automaton. Both lists are sorted.
 #[derive(Default)]
@@ -35,7 +42,7 @@ impl Acceptance<'_> {
         let AcceptanceCondition { with, without, .. } = *self.condition;
         self.facts
             .get(&at)
-            .is_some_and(|it| it & with == with && it & without == 0)
+            .is_some_and(|it| it.facts & with == with && it.facts & without == 0)
     }
 
     fn allows_edge(&self, automaton: &Automaton, edge: EdgeId) -> bool {
@@ -61,7 +68,7 @@ impl Acceptance<'_> {
             .map(|it| (*it, 0))
             .chain(self.condition.fair.iter().copied());
         required.fold(0, |unmet, it| {
-            unmet << 1 | u128::from(it.0 & marks == 0 && it.1 & self.facts[&at] == 0)
+            unmet << 1 | u128::from(it.0 & marks == 0 && it.1 & self.facts[&at].facts == 0)
         })
     }
 
@@ -86,8 +93,9 @@ impl Acceptance<'_> {
                 .copied()
                 .filter(|it| self.allows_location(*it))
                 .collect(),
-            edges: (0..automaton.edges.len())
-                .filter(|it| reachable.has_taken(*it) && self.allows_edge(automaton, *it))
+            edges: reachable
+                .taken()
+                .filter(|it| self.allows_edge(automaton, *it))
                 .collect(),
         };
         self.split(automaton, whole)
@@ -121,6 +129,7 @@ impl Acceptance<'_> {
         mut part: Component,
         reachable: &Reach,
         abstraction: &Abstraction,
+        join: Join,
         rounds: usize,
     ) -> Vec<Component> {
         let mut classes: BTreeMap<_, Vec<EdgeId>> = BTreeMap::new();
@@ -138,9 +147,9 @@ impl Acceptance<'_> {
             }
         }
         for class in classes.values() {
-            let mut after = part.search_after(automaton, class, reachable, abstraction);
+            let mut after = part.search_after(automaton, class, reachable, abstraction, join);
             for _ in 1..rounds {
-                after = part.search_after(automaton, class, &after, abstraction);
+                after = part.search_after(automaton, class, &after, abstraction, join);
             }
             // A run either takes the class infinitely often and stays within `after`, or stops taking it.
             let mut without = Component {
@@ -229,8 +238,9 @@ impl Component {
         edges: &[EdgeId],
         before: &Reach,
         abstraction: &Abstraction,
+        join: Join,
     ) -> Reach {
-        let mut after = Reach::empty(abstraction.clone(), Strategy::Largest);
+        let mut after = Reach::new(abstraction.clone(), join);
         for id in edges.iter().filter(|it| self.has_edge(**it)) {
             let (from, to, guard) = (
                 automaton.edges[*id].from,
@@ -240,11 +250,11 @@ impl Component {
             for zone in before.zones_at(from) {
                 if let Some(enabled) = abstraction.enable(automaton, from, guard, zone) {
                     let zone = abstraction.follow(automaton, *id, &enabled);
-                    after.add(automaton, None, to, zone, 0);
+                    after.add(automaton, to, zone);
                 }
             }
         }
-        while after.next(automaton, &|it| self.has_edge(it)).is_some() {}
+        after.saturate(automaton, &|it, _| self.has_edge(it));
         after
     }
 }

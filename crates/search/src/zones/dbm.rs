@@ -62,10 +62,6 @@ impl Zone {
         self.constrain(0, clock + 1, 1 - 2 * time)
     }
 
-    pub(super) fn at_most(self, clock: usize, time: Nanos) -> Option<Zone> {
-        self.constrain(clock + 1, 0, 2 * time + 1)
-    }
-
     pub(super) fn below(self, clock: usize, time: Nanos) -> Option<Zone> {
         self.constrain(clock + 1, 0, 2 * time)
     }
@@ -102,11 +98,23 @@ impl Zone {
         }
     }
 
-    /// Lets any amount of time pass.
-    pub(super) fn delay(&mut self) {
+    /// Lets any amount of time pass, while the first clocks stay within their limits. They must be within them now.
+    pub(super) fn delay(&mut self, limits: &[Option<Nanos>]) {
         for i in 1..self.size {
-            self.bounds[i * self.size] = UNBOUNDED;
+            let each = (1..)
+                .zip(limits)
+                .filter_map(|(j, limit)| Some(add(self.at(i, j), 2 * (*limit)? + 1)));
+            self.bounds[i * self.size] = each.min().unwrap_or(UNBOUNDED);
         }
+    }
+
+    pub(super) fn reset(&mut self, clock: usize) {
+        let x = clock + 1;
+        for other in 0..self.size {
+            self.bounds[x * self.size + other] = self.at(0, other);
+            self.bounds[other * self.size + x] = self.at(other, 0);
+        }
+        self.bounds[x * self.size + x] = ZERO;
     }
 
     /// Grows to the smallest zone that also contains `other`.

@@ -7,18 +7,21 @@ use fencepost_semantics::property::Property;
 use super::automaton::{Automaton, LocationId};
 use super::components::{Acceptance, Component, Facts};
 use super::dbm::Zone;
+use super::guided::{Arrival, Distances, Guided, Order};
 use super::loops::Loops;
-use super::reach::{Paths, Reach, Strategy, Visit};
+use super::paths::Paths;
+use super::reach::{Join, Reach};
+use super::safety::BUDGET;
 use super::successor::Abstraction;
 use super::{Answer, witness};
 use crate::Counterexample;
 
-/// The attempts, each more precise than the last: the accelerated loops, and the rounds of [`Acceptance::refine`].
-const ATTEMPTS: [(Loops, usize); 4] = [
-    (Loops::WithoutFaults, 1),
-    (Loops::WithoutFaults, 3),
-    (Loops::WithoutWaits, 3),
-    (Loops::None, 8),
+/// The attempts, each with more precise arguments for [`Acceptance::refine`] than the last.
+const ATTEMPTS: [(Loops, Join, usize); 4] = [
+    (Loops::WithoutFaults, Join::Hull, 2),
+    (Loops::WithoutFaults, Join::Union, 3),
+    (Loops::WithoutWaits, Join::Union, 3),
+    (Loops::None, Join::Union, 8),
 ];
 
 /// How many reachable zones are tried as the start of the cycle in one attempt.
@@ -48,16 +51,22 @@ pub(super) fn decide(
                 .map(|it| (acceptance, it)),
         );
     }
-    for (loops, rounds) in ATTEMPTS {
+    for (loops, join, rounds) in ATTEMPTS {
         for (acceptance, part) in std::mem::take(&mut candidates) {
-            let parts =
-                acceptance.refine(automaton, part, reachable, &Abstraction::new(loops), rounds);
+            let parts = acceptance.refine(
+                automaton,
+                part,
+                reachable,
+                &Abstraction::new(loops),
+                join,
+                rounds,
+            );
             candidates.extend(parts.into_iter().map(|it| (acceptance, it)));
         }
         if candidates.is_empty() {
             return Answer::Impossible;
         }
-        match find_lasso(automaton, &candidates, loops) {
+        match find_lasso(automaton, &candidates, reachable, loops) {
             Answer::Undecided => {}
             answer => return answer,
         }
@@ -68,43 +77,69 @@ pub(super) fn decide(
 fn find_lasso(
     automaton: &mut Automaton,
     candidates: &[(Acceptance<'_>, Component)],
+    reachable: &Reach,
     loops: Loops,
 ) -> Answer<Counterexample> {
     let mut by_location: HashMap<LocationId, Vec<_>> = HashMap::new();
+    let mut least = u32::MAX;
     for candidate in candidates {
         for at in &candidate.1.locations {
             by_location.entry(*at).or_default().push(candidate);
+            least = least.min(candidate.0.facts[at].faults);
         }
     }
-    let mut reach = Reach::new(automaton, Abstraction::new(loops), Strategy::Cheapest);
-    let mut tried = 0;
-    while tried < MAX_ENTRIES
-        && let Some(entry) = reach.next(automaton, &|_| true)
-    {
-        for (acceptance, part) in by_location.get(&entry.location).into_iter().flatten() {
-            tried += 1;
-            if let Some(lasso) = close(automaton, &reach, &entry, *acceptance, part, loops) {
-                return Answer::Found(lasso);
+    let distances = Distances::to(
+        automaton,
+        reachable,
+        &Vec::from_iter(by_location.keys().copied()),
+    );
+    // Faults may repeat on the way to the cycle.
+    let widest = if loops == Loops::WithoutFaults {
+        Loops::All
+    } else {
+        loops
+    };
+    for (stem_loops, order, budget) in [
+        (
+            loops,
+            Order::Cheapest {
+                least,
+                most: u32::MAX,
+            },
+            BUDGET,
+        ),
+        (widest, Order::Greedy, usize::MAX),
+    ] {
+        let mut search = Guided::new(automaton, Abstraction::new(stem_loops), &distances, order);
+        let (mut tried, mut fewest) = (0, None);
+        while tried < MAX_ENTRIES
+            && let Some(entry) = search.next(automaton, budget)
+        {
+            let is_cheapest =
+                order != Order::Greedy && entry.faults == *fewest.get_or_insert(entry.faults);
+            for (acceptance, part) in &by_location[&entry.location] {
+                tried += 1;
+                if let Some(lasso) = close(automaton, &entry, *acceptance, part, stem_loops) {
+                    return Answer::Found(lasso, is_cheapest);
+                }
             }
         }
+        if tried == 0 && search.is_complete() {
+            return Answer::Impossible;
+        }
     }
-    if tried == 0 {
-        Answer::Impossible
-    } else {
-        Answer::Undecided
-    }
+    Answer::Undecided
 }
 
 /// Searches breadth first for a way back to the entry's location that meets the condition and ends all its timers.
 fn close(
     automaton: &mut Automaton,
-    reach: &Reach,
-    entry: &Visit,
+    entry: &Arrival,
     acceptance: Acceptance<'_>,
     part: &Component,
     loops: Loops,
 ) -> Option<Counterexample> {
-    let (abstraction, stem) = (Abstraction::new(loops), reach.paths.to(entry.node));
+    let abstraction = Abstraction::new(loops.min(Loops::WithoutFaults));
     let mut paths = Paths::default();
     let timers: Vec<usize> = (0..entry.zone.clocks()).collect();
     let start = (
@@ -120,12 +155,13 @@ fn close(
         if at == entry.location && unmet == 0 && timers.is_empty() {
             tried += 1;
             let accepts = |automaton: &Automaton, cycle: &[_]| acceptance.accepts(automaton, cycle);
-            if let Some(lasso) = witness::lasso(automaton, &stem, &paths.to(node), loops, &accepts)
+            if let Some(lasso) =
+                witness::lasso(automaton, &entry.path, &paths.to(node), loops, &accepts)
             {
                 return Some(lasso);
             }
         }
-        for (id, zone) in abstraction.successors(automaton, at, &zone, &|it| part.has_edge(it)) {
+        for (id, zone) in abstraction.successors(automaton, at, &zone, &|it, _| part.has_edge(it)) {
             let edge = &automaton.edges[id];
             let timers: Vec<usize> = timers.iter().filter_map(|it| edge.carry(*it)).collect();
             let key = (

@@ -1,93 +1,115 @@
 //! Decides whether a set of locations is reachable, with more precision each time a path turns out to be spurious.
 
 use super::Answer;
-use super::automaton::{Automaton, LocationId};
+use super::automaton::{Automaton, EdgeId, LocationId};
+use super::guided::{Distances, Guided, Order};
 use super::loops::Loops;
-use super::reach::{Reach, Strategy};
 use super::successor::Abstraction;
 use super::witness::{self, Witness};
 
 /// How many spurious paths end an attempt.
 const MAX_SPURIOUS: usize = 8;
 
-/// Paths with more faults than this are looked for with the loops of faults accelerated, so not cheapest first.
-const MAX_FAULTS: u32 = 24;
+/// The zones that a search for the fewest faults may use. After that, any counterexample will do.
+pub(super) const BUDGET: usize = 40_000;
 
-/// An execution that reaches a goal, and whether it has the fewest faults.
-pub(super) fn decide(
-    automaton: &mut Automaton,
-    is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
-) -> Answer<(Witness, bool)> {
-    let mut spurious = Vec::new();
-    let attempts = [
-        (Loops::WithoutFaults, MAX_FAULTS),
-        (Loops::All, u32::MAX),
-        (Loops::WithoutWaits, u32::MAX),
-        (Loops::None, u32::MAX),
-    ];
-    for (loops, max_faults) in attempts {
-        if loops == Loops::All && !spurious.is_empty() {
-            continue;
-        }
-        match attempt(
-            automaton,
-            Abstraction::new(loops),
-            max_faults,
-            is_goal,
-            &mut spurious,
-        ) {
-            Answer::Undecided => {}
-            answer => return answer,
-        }
-        // A path may need one clock at two rates. Fixed rates can refute the property, but not prove it.
-        let choices = witness::clock_choices(automaton, &spurious[..spurious.len().min(1)]);
-        for (_, clocks) in choices
-            .iter()
-            .filter(|_| choices.len() > 1 && loops == Loops::WithoutFaults)
-        {
-            let fixed = Abstraction {
-                loops,
-                rates: Some(clocks.rates.clone()),
-            };
-            if let Answer::Found((witness, _)) =
-                attempt(automaton, fixed, max_faults, is_goal, &mut Vec::new())
-            {
-                return Answer::Found((witness, false));
-            }
-        }
-    }
-    Answer::Undecided
+/// A set of locations that the over-approximation has reached.
+pub(super) struct Goal<'a> {
+    pub(super) contains: &'a dyn Fn(&Automaton, LocationId) -> bool,
+    pub(super) distances: Distances,
+    /// A lower bound on the faults that it takes.
+    pub(super) faults: u32,
 }
 
-/// Leaves the last spurious path in `spurious`.
-fn attempt(
-    automaton: &mut Automaton,
-    abstraction: Abstraction,
-    max_faults: u32,
-    is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
-    spurious: &mut Vec<usize>,
-) -> Answer<(Witness, bool)> {
-    let loops = abstraction.loops;
-    let mut reach = Reach::new(automaton, abstraction, Strategy::Cheapest);
-    let (mut failures, mut fewest) = (0, None);
-    while let Some(visit) = reach.next(automaton, &|_| true) {
-        // A spurious path may have subsumed a real one of the same cost.
-        let is_costlier = fewest.is_some_and(|it| it < reach.faults);
-        if failures == MAX_SPURIOUS || reach.faults > max_faults {
-            return Answer::Undecided;
-        }
-        if is_goal(automaton, visit.location) {
-            let path = reach.paths.to(visit.node);
-            if let Some(witness) = witness::finite(automaton, &path, loops, is_goal) {
-                return Answer::Found((witness, loops != Loops::All && !is_costlier));
-            }
-            fewest.get_or_insert(reach.faults);
-            (failures, *spurious) = (failures + 1, path);
+impl Goal<'_> {
+    /// Looks for an execution with no more faults than the lower bound. The distances need to cover only those.
+    pub(super) fn try_cheapest(&self, automaton: &mut Automaton) -> Answer<Witness> {
+        let order = Order::Cheapest {
+            least: self.faults,
+            most: self.faults,
+        };
+        match self.attempt(
+            automaton,
+            Abstraction::new(Loops::WithoutFaults),
+            order,
+            &mut None,
+        ) {
+            Answer::Impossible => Answer::Undecided,
+            answer => answer,
         }
     }
-    if failures == 0 {
-        Answer::Impossible
-    } else {
+
+    /// The distances must cover the whole over-approximation.
+    pub(super) fn decide(&self, automaton: &mut Automaton) -> Answer<Witness> {
+        let cheapest = Order::Cheapest {
+            least: self.faults,
+            most: u32::MAX,
+        };
+        let greedy = [
+            Loops::All,
+            Loops::WithoutFaults,
+            Loops::WithoutWaits,
+            Loops::None,
+        ]
+        .map(|it| (it, Order::Greedy));
+        for (loops, order) in [(Loops::WithoutFaults, cheapest)].into_iter().chain(greedy) {
+            let mut spurious = None;
+            match self.attempt(automaton, Abstraction::new(loops), order, &mut spurious) {
+                Answer::Undecided => {}
+                answer => return answer,
+            }
+            // A path may need one clock at two rates. Fixed rates can refute the property, but not prove it.
+            let choices = witness::clock_choices(automaton, spurious.as_slice());
+            for (_, clocks) in choices
+                .iter()
+                .filter(|_| choices.len() > 1 && loops == Loops::All)
+            {
+                let fixed = Abstraction {
+                    loops,
+                    rates: Some(clocks.rates.clone()),
+                };
+                if let found @ Answer::Found(..) = self.attempt(automaton, fixed, order, &mut None)
+                {
+                    return found;
+                }
+            }
+        }
+        Answer::Undecided
+    }
+
+    /// Leaves the first edge of a spurious path in `spurious`.
+    fn attempt(
+        &self,
+        automaton: &mut Automaton,
+        abstraction: Abstraction,
+        order: Order,
+        spurious: &mut Option<EdgeId>,
+    ) -> Answer<Witness> {
+        let (loops, budget) = (
+            abstraction.loops,
+            if order == Order::Greedy {
+                usize::MAX
+            } else {
+                BUDGET
+            },
+        );
+        let mut search = Guided::new(automaton, abstraction, &self.distances, order);
+        let mut fewest = (order == Order::Greedy).then_some(self.faults);
+        for failures in 0..MAX_SPURIOUS {
+            let Some(arrival) = search.next(automaton, budget) else {
+                return if failures == 0 && search.is_complete() {
+                    Answer::Impossible
+                } else {
+                    Answer::Undecided
+                };
+            };
+            let fewest = *fewest.get_or_insert(arrival.faults);
+            if let Some(witness) = witness::finite(automaton, &arrival.path, loops, self.contains) {
+                let is_cheapest = witness.faults <= fewest;
+                return Answer::Found(witness, is_cheapest);
+            }
+            *spurious = arrival.path.first().copied();
+        }
         Answer::Undecided
     }
 }

@@ -4,7 +4,7 @@ use fencepost_language::clocks::Rate;
 use fencepost_semantics::interpreter::timed::{Timer, true_time};
 use smallvec::SmallVec;
 
-use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
 use super::loops::Loops;
 
@@ -99,16 +99,19 @@ impl Abstraction {
         if !automaton.location(at).may_wait {
             return zone;
         }
-        zone.delay();
+        let mut limits = SmallVec::<[_; 16]>::new();
         for (clock, window) in self.windows(automaton, at).into_iter().enumerate() {
-            if automaton.is_lifted(at, clock, self.loops) {
-                zone = zone.assign((0..zone.clocks()).map(|it| (it != clock).then_some(it)));
-            } else if let Some(most) = window.most {
-                zone = zone
-                    .at_most(clock, most)
-                    .expect("no edge shortens a window");
-            }
+            limits.push(
+                window
+                    .most
+                    .filter(|_| !automaton.is_lifted(at, clock, self.loops)),
+            );
         }
+        zone.delay(&limits);
+        // A thread in a busy loop may just have taken a step.
+        (0..limits.len())
+            .filter(|it| limits[*it].is_none())
+            .for_each(|it| zone.reset(it));
         zone
     }
 
@@ -118,15 +121,17 @@ impl Abstraction {
         automaton: &mut Automaton,
         at: LocationId,
         zone: &Zone,
-        allows: &dyn Fn(EdgeId) -> bool,
+        allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) -> Vec<(EdgeId, Zone)> {
         crate::cancel::checkpoint();
         let mut successors = Vec::new();
         for action in 0..automaton.location(at).actions.len() {
             let guard = automaton.location(at).actions[action].guard;
             if let Some(enabled) = self.enable(automaton, at, guard, zone) {
-                for edge in automaton.take(at, action).filter(|it| allows(*it)) {
-                    successors.push((edge, self.follow(automaton, edge, &enabled)));
+                for edge in automaton.take(at, action) {
+                    if allows(edge, &automaton.edges[edge]) {
+                        successors.push((edge, self.follow(automaton, edge, &enabled)));
+                    }
                 }
             }
         }

@@ -12,7 +12,7 @@ use fencepost_semantics::interpreter::timed::Site;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
 use super::loops::Loops;
-use super::reach::Paths;
+use super::paths::Paths;
 use super::successor::Abstraction;
 use super::times::{Clocks, Constraints};
 
@@ -124,7 +124,7 @@ impl Accelerated<'_> {
             {
                 let label = Label::of(automaton, next);
                 let all = exact
-                    .successors(automaton, at, &zone, &|_| true)
+                    .successors(automaton, at, &zone, &|_, _| true)
                     .into_iter();
                 successors.extend(
                     all.filter(|it| Label::of(automaton, it.0) == label)
@@ -132,7 +132,7 @@ impl Accelerated<'_> {
                 );
             }
             let all = exact
-                .successors(automaton, at, &zone, &|_| true)
+                .successors(automaton, at, &zone, &|_, _| true)
                 .into_iter();
             successors.extend(
                 all.filter(|it| insertable[position].contains(&Label::of(automaton, it.0)))

@@ -21,7 +21,8 @@ const MAX_PERIODS: usize = 16;
 /// A concrete execution.
 pub(super) struct Witness {
     pub(super) choices: Vec<usize>,
-    pub(super) end: ProductState,
+    pub(super) faults: u32,
+    end: ProductState,
     /// The model error that its last event raises.
     pub(super) error: Option<ModelError>,
 }
@@ -31,6 +32,7 @@ impl Witness {
         Witness {
             choices: Vec::new(),
             end: automaton.product.initial(),
+            faults: 0,
             error: None,
         }
     }
@@ -39,8 +41,8 @@ impl Witness {
     fn push(&mut self, automaton: &Automaton, event: &Event) -> Option<()> {
         self.choices
             .push(automaton.product.choice(&self.end, event)?);
-        match automaton.product.step(&self.end, event) {
-            Ok(next) => self.end = next,
+        match automaton.product.told(&self.end, event) {
+            Ok(next) => (self.end, self.faults) = (next.node, self.faults + next.faults),
             Err(error) => (self.error, self.end.is_mistake) = (Some(error), true),
         }
         Some(())
