@@ -90,7 +90,8 @@ fn messages_are_arrows_from_lane_to_lane() {
 /// B's request to set the key comes when A has it.
 #[test]
 fn a_message_that_is_refused_ends_in_a_cross() {
-    let model = of_catalogue("redis-single", "plain-delete", &[]);
+    let text = include_str!("../../cli/released/format-2/models/redis-single.toml");
+    let model = model(&text.replace("compare        = true", "compare = false"));
     let picture = svg::draw(&violation(&model, Property::ForeignRelease));
     let strokes = picture.matches("stroke-width=\"2\"/>").count();
     assert_eq!(strokes, 2, "the two strokes of one cross");
