@@ -172,7 +172,7 @@ impl Compiled {
         {
             None => Activity::Stopped,
             Some(_) if is_paused(status, state) => Activity::Paused,
-            Some(_) if self.holds(&status.blocked, state) => Activity::Blocked,
+            Some(location) if self.holds(&status.blocked, state) => Activity::Blocked(location.pc),
             Some(location) => code
                 .retry_before(location.pc)
                 .map_or(Activity::Active, Activity::Retrying),

@@ -1,6 +1,7 @@
 //! Where in its code a client may hold or want a lock: a conservative forward reachability analysis.
 
-use super::program::{ClientId, Instruction, LockId, Pc, Program, ThreadId};
+use super::acquisitions::CallSite;
+use super::program::{ClientId, Instruction, LockId, Pc, Program, ReplyMode, ThreadId};
 use super::resolve::paths::successors;
 
 fn holds(line: &Instruction, lock: LockId) -> bool {
@@ -45,6 +46,33 @@ impl Program {
                 .zip(wanting)
                 .any(|(holds, wants)| holds && wants)
         })
+    }
+
+    /// Whether a client can act as holder when it makes a call.
+    pub fn may_call_as_holder(&self, site: CallSite, lock: LockId) -> bool {
+        let holding = self.may_hold(site.thread, lock);
+        match site.code == self.threads[usize::from(site.thread)].code {
+            true => holding[usize::from(site.pc)],
+            false => holding.contains(&true),
+        }
+    }
+
+    /// The calls that a holder's thread may never complete although it is not blocked throughout: because it is
+    /// stopped and started again, or because a `retry` gets positive answers that yield `none`.
+    pub fn stalling_calls(&self, thread: ThreadId, lock: LockId) -> Vec<Pc> {
+        let code = self.thread_code(thread);
+        let is_interrupted = self.can_be_stopped(thread) && self.is_restarted(thread);
+        let can_stall = |pc, line: &Instruction| match line {
+            Instruction::Call(call) if code.is_retry(pc) => {
+                is_interrupted || self.can_block(call) && call.answer != ReplyMode::YesNo
+            }
+            Instruction::Call(call) => is_interrupted && self.can_block(call),
+            _ => false,
+        };
+        let lines = (0..).zip(&code.lines).zip(self.may_hold(thread, lock));
+        lines
+            .filter_map(|((pc, line), holds)| (holds && can_stall(pc, line)).then_some(pc))
+            .collect()
     }
 
     /// Whether a client works in separate rounds: one thread does all its wanting, holding and writing, and releases
@@ -95,8 +123,7 @@ impl Program {
         closes: &dyn Fn(&Instruction) -> bool,
     ) -> Vec<bool> {
         let lines = &self.thread_code(thread).lines;
-        let kind = &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)];
-        let is_restarted = self.is_started(kind, self.threads[usize::from(thread)].number);
+        let kind = self.kind_of_thread(thread);
         let others = self.siblings(thread).filter(|other| *other != thread);
         if others
             .flat_map(|other| &self.thread_code(other).lines)
@@ -139,7 +166,7 @@ impl Program {
         let ends = lines.iter().zip(&reached).any(|(line, is_open)| {
             *is_open && matches!(line, Instruction::Stop | Instruction::End)
         });
-        if is_restarted && (ends || is_interrupted) && reached.contains(&true) {
+        if self.is_restarted(thread) && (ends || is_interrupted) && reached.contains(&true) {
             vec![true; lines.len()]
         } else {
             reached

@@ -3,6 +3,7 @@
 //! [`parse()`] turns code into an [`ast`]. [`resolve()`] checks it against the [`declaration`]s of
 //! the model file and lowers it to a [`program`]. [`document`] reads TOML with source locations.
 
+pub mod acquisitions;
 mod assumptions;
 pub mod ast;
 mod capacity;

@@ -1,8 +1,8 @@
 //! Syntactic facts about threads and connections that the definitions of the properties refer to.
 
 use super::program::{
-    Call, CallTarget, Code, DataId, Instruction, Link, LockId, Machine, Operation, Pc, Program,
-    ThreadId, Type,
+    Call, CallTarget, ClientKind, Code, DataId, Instruction, Link, Machine, Operation, Pc, Program,
+    ThreadId,
 };
 
 impl Program {
@@ -42,8 +42,7 @@ impl Program {
 
     /// The lines of the handlers and of `on restart` of a thread's client.
     pub(crate) fn handler_lines(&self, thread: ThreadId) -> impl Iterator<Item = &Instruction> {
-        let kind = self.clients[usize::from(self.client_of(thread))].kind;
-        let codes = self.kinds[usize::from(kind)].other_codes();
+        let codes = self.kind_of_thread(thread).other_codes();
         codes.flat_map(|code| &self.codes[usize::from(code)].lines)
     }
 
@@ -146,33 +145,21 @@ impl Program {
         })
     }
 
-    /// The `retry`s that ask for a lock. They go on asking after a grant whose answer was lost has closed the attempt.
-    pub fn retries_of(&self, lock: LockId) -> Vec<(ThreadId, Pc)> {
-        let lines = |thread| {
-            (0..)
-                .take(self.thread_code(thread).lines.len())
-                .map(move |pc| (thread, pc))
-        };
-        (0..)
-            .take(self.threads.len())
-            .flat_map(lines)
-            .filter(|(thread, pc)| self.retries_for(*thread, *pc, lock))
-            .collect()
+    /// Whether a caller can have to wait for the answer.
+    pub(crate) fn can_block(&self, call: &Call) -> bool {
+        self.callee(call).waits || self.network.delay(call.service).is_some()
     }
 
-    /// Whether the call at `pc` is a `retry` of an operation that grants a lock, other than a plain renewal in
-    /// a thread that never wants it.
-    pub fn retries_for(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
-        let code = self.thread_code(thread);
-        let Some(Instruction::Call(call)) = code.lines.get(usize::from(pc)) else {
-            return false;
-        };
-        let grants = |line: &Instruction| matches!(line, Instruction::Grant { place, .. } if place.ty == Type::Grant(lock) && place.path.is_empty());
-        let operation = &self.codes[usize::from(self.callee(call).code)].lines;
-        code.is_retry(pc)
-            && operation.iter().any(grants)
-            && (super::waiting_writes::may_begin_grant(operation)
-                || code.lines.contains(&Instruction::Want(lock)))
+    pub(crate) fn kind_of_thread(&self, thread: ThreadId) -> &ClientKind {
+        &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)]
+    }
+
+    /// Whether a thread or handler of its client has a `start` that names this thread.
+    pub(crate) fn is_restarted(&self, thread: ThreadId) -> bool {
+        self.is_started(
+            self.kind_of_thread(thread),
+            self.threads[usize::from(thread)].number,
+        )
     }
 
     /// Whether all accesses of a thread to a value use this link and take effect in the order of sending.
@@ -224,6 +211,16 @@ impl Code {
             self.lines.get(usize::from(pc)..),
             Some([Instruction::Call(_), Instruction::Branch(..), Instruction::NextTick, Instruction::Jump(to), ..]) if *to == pc
         )
+    }
+
+    /// The call or `retry` that a thread completes by going from one line to the next.
+    pub fn completed_call(&self, from: Pc, to: Pc) -> Option<Pc> {
+        match self.lines[usize::from(from)] {
+            Instruction::Call(_) => (!self.is_retry(from)).then_some(from),
+            _ => from
+                .checked_sub(1)
+                .filter(|call| self.is_retry(*call) && to != from + 1),
+        }
     }
 
     /// The `retry` whose next attempt a thread waits for at `pc`.

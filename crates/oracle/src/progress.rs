@@ -1,17 +1,20 @@
 //! The liveness properties, judged on a prefix and a loop that repeats for ever.
 
+use fencepost_language::acquisitions::{Acquisitions, CallSite};
 use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
 use fencepost_semantics::interpreter::concrete::Step;
+use fencepost_semantics::interpreter::signal::{CallStage, Signal};
 use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::grants::Grants;
-use super::history::{History, Position};
+use super::history::{History, Position, What};
 use super::witness::{Contention, Witness};
 
 /// The repeating part of an execution.
 pub(super) struct Cycle<'a> {
     history: &'a History<'a>,
     grants: &'a Grants<'a>,
+    acquisitions: Acquisitions,
     steps: &'a [Step],
     /// The position of its first record.
     begin: Position,
@@ -32,6 +35,7 @@ impl<'a> Cycle<'a> {
         let cycle = Cycle {
             history,
             grants,
+            acquisitions: history.program.acquisitions(),
             steps,
             begin,
             ends,
@@ -134,7 +138,63 @@ impl<'a> Cycle<'a> {
             .steps
             .iter()
             .all(|step| step.after.threads[usize::from(thread)].running);
-        is_alive && (self.is_paused(thread) || self.stays_at_call(thread))
+        is_alive && (self.is_paused(thread) || self.stays_at_call(thread)) || self.stalls(thread)
+    }
+
+    /// Whether a thread keeps issuing a call that it never completes, even if it is restarted in between.
+    fn stalls(&self, thread: ThreadId) -> bool {
+        let program = self.history.program;
+        let own = program.threads[usize::from(thread)].code;
+        self.calls(CallStage::Issued).any(|(_, site)| {
+            (site.thread, site.code) == (thread, own)
+                && matches!(
+                    program.thread_code(thread).lines[usize::from(site.pc)],
+                    Instruction::Call(_)
+                )
+                && self.calls(CallStage::Completed).all(|(_, it)| it != site)
+        })
+    }
+
+    /// The calls that reach a stage in the loop.
+    fn calls(&self, stage: CallStage) -> impl Iterator<Item = (Position, CallSite)> {
+        let records = self.history.records.iter().enumerate().skip(self.begin);
+        records.filter_map(move |(at, record)| match record.what {
+            What::Signal(Signal::Call(site, it)) if *it == stage => Some((at, *site)),
+            _ => None,
+        })
+    }
+
+    /// Where in the loop a client that does not act as holder of a lock repeats an acquisition of it, or waits at one.
+    fn acquires(&self, lock: LockId) -> Vec<(Position, ClientId)> {
+        let mut found = Vec::new();
+        for acquisition in self.acquisitions.of(lock) {
+            let CallSite { thread, pc, .. } = acquisition.site;
+            let client = self.history.program.client_of(thread);
+            let issued = self
+                .calls(CallStage::Issued)
+                .filter(|it| acquisition.repeats && it.1 == acquisition.site);
+            found.extend(issued.map(|(at, _)| (at, client)));
+            for (step, at) in self.steps.iter().zip(self.ends) {
+                let (program, state) = (
+                    self.history.program,
+                    &step.after.threads[usize::from(thread)],
+                );
+                let waits = || match acquisition.is_retry {
+                    true => !step.after.has_positive_answer(program, thread),
+                    false => step.after.has_nothing_to_do(program, thread),
+                };
+                if acquisition.blocks
+                    && state.running
+                    && state.pc == pc
+                    && !self.is_paused(thread)
+                    && waits()
+                {
+                    found.push((*at, client));
+                }
+            }
+        }
+        found.retain(|(at, client)| !self.history.believes(*client, lock, *at));
+        found
     }
 
     /// Whether a thread stays at a call for ever: it gets no answer, or retries without a positive one.
@@ -174,12 +234,16 @@ impl<'a> Cycle<'a> {
                 );
                 let call = program.thread_code(thread).retry_before(state.pc);
                 !self.is_paused(thread)
-                    && call.is_some_and(|call| program.retries_for(thread, call, lock))
+                    && self.acquisitions.of(lock).any(|it| {
+                        it.is_retry && it.site.thread == thread && call == Some(it.site.pc)
+                    })
             })
         };
         self.wants(lock).any(|(_, it)| it == client)
             || self.running().any(|it| it == client)
                 && (self.stays_open(client, lock) || self.threads(client).any(retries))
+            || self.grantees(lock).next().is_none()
+                && self.acquires(lock).iter().any(|it| it.1 == client)
     }
 
     /// A holder of `held` asks for a lock for ever, and neither is granted it nor holds it.
@@ -188,6 +252,7 @@ impl<'a> Cycle<'a> {
         let is_served = self.grantees(lock).any(|it| it == client) || self.seen().any(holds);
         let wants_again = self
             .wants(lock)
+            .chain(self.acquires(lock))
             .any(|(at, it)| it == client && self.history.believes(client, held, at));
         self.stays_open(client, lock) || wants_again && !is_served
     }

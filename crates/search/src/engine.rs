@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use super::outcome::{Failure, Limits, Outcome};
 
@@ -17,6 +19,20 @@ pub struct Task {
 }
 
 impl Task {
+    /// Adds the cutoffs that follow from the text of the program to an outcome.
+    pub(super) fn qualify(&self, mut outcome: Outcome) -> Outcome {
+        for reason in known_in_advance(&self.program, self.asked) {
+            if !outcome.bounds.contains(&reason) {
+                outcome.bounds.push(reason);
+            }
+        }
+        if outcome.has_met(Cutoff::ClockDrift) {
+            // These paths were found as if `now` did not drift.
+            outcome.violations.clear();
+        }
+        outcome
+    }
+
     pub(super) fn with(&self, more: PropertySet) -> Task {
         Task {
             asked: self.asked.union(more),
@@ -27,8 +43,9 @@ impl Task {
 
 /// A state-space search algorithm.
 pub trait Engine {
-    /// Explores every state of the abstract model, within the limits. For verdicts use
-    /// [`explore`](crate::explore), which also checks that the abstractions were exact.
+    /// Explores every state of the abstract model, within the limits. Where an abstraction is
+    /// inexact the verdict is unknown, except that merged notices are not checked. Prefer
+    /// [`explore`](crate::explore), which checks those too and refines inexact abstractions.
     ///
     /// # Errors
     ///

@@ -21,7 +21,8 @@ use fencepost_semantics::property::PropertySet;
 use super::parallel::ParallelSearch;
 use super::parallel::cluster::ClusterSession;
 use super::{
-    Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Task, symbolic,
+    Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Reference, Task,
+    symbolic,
 };
 
 /// States to explore explicitly before trying the symbolic search.
@@ -47,6 +48,9 @@ impl Default for Fast {
 
 impl Engine for Fast {
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
+        if task.program.has_ambiguous_snapshots() {
+            return Reference.explore(task, limits);
+        }
         let parallel = self.parallel(self.reductions);
         let search = |limits: &Limits| {
             let outcome = self.compile_and_search(task, limits, |rules, limits| {
@@ -67,6 +71,9 @@ impl Engine for Fast {
         liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
+        if task.program.has_ambiguous_snapshots() {
+            return Reference.explore_and_rule_out(task, liveness, limits);
+        }
         let parallel = self.parallel(self.reductions);
         let both = task.with(liveness);
         let search = |limits: &Limits| {
@@ -208,13 +215,13 @@ impl Fast {
             let outcome = outcome(found);
             let is_whole = outcome.cut_off.is_none() && lagged.is_none();
             let coverage = is_whole.then(|| covered(task, &compiled));
-            return Ok(Outcome {
+            return Ok(task.qualify(Outcome {
                 bounds,
                 coverage,
                 lagged,
                 time: begin.elapsed(),
                 ..outcome
-            });
+            }));
         }
     }
 
@@ -271,7 +278,7 @@ fn symbolic_outcome(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySe
         bounds: compiled.cutoffs().reasons(),
         ..outcome(found)
     };
-    Some((outcome, open))
+    Some((task.qualify(outcome), open))
 }
 
 /// Replays a model error in the interpreter, which knows its source location.

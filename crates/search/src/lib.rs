@@ -40,7 +40,6 @@ use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::static_cutoffs;
 
 /// Splits properties into search passes: one for all safety properties and one per liveness
 /// property.
@@ -141,7 +140,7 @@ fn explore_values(
     limits: &Limits,
 ) -> Result<(Outcome, Arc<Program>), Failure> {
     let mut program = Arc::clone(program);
-    let mut bounds = static_cutoffs::known_in_advance(&program, asked);
+    let mut bounds = Vec::new();
     // The compiled model does not record which of several values a snapshot is of.
     let mut needs_interpreter = program.has_ambiguous_snapshots();
     loop {
@@ -161,11 +160,7 @@ fn explore_values(
             let met = Cutoff::ALL.into_iter().filter(|it| outcome.has_met(*it));
             bounds.extend(met.map(|it| it.reason().to_owned()));
             outcome.bounds = bounds;
-            if outcome.has_met(Cutoff::ClockDrift) {
-                // These paths were found as if `now` did not drift.
-                outcome.violations.clear();
-            }
-            return Ok((outcome, program));
+            return Ok((task.qualify(outcome), program));
         };
         // The rank abstraction is inexact for this class: bound its counters and start over.
         let mut bounded = Program::clone(&program);

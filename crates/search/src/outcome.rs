@@ -306,6 +306,7 @@ impl Outcome {
         let affects = |cutoff: &Cutoff| match cutoff {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
             Cutoff::InFlightBound => property.is_about_loops() || is_vacuous,
+            Cutoff::LockIndex => matches!(property, Property::StuckLock | Property::WorkDone),
             Cutoff::Jobs => property == Property::DuplicateEffect,
             Cutoff::WaitingWrite | Cutoff::WaitingRead => {
                 property.level() == Level::Effects && property != Property::DuplicateEffect
@@ -326,7 +327,7 @@ impl Outcome {
             (Some(found), _) if property.is_note() => Verdict::Reached(found.clone()),
             (Some(found), _) => Verdict::Violated(found.clone()),
             (None, Some(limit)) => Verdict::Unknown(limit),
-            (None, None) if self.undecided(property).is_some() => {
+            (None, None) if self.lagged.is_some() || self.undecided(property).is_some() => {
                 Verdict::Unknown(Limit::States(self.states))
             }
             (None, None) if bounds.is_empty() => Verdict::Proved,

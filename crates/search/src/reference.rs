@@ -29,7 +29,7 @@ impl Engine for Reference {
         if outcome.cut_off.is_none() {
             outcome.coverage = Some(Coverage::of(&task.program, space.taken()));
         }
-        Ok(outcome)
+        Ok(task.qualify(outcome))
     }
 }
 

@@ -102,7 +102,7 @@ impl StaterightBfs {
             }
         }
         outcome.time = begin.elapsed();
-        Ok(outcome)
+        Ok(task.qualify(outcome))
     }
 
     fn search(

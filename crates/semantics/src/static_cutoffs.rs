@@ -43,6 +43,11 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
                 .iter()
                 .any(|it| it.is_read && it.beats.iter().any(|phase| phase.rate != Rate::TRUE)),
         ),
+        (
+            Cutoff::LockIndex,
+            (asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone))
+                && program.acquisitions().is_incomplete,
+        ),
         (Cutoff::Jobs, Property::has_untracked_jobs(program)),
         (
             Cutoff::Progress,

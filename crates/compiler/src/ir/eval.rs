@@ -314,6 +314,9 @@ impl<'a> Evaluator<'a> {
         match event {
             Event::Fixed(observation) => self.judge(observation, false),
             Event::Tick(part) => monitors.tick_part(*part, self.monitor_state()),
+            Event::Call(site, stage) => {
+                self.kind.marks |= monitors.call_marks(self.monitor_state(), *site, *stage);
+            }
             Event::ReadBegins(thread, data) => {
                 monitors.signal(self.monitor_state(), &Signal::ReadBegins(*thread, *data));
             }
@@ -409,7 +412,9 @@ impl Event {
                     false,
                 )
             }
-            Event::ReadBegins(..) | Event::ReadEnds(..) | Event::Tick(_) => return None,
+            Event::ReadBegins(..) | Event::ReadEnds(..) | Event::Call(..) | Event::Tick(_) => {
+                return None;
+            }
         })
     }
 }

@@ -17,11 +17,13 @@ mod fold;
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::acquisitions::CallSite;
 use fencepost_language::program::{
     ClassId, ClientId, CodeId, DataId, LockId, Pc, Program, ServerId, ThreadId,
 };
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::CallStage;
 use fencepost_semantics::next_state::{Group, Slot};
 use fencepost_semantics::property::{Monitors, Property};
 
@@ -379,6 +381,8 @@ pub enum Event {
     ReadBegins(ThreadId, DataId),
     /// That call ends. The condition says whether the value's server replied.
     ReadEnds(ThreadId, DataId, Expr),
+    /// A call that matters to liveness reaches a stage.
+    Call(CallSite, CallStage),
     /// One tick passes for one of [`Monitors::parts`].
     Tick(usize),
 }

@@ -12,6 +12,7 @@ use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::Group;
+use fencepost_semantics::property::Monitors;
 
 use super::scope::Actor;
 use super::value::Value;
@@ -81,6 +82,7 @@ pub(super) struct Frame {
 pub(super) struct Builder<'a> {
     pub(super) program: &'a Program,
     pub(super) layout: &'a Layout,
+    pub(super) monitors: &'a Monitors,
     pub(super) options: Options,
     /// For each service, how many servers each of its servers represents.
     pub(super) weights: &'a [u8],

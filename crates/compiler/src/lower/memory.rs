@@ -115,6 +115,9 @@ impl<'a> Builder<'a> {
             address.lock = lock;
         }
         for step in &place.path {
+            if let Shape::Record { optional: true, .. } = *address.shape {
+                address.record = Some(address.clone().into());
+            }
             address.shape = match (step, &*address.shape) {
                 (PathStep::Field(field), shape) => {
                     let (offset, field) = shape.field((*field).into())?;
@@ -212,11 +215,19 @@ impl<'a> Builder<'a> {
 
     pub(super) fn store(&mut self, address: &Address, value: &Value) {
         let mut cells = self.encode(&address.name, &address.shape, value);
-        if cells.len() > 1 {
+        if cells.len() > 1 || address.record.is_some() {
             cells = cells.iter().map(|it| self.save(it)).collect();
         }
+        self.store_cells(address, &cells);
+    }
+
+    fn store_cells(&mut self, address: &Address, cells: &[Expr]) {
+        if let Some(record) = &address.record {
+            // Assigning a field of `none` creates the record.
+            self.store_cells(record, &[true.into()]);
+        }
         self.with_target(address, &mut |b, target| {
-            for (offset, cell) in (target.offset..).zip(&cells) {
+            for (offset, cell) in (target.offset..).zip(cells) {
                 match target.cells {
                     Cells::Slots => b.set(offset, cell),
                     Cells::Locals(first) => b.assign(Var::Local(first + usize::from(offset)), cell),

@@ -57,6 +57,7 @@ pub fn lower(
     let mut builder = Builder {
         program: &program,
         layout: &layout,
+        monitors: &monitors,
         options,
         weights: &weights,
         frame: Frame::default(),

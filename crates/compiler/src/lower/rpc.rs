@@ -3,10 +3,12 @@
 //! Everything is unrolled over the servers in order, with one [`Reply`] for each. If an operation waits,
 //! all replies of its call are kept in the caller's slots until the caller resumes.
 
+use fencepost_language::acquisitions::CallSite;
 use fencepost_language::program::{
     Call, CallTarget, DataId, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode,
     ServerId, ThreadId, Type,
 };
+use fencepost_semantics::interpreter::signal::CallStage;
 
 use super::builder::{Builder, Scratch};
 use super::command::Priority;
@@ -62,6 +64,25 @@ impl Reply {
 impl<'a> Builder<'a> {
     pub(super) fn is_delayed(&self, call: &Call) -> bool {
         self.program.network.delay(call.service).is_some()
+    }
+
+    /// Reports the stage of the call at a line, if a liveness property depends on it.
+    pub(super) fn signal_call(&mut self, scope: &Scope, pc: Pc, stage: CallStage) {
+        let site = CallSite {
+            thread: scope.actor.thread(self.program),
+            code: scope.code,
+            pc,
+        };
+        if scope.actor.server.is_none() && self.monitors.call_reads(site, stage).is_some() {
+            self.event(Event::Call(site, stage));
+        }
+    }
+
+    /// Reports the call that is completed by going from one line to the next, if any.
+    pub(super) fn signal_completion(&mut self, scope: &Scope, from: Pc, to: Pc) {
+        if let Some(call) = self.program.codes[usize::from(scope.code)].completed_call(from, to) {
+            self.signal_call(scope, call, CallStage::Completed);
+        }
     }
 
     pub(super) fn request<'c>(&mut self, scope: &Scope, call: &'c Call) -> Request<'c> {

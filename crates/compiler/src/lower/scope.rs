@@ -108,6 +108,8 @@ pub(super) struct Address {
     pub(super) indices: Vec<Index>,
     /// For a grant field, its lock when all indices are 0.
     pub(super) lock: LockId,
+    /// The innermost enclosing record that can be `none`.
+    pub(super) record: Option<Rc<Address>>,
 }
 
 /// A table index in `0..count`.
@@ -127,6 +129,7 @@ impl Address {
             offset: 0,
             indices: Vec::new(),
             lock: 0,
+            record: None,
         }
     }
 

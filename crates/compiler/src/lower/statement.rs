@@ -6,6 +6,7 @@ use fencepost_language::program::{
     Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
 };
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, Provenance};
+use fencepost_semantics::interpreter::signal::CallStage;
 
 use super::builder::{Builder, EXIT, Flag, Scratch};
 use super::expression::{member_type, type_of};
@@ -75,6 +76,7 @@ impl<'a> Builder<'a> {
                 let condition = self.condition(scope, condition);
                 let side = |b: &mut Self, taken, target| {
                     b.emit(Stmt::Side(scope.code, pc, taken));
+                    b.signal_completion(scope, pc, target);
                     b.goto_line(target, progressed);
                 };
                 self.branch(
@@ -90,6 +92,9 @@ impl<'a> Builder<'a> {
                 });
             }
             _ => {
+                if let Instruction::Call(_) | Instruction::Send(_) = line {
+                    self.signal_call(scope, pc, CallStage::Issued);
+                }
                 self.effect(scope, line);
                 self.goto_line(pc + 1, true);
             }

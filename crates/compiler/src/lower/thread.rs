@@ -6,6 +6,7 @@
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::CallStage;
 use fencepost_semantics::property::marks;
 
 use super::builder::{Builder, EXIT, Key};
@@ -285,6 +286,7 @@ impl<'a> Builder<'a> {
         };
         let finish = |b: &mut Self, replies: &[Reply], progressed| {
             b.finish_call(scope, call, replies);
+            b.signal_completion(scope, point.pc, point.pc + 1);
             b.goto_line(point.pc + 1, progressed);
         };
         let resume = |b: &mut Self| {
@@ -295,6 +297,7 @@ impl<'a> Builder<'a> {
             finish(b, &replies, false);
         };
         self.branch(is_pending, resume, |b| {
+            b.signal_call(scope, point.pc, CallStage::Issued);
             let request = b.request(scope, call);
             if let Some(states) = states {
                 let replies = b.invoke(scope, &request, Some(point.pc), true);

@@ -32,6 +32,8 @@ pub mod visit;
 #[cfg(test)]
 mod tests;
 
+pub use types::{can_be_none, type_name};
+
 use crate::document::wording::quoted;
 
 use super::declaration::{LocatedDiagnostic, ModelDecl, Parameter};

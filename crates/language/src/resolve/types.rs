@@ -61,7 +61,8 @@ pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
     }
 }
 
-pub(super) fn can_be_none(ty: &Type) -> bool {
+/// Whether a declared variable of this type can be `none`.
+pub fn can_be_none(ty: &Type) -> bool {
     match ty {
         Type::Number { optional, .. } | Type::Choice { optional, .. } => *optional,
         Type::Client
@@ -126,7 +127,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
 }
 
 /// The type in words, with its article.
-pub(super) fn type_name(ty: &Type) -> String {
+pub fn type_name(ty: &Type) -> String {
     match ty {
         Type::YesNo => "yes or no".to_string(),
         Type::Number { .. } => "a number".to_string(),

@@ -5,7 +5,7 @@ mod laws;
 mod protocols;
 
 use fencepost_loader::{Model, ModelFile};
-use fencepost_search::{Fast, Limits, Reference};
+use fencepost_search::{Engine, Fast, Limits, Reference, StaterightBfs, Task};
 use fencepost_semantics::property::Property;
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
@@ -48,7 +48,7 @@ fn small_models_get_their_known_verdicts() {
             let (name, verdict) = expectation.split_once(": ").unwrap();
             let property = Property::from_name(name).unwrap();
             assert_eq!(property.not_asked(&program), None, "{text}");
-            let engines: [&dyn fencepost_search::Engine; 2] = [&Fast::default(), &Reference];
+            let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
             for engine in &engines[..scale(1, 2)] {
                 let (outcome, program) = fencepost_search::explore_widened(
                     *engine,
@@ -71,6 +71,57 @@ fn with_code(service: &str, client: &str) -> Result<Model, String> {
     model(&format!(
         "name = 'm'\nsummary = 'm'\n[service.s]\ncode = '''\n{service}\n'''\n[client.c]\ncopies = 1\ncode = '''\n{client}\n'''"
     ))
+}
+
+#[test]
+fn storing_an_absent_value_is_the_same_error_in_both_back_ends() {
+    let records = "record r\n  a: 0..3\nstate\n  q: queue of r at most 2\n  j: r\noperation op\n";
+    for (service, client) in [
+        (
+            "state\n  y: yes/no\noperation op\n  refuse unless y\n  return 1",
+            "state\n  x: 0..3\nx = s.op\neffect e for x",
+        ),
+        (
+            "state\n  q: queue of yes/no at most 2\noperation op\n  x = first of q\n  refuse if x",
+            "s.op",
+        ),
+        (
+            &format!("{records}  j = first of q\n  refuse if j in q"),
+            "s.op",
+        ),
+        (
+            &format!("{records}  k = first of q\n  push k to q\n  refuse if j in q"),
+            "s.op",
+        ),
+    ] {
+        let task = Task {
+            program: with_code(service, client).unwrap().program,
+            asked: [Property::DuplicateEffect].into_iter().collect(),
+        };
+        let failure = |engine: &dyn Engine| engine.explore(&task, &Limits::default()).unwrap_err();
+        assert!(failure(&Reference).message.contains("`none` is stored"));
+        assert_eq!(failure(&Fast::default()), failure(&Reference));
+    }
+}
+
+#[test]
+fn engines_apply_static_cutoffs_when_called_directly() {
+    let text = include_str!("../../../../tests/soundness/lock-index-unknown.toml");
+    let drifting = include_str!("../../../../tests/soundness/drifting-clock-is-read.toml");
+    let engines: [&dyn Engine; 3] = [&Fast::default(), &Reference, &StaterightBfs { threads: 1 }];
+    for (text, property) in [
+        (text, Property::StuckLock),
+        (drifting, Property::DuplicateEffect),
+    ] {
+        let task = Task {
+            program: model(text).unwrap().program,
+            asked: [property].into_iter().collect(),
+        };
+        for engine in engines {
+            let outcome = engine.explore(&task, &Limits::default()).unwrap();
+            assert_eq!(outcome.verdict(property, &[]).word(), "unknown");
+        }
+    }
 }
 
 #[test]

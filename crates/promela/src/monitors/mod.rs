@@ -163,7 +163,8 @@ impl<'a> Monitors<'a> {
                 self.reads[usize::from(data)].end_call(thread, print(replied))
             }
             // These number the parts of the checker's monitors. `tick` stands in for all of them.
-            Event::Tick(_) => Vec::new(),
+            // Calls matter only to liveness, which is not exported.
+            Event::Tick(_) | Event::Call(..) => Vec::new(),
         }
     }
 

@@ -266,7 +266,7 @@ impl Run<'_> {
                 ReplyMode::YesNo => Value::YesNo(is_enough),
                 ReplyMode::Count => Value::Number(i32::try_from(positive.len()).unwrap_or(0)),
                 ReplyMode::Each => self.each(call, at, outcomes),
-                _ if !is_enough => super::state::absent(self.program(), &place.ty),
+                _ if !is_enough => Value::None,
                 ReplyMode::Value => all.into_iter().next().unwrap_or(Value::None),
                 ReplyMode::Highest => all.into_iter().max().unwrap_or(Value::None),
                 ReplyMode::Lowest => all

@@ -33,13 +33,15 @@ pub enum Cutoff {
     BufferedSnapshot,
     /// The timer of a `hold while` has a variable index.
     TimerIndex,
+    /// It is not known which lock of a table a call asks for.
+    LockIndex,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 14] = [
+    pub const ALL: [Cutoff; 15] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -53,6 +55,7 @@ impl Cutoff {
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
         Cutoff::TimerIndex,
+        Cutoff::LockIndex,
         Cutoff::LiveIds,
     ];
 
@@ -97,6 +100,9 @@ impl Cutoff {
             }
             Cutoff::TimerIndex => {
                 "the timer of a `hold while` has a variable index; use a separate timer"
+            }
+            Cutoff::LockIndex => {
+                "a call acquires a lock whose index is only known at run time; pass a constant index, or put a `want` before each try"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -107,7 +107,7 @@ impl State {
         } else if self.pause_of(program, id).is_some() {
             Activity::Paused
         } else if is_blocked() {
-            Activity::Blocked
+            Activity::Blocked(thread.pc)
         } else {
             code.retry_before(thread.pc)
                 .map_or(Activity::Active, Activity::Retrying)

@@ -4,11 +4,12 @@ use fencepost_language::program::{
     Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, Type,
     Variable,
 };
+use fencepost_language::resolve::{can_be_none, type_name};
 
 use super::cutoff::Cutoff;
 use super::domain::size;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
-use super::state::{Value, absent, from_value};
+use super::state::{Value, from_value, unset};
 
 pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
     let position = |at: usize| u8::try_from(at).unwrap_or(u8::MAX);
@@ -258,7 +259,7 @@ impl<'a> Run<'a> {
         for step in &path {
             stored = match stored {
                 Value::Table(parts) | Value::Record(parts) => &parts[*step],
-                _ => return Ok(absent(self.program(), &place.ty)),
+                _ => return Ok(unset(self.program(), &place.ty)),
             };
         }
         Ok(stored.clone())
@@ -266,7 +267,7 @@ impl<'a> Run<'a> {
 
     /// Stores a value, checking it against the type of the place.
     pub(super) fn store(&mut self, frame: &mut Frame, place: &Place, value: Value) -> Fallible<()> {
-        let value = self.coerce(&place.ty, value)?;
+        let value = self.coerce(&place.ty, value, matches!(place.base, Base::Local(_)))?;
         let path = self.path(frame, place)?;
         let (program, mut ty) = (
             self.program(),
@@ -275,8 +276,8 @@ impl<'a> Run<'a> {
         let mut stored = self.base_mut(frame, place.base);
         for step in &path {
             // A record that matched nothing gets its initial fields.
-            if let (Value::None, Some(ty)) = (&*stored, ty) {
-                *stored = absent(program, ty);
+            if let (Value::None, Some(Type::Record(fields))) = (&*stored, ty) {
+                *stored = Value::Record(fields.iter().map(|(_, ty)| unset(program, ty)).collect());
             }
             ty = match ty {
                 Some(Type::Table(_, entry)) => Some(entry),
@@ -292,24 +293,42 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// Coerces a value to a type. A value out of bounds is a model error.
-    pub(super) fn coerce(&mut self, ty: &Type, value: Value) -> Fallible<Value> {
+    /// Coerces a value to a type. A value out of bounds is a model error. Only a local's records can be `none`.
+    pub(super) fn coerce(&mut self, ty: &Type, value: Value, is_local: bool) -> Fallible<Value> {
         match (ty, &value) {
             (Type::Number { low, high, .. }, Value::Number(number))
                 if !(low..=high).contains(&number) =>
             {
                 Err(self.error(format!("{number} is outside the bounds {low}..{high}")))
             }
-            (
-                Type::Number {
-                    optional: false,
-                    low,
-                    ..
-                },
-                Value::None,
-            ) => Err(self.error(format!(
-                "`none` is put where a number has to be, such as {low}"
-            ))),
+            (Type::Record(_), Value::None) if is_local => Ok(value),
+            (_, Value::None) if !can_be_none(ty) => Err(ModelError {
+                way_out: Some(
+                    "a failed call and a search without a match give `none`; test for that first",
+                ),
+                ..self.error(format!(
+                    "`none` is stored where {} is required",
+                    type_name(ty)
+                ))
+            }),
+            (Type::Table(_, entry), Value::Table(values)) => {
+                let fitted = values
+                    .iter()
+                    .map(|it| self.coerce(entry, it.clone(), is_local));
+                Ok(Value::Table(fitted.collect::<Fallible<_>>()?))
+            }
+            (Type::Queue(member, most) | Type::Set(member, most), Value::List(values)) => {
+                if values.len() > usize::from(*most) {
+                    return Err(self.error(format!(
+                        "{} members are stored where at most {most} fit",
+                        values.len()
+                    )));
+                }
+                let fitted = values
+                    .iter()
+                    .map(|it| self.coerce(member, it.clone(), false));
+                Ok(Value::List(fitted.collect::<Fallible<_>>()?))
+            }
             (Type::Instant { past, ahead }, Value::Instant(at)) => {
                 if *at > i32::from(*ahead) {
                     self.cut(Cutoff::InstantRange);
@@ -320,7 +339,7 @@ impl<'a> Run<'a> {
                 let fitted = fields
                     .iter()
                     .zip(values)
-                    .map(|((_, ty), value)| self.coerce(ty, value.clone()));
+                    .map(|((_, ty), value)| self.coerce(ty, value.clone(), is_local));
                 Ok(Value::Record(fitted.collect::<Fallible<_>>()?))
             }
             (Type::Timer(most), Value::Timer(left)) if *left > self.longest(*most) => {

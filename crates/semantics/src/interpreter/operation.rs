@@ -58,7 +58,7 @@ impl Run<'_> {
         let code = &self.program().codes[usize::from(code)];
         let mut locals = super::state::initials(self.program(), &code.locals);
         for (at, arg) in args.iter().enumerate() {
-            locals[at] = self.coerce(&code.locals[at].ty, arg.clone())?;
+            locals[at] = self.coerce(&code.locals[at].ty, arg.clone(), true)?;
         }
         Ok(locals)
     }

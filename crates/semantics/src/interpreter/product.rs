@@ -185,6 +185,9 @@ impl Product {
                 ) {
                     self.cutoffs.note(Cutoff::Jobs);
                 }
+                if let Signal::Call(site, stage) = *signal {
+                    marks |= self.monitors.call_marks(&memory, site, stage);
+                }
                 self.monitors.signal(&mut memory, signal);
             }
             let Some(observation) = seen.get(at) else {

@@ -1,6 +1,7 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
-use fencepost_language::program::{DataId, ServiceId, ThreadId};
+use fencepost_language::acquisitions::CallSite;
+use fencepost_language::program::{DataId, Pc, ServiceId, ThreadId};
 
 use super::state::Value;
 
@@ -20,6 +21,17 @@ pub enum Signal {
     Request(ServiceId, u8, Vec<Value>),
     /// The full results of the call that is observed next.
     Results(Vec<Value>),
+    /// A client's call reaches a stage.
+    Call(CallSite, CallStage),
+}
+
+/// How far a client's call has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum CallStage {
+    /// The request is about to be sent.
+    Issued,
+    /// The thread continues after a call that it waited for, or after a `retry` that has succeeded.
+    Completed,
 }
 
 /// What a thread is doing, as far as progress is concerned.
@@ -29,10 +41,10 @@ pub enum Activity {
     Stopped,
     /// Paused by the adversary.
     Paused,
-    /// It waits for an answer without a timeout, or for a positive answer to a `retry`.
-    Blocked,
+    /// At this line it waits for an answer without a timeout, or for a positive answer to a `retry`.
+    Blocked(Pc),
     /// The `retry` at this line has failed and will be repeated.
-    Retrying(fencepost_language::program::Pc),
+    Retrying(Pc),
     /// Running, and in none of the other states.
     Active,
 }

@@ -494,3 +494,15 @@ pub(super) fn absent(program: &Program, ty: &Type) -> Value {
         _ => Value::None,
     }
 }
+
+/// As [`absent`], for a local variable, whose records can be `none`.
+pub(super) fn unset(program: &Program, ty: &Type) -> Value {
+    match ty {
+        Type::Record(_) => Value::None,
+        Type::Table(domain, of) => Value::Table(vec![
+            unset(program, of);
+            super::domain::size(program, domain)
+        ]),
+        _ => absent(program, ty),
+    }
+}

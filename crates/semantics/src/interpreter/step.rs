@@ -1,11 +1,15 @@
 //! Executes one atomic step of client code: a thread from one yield point to the next, or a whole
 //! handler. Also resumes the blocked operations of instant calls.
 
-use fencepost_language::program::{CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks};
+use fencepost_language::acquisitions::CallSite;
+use fencepost_language::program::{
+    Base, CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
+};
 
 use super::Observation;
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, Run};
+use super::signal::{CallStage, Signal};
 use super::state::{CallState, Reply, Value};
 
 enum Next {
@@ -46,7 +50,12 @@ impl Run<'_> {
                 break; // One of its own lines has stopped it.
             }
             match next {
-                Next::Line(next) => pc = next,
+                Next::Line(next) => {
+                    if let Some(call) = self.program().thread_code(id).completed_call(pc, next) {
+                        self.signal_call(id, code, call, CallStage::Completed);
+                    }
+                    pc = next;
+                }
                 Next::Yield(pc, left) => {
                     self.yield_at(id, frame, pc, left);
                     break;
@@ -118,7 +127,10 @@ impl Run<'_> {
                 }
                 let value = self.take_notice(id, *notice);
                 if let Some(place) = into {
-                    let absent = super::state::absent(self.program(), &place.ty);
+                    let absent = match place.base {
+                        Base::Local(_) => super::state::unset(self.program(), &place.ty),
+                        _ => super::state::absent(self.program(), &place.ty),
+                    };
                     self.store(frame, place, value.unwrap_or(absent))?;
                 }
                 progress.is_effective = true;
@@ -140,6 +152,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
+                self.signal_call(id, frame.code, pc, CallStage::Issued);
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 if self.is_delayed(call) && !servers.is_empty() {
@@ -162,6 +175,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Send(call) => {
+                self.signal_call(id, frame.code, pc, CallStage::Issued);
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
@@ -176,6 +190,10 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
         })
+    }
+
+    fn signal_call(&mut self, thread: ThreadId, code: CodeId, pc: Pc, stage: CallStage) {
+        self.signal(Signal::Call(CallSite { thread, code, pc }, stage));
     }
 
     fn yield_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
@@ -260,6 +278,7 @@ impl Run<'_> {
                 }
                 Instruction::Either(ways) => ways[self.choose(ways.len())?],
                 Instruction::Send(call) => {
+                    self.signal_call(thread, number, pc, CallStage::Issued);
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     self.send_from(thread, call, &args, &servers)?;
@@ -267,6 +286,7 @@ impl Run<'_> {
                     pc + 1
                 }
                 Instruction::Call(call) => {
+                    self.signal_call(thread, number, pc, CallStage::Issued);
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     let outcomes = self.at_servers(

@@ -285,11 +285,11 @@ impl Run<'_> {
         };
         let most = match &place.ty {
             Type::Queue(of, most) => {
-                members.push(self.coerce(of, value)?);
+                members.push(self.coerce(of, value, false)?);
                 *most
             }
             Type::Set(of, most) => {
-                let value = self.coerce(of, value)?;
+                let value = self.coerce(of, value, false)?;
                 if let Err(at) = members.binary_search(&value) {
                     members.insert(at, value);
                 }

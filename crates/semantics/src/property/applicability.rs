@@ -205,9 +205,8 @@ impl Applicability<'_> {
                     |of| matches!(of, PauseTarget::Thread(it) if self.program.siblings(*it).len() > 1),
                 )
         });
-        let retries = self
-            .locks()
-            .any(|lock| !self.program.retries_of(lock).is_empty());
+        let acquisitions = self.program.acquisitions();
+        let retries = acquisitions.is_incomplete || !acquisitions.known.is_empty();
         because(
             !(self.attempt_can_stay_open() || self.can_want_again() || pauses_threads || retries),
             "every client's attempts are bounded, so none asks for ever",

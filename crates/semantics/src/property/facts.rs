@@ -1,5 +1,6 @@
 //! The state predicates from which the liveness properties are built.
 
+use fencepost_language::acquisitions::CallSite;
 use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 
 use super::ghost_state::GhostState;
@@ -14,12 +15,14 @@ pub const MOST_FACTS: usize = 44;
 pub(crate) enum Fact {
     /// A running client has an attempt open for the lock, or is between two tries of one of these `retry`s.
     Asked(LockId, Vec<(ThreadId, Pc)>),
+    /// A client that does not act as holder of the lock waits for the answer to one of these acquisitions.
+    Queued(LockId, Vec<CallSite>),
     /// The lock has no holder.
     Unheld(LockId),
     /// One of these threads, which run the same code, belongs to a holder and is paused or waits for an answer.
     HolderHung(LockId, Vec<ThreadId>),
-    /// A holder of the first lock has an attempt open for the second.
-    HolderAsks(LockId, LockId),
+    /// A holder of the first lock has an attempt open for the second, or is queued at one of these acquisitions of it.
+    HolderAsks(LockId, LockId, Vec<CallSite>),
     /// The client is running and acts as holder without any live lease.
     BelievesWithoutLease(ClientId, LockId),
 }
@@ -49,13 +52,15 @@ impl View<'_> {
                     .iter()
                     .any(|(thread, call)| activity(*thread) == Activity::Retrying(*call))
             }
+            Fact::Queued(lock, sites) => self.queued(*lock, sites).next().is_some(),
             Fact::Unheld(lock) => !self.is_held(*lock),
             Fact::HolderHung(lock, threads) => threads.iter().any(|thread| {
                 self.stands_for_holder(ghost.client(*thread), *lock)
                     && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
             }),
-            Fact::HolderAsks(lock, other) => candidates(ghost, *lock).any(|client| {
-                ghost.attempts.wants(memory, client, *other)
+            Fact::HolderAsks(lock, other, sites) => candidates(ghost, *lock).any(|client| {
+                (ghost.attempts.wants(memory, client, *other)
+                    || self.queued(*other, sites).any(|it| it == client))
                     && self.stands_for_holder(client, *lock)
             }),
             Fact::BelievesWithoutLease(client, lock) => {
@@ -64,6 +69,16 @@ impl View<'_> {
                     && ghost.ledger.running(memory, *lock, *client) == 0
             }
         }
+    }
+
+    /// The clients for which [`Fact::Queued`] is true.
+    fn queued(&self, lock: LockId, sites: &[CallSite]) -> impl Iterator<Item = ClientId> {
+        let blocked = sites
+            .iter()
+            .filter(|it| (self.activity)(it.thread) == Activity::Blocked(it.pc));
+        blocked
+            .map(|it| self.ghost.client(it.thread))
+            .filter(move |it| !self.ghost.beliefs.believes(self.memory, *it, lock))
     }
 
     /// Whether a client has a live quorum, is running and has not ended.
@@ -92,15 +107,22 @@ impl View<'_> {
 impl Fact {
     /// Adds the slots that the fact reads.
     pub(crate) fn touches(&self, ghost: &GhostState, footprint: &mut Footprint) {
-        if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted) = self {
+        if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted, _) = self {
             ghost
                 .attempts
                 .all()
                 .for_each(|(client, _)| ghost.attempts.add_reads(client, *wanted, footprint));
         }
+        if let Fact::Queued(lock, sites) | Fact::HolderAsks(_, lock, sites) = self {
+            for site in sites {
+                ghost
+                    .beliefs
+                    .add_reads(ghost.client(site.thread), *lock, footprint);
+            }
+        }
         if let Fact::Unheld(lock)
         | Fact::HolderHung(lock, _)
-        | Fact::HolderAsks(lock, _)
+        | Fact::HolderAsks(lock, ..)
         | Fact::BelievesWithoutLease(_, lock) = self
         {
             for client in candidates(ghost, *lock) {

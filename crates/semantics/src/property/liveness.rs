@@ -1,7 +1,8 @@
 //! The liveness properties as acceptance conditions ([`AcceptanceCondition`]s) over state facts and transition marks.
 //!
-//! A client *asks for ever* if an attempt stays open or it executes `want` again and again. A holder is *live* unless
-//! it has ended, a working thread of it is paused or waits for an answer for ever, or it asks for ever in vain.
+//! A client *asks forever* if an attempt stays open, it repeats `want`, or it repeats or waits at an acquisition.
+//! A holder is *live* unless it has ended, one of its working threads is paused forever or never completes a call, or
+//! it asks forever in vain.
 //!
 //! - `stuck-lock`: a client asks for ever, nobody is granted the lock, and no live holder has it.
 //! - `work-done`: a client asks for ever and no write is accepted, unless it only waits for a live holder.
@@ -11,14 +12,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
+use fencepost_language::acquisitions::{Acquisitions, CallSite};
+use fencepost_language::program::{ClientId, CodeId, LockId, Pc, Program, ThreadId};
 
+use super::call_marks::{CallMarks, Caller};
 use super::context::Input;
 use super::facts::{Fact, MOST_FACTS, candidates};
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{Property, PropertySet, marks};
 use crate::interpreter::observation::Observation;
+use crate::interpreter::signal::CallStage;
 use crate::next_state::AcceptanceCondition;
 
 /// A predicate over one transition, about one lock.
@@ -32,6 +36,10 @@ enum Mark {
     WantedByHolder(LockId),
     /// It is granted to, or held by, a client that has a quorum of this lock.
     TakenByOwner(LockId),
+    /// An acquisition of it is issued without a new `want`.
+    Requested,
+    /// Its holder's call at this line reaches a stage.
+    Call(CodeId, Pc, CallStage),
 }
 
 #[derive(Clone, Debug, Default)]
@@ -40,6 +48,8 @@ pub(super) struct Liveness {
     pub(super) loops: Vec<AcceptanceCondition>,
     /// Whether loops are missing because there were too few bits for their facts or marks.
     pub(super) is_incomplete: bool,
+    pub(super) calls: CallMarks,
+    acquisitions: Acquisitions,
     marks: BTreeMap<(LockId, Mark), u32>,
     used_marks: u32,
 }
@@ -63,6 +73,7 @@ impl Liveness {
             });
         let mut liveness = Liveness {
             used_marks,
+            acquisitions: program.acquisitions(),
             ..Liveness::default()
         };
         liveness.is_incomplete = liveness.add_all(program, ghost, asked).is_none();
@@ -89,25 +100,35 @@ impl Liveness {
                 ..base(Property::BeliefWithoutEnd)
             });
         }
-        let retried = (0..)
-            .take(program.locks.len())
-            .filter(|it| !program.retries_of(*it).is_empty());
+        if !asked.contains(Property::StuckLock) && !asked.contains(Property::WorkDone) {
+            return Some(());
+        }
         let wanted: BTreeSet<LockId> = ghost
             .attempts
             .all()
             .map(|(_, lock)| lock)
-            .chain(retried)
+            .chain(self.acquisitions.known.iter().map(|it| it.lock))
             .collect();
         for &lock in &wanted {
-            let fair = vec![(
+            let wanting = (
                 self.mark(lock, Mark::Wanted)?,
                 self.fact(Fact::Asked(lock, program.retries_of(lock)))?,
-            )];
+            );
+            let acquiring = self.acquiring(lock)?;
+            let fair = vec![(wanting.0 | acquiring.0, wanting.1 | acquiring.1)];
             let granted = marks::granted(lock).or_else(|| self.mark(lock, Mark::Granted))?;
             let nested: Vec<LockId> = wanted
                 .iter()
                 .copied()
-                .filter(|it| program.may_want_as_holder(lock, *it))
+                .filter(|&other| {
+                    let mut calls = self
+                        .acquisitions
+                        .of(other)
+                        .filter(|it| it.repeats || it.blocks);
+                    program.may_want_as_holder(lock, other)
+                        || other != lock
+                            && calls.any(|it| program.may_call_as_holder(it.site, lock))
+                })
                 .collect();
             if asked.contains(Property::StuckLock) {
                 self.add_stuck(
@@ -131,6 +152,7 @@ impl Liveness {
                 let each = vec![granted | self.mark(lock, Mark::WantedByOwner)?, marks::TICK];
                 self.loops.push(AcceptanceCondition {
                     each,
+                    fair: vec![wanting],
                     ..idle.clone()
                 });
                 self.add_stuck(
@@ -144,6 +166,67 @@ impl Liveness {
                     },
                 )?;
             }
+        }
+        Some(())
+    }
+
+    /// The mark and the fact that show a client acquiring a lock without `want`. Each is 0 if it cannot occur.
+    fn acquiring(&mut self, lock: LockId) -> Option<(u32, u64)> {
+        let mut mark = 0;
+        for site in self.repeating(lock) {
+            mark = self.mark(lock, Mark::Requested)?;
+            self.calls
+                .add(site, CallStage::Issued, Caller::Lacks(lock), mark);
+        }
+        match self.blocking(lock) {
+            sites if sites.is_empty() => Some((mark, 0)),
+            sites => Some((mark, self.fact(Fact::Queued(lock, sites))?)),
+        }
+    }
+
+    fn repeating(&self, lock: LockId) -> Vec<CallSite> {
+        self.acquisitions
+            .of(lock)
+            .filter_map(|it| it.repeats.then_some(it.site))
+            .collect()
+    }
+
+    fn blocking(&self, lock: LockId) -> Vec<CallSite> {
+        self.acquisitions
+            .of(lock)
+            .filter_map(|it| it.blocks.then_some(it.site))
+            .collect()
+    }
+
+    /// Adds a variant of a loop for each call that a holder's thread may keep issuing and never complete.
+    fn add_stalled(
+        &mut self,
+        program: &Program,
+        lock: LockId,
+        threads: &[ThreadId],
+        base: &AcceptanceCondition,
+    ) -> Option<()> {
+        let code = program.threads[usize::from(threads[0])].code;
+        for pc in program.stalling_calls(threads[0], lock) {
+            let mut watch = |stage| {
+                let mark = self.mark(lock, Mark::Call(code, pc, stage))?;
+                for &thread in threads {
+                    self.calls.add(
+                        CallSite { thread, code, pc },
+                        stage,
+                        Caller::Owns(lock),
+                        mark,
+                    );
+                }
+                Some(mark)
+            };
+            let each = vec![marks::TICK, watch(CallStage::Issued)?];
+            let never = base.never | watch(CallStage::Completed)?;
+            self.loops.push(AcceptanceCondition {
+                each,
+                never,
+                ..base.clone()
+            });
         }
         Some(())
     }
@@ -169,9 +252,12 @@ impl Liveness {
                 .push(thread);
         }
         let hung = by_code
-            .into_values()
-            .map(|threads| Fact::HolderHung(lock, threads));
-        let asking = nested.iter().map(|other| Fact::HolderAsks(lock, *other));
+            .values()
+            .map(|threads| Fact::HolderHung(lock, threads.clone()));
+        let asking: Vec<_> = nested
+            .iter()
+            .map(|other| Fact::HolderAsks(lock, *other, self.blocking(*other)))
+            .collect();
         for fact in [Fact::Unheld(lock)].into_iter().chain(hung).chain(asking) {
             let with = self.fact(fact)?;
             self.loops.push(AcceptanceCondition {
@@ -179,8 +265,20 @@ impl Liveness {
                 ..base.clone()
             });
         }
+        for threads in by_code.values() {
+            self.add_stalled(program, lock, threads, base)?;
+        }
         for &other in nested {
-            let each = vec![marks::TICK, self.mark(other, Mark::WantedByHolder(lock))?];
+            let asks = self.mark(other, Mark::WantedByHolder(lock))?;
+            for site in self.repeating(other) {
+                self.calls.add(
+                    site,
+                    CallStage::Issued,
+                    Caller::HoldsAndLacks(lock, other),
+                    asks,
+                );
+            }
+            let each = vec![marks::TICK, asks];
             let never = base.never | self.mark(other, Mark::TakenByOwner(lock))?;
             self.loops.push(AcceptanceCondition {
                 each,
@@ -244,6 +342,7 @@ impl Liveness {
             let owns = |lock| ghost.ledger.holds_quorum(memory, lock, client);
             match mark {
                 Mark::Granted | Mark::Wanted => true,
+                Mark::Requested | Mark::Call(..) => false,
                 Mark::WantedByOwner => owns(lock),
                 Mark::WantedByHolder(held) => {
                     owns(held) && ghost.beliefs.believes(memory, client, held)
@@ -258,7 +357,7 @@ impl Liveness {
     pub(super) fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         for (client, lock, mark, _) in self.possible(input) {
             match mark {
-                Mark::Granted | Mark::Wanted => {}
+                Mark::Granted | Mark::Wanted | Mark::Requested | Mark::Call(..) => {}
                 Mark::WantedByOwner => ghost.ledger.add_quorum_reads(lock, client, footprint),
                 Mark::WantedByHolder(held) | Mark::TakenByOwner(held) => {
                     ghost.ledger.add_quorum_reads(held, client, footprint);

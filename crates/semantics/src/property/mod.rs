@@ -12,6 +12,7 @@ mod belief_overlap;
 
 mod applicability;
 mod beliefs;
+mod call_marks;
 pub mod carrier;
 mod client_flags;
 mod context;

@@ -5,6 +5,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::acquisitions::CallSite;
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ServerId, ThreadId};
 
 use super::belief_overlap::BeliefOverlap;
@@ -26,7 +27,7 @@ use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
 use super::{Monitor, Property, PropertySet, Ruling, ledger};
 use crate::interpreter::observation::Observation;
-use crate::interpreter::signal::{Activity, Signal};
+use crate::interpreter::signal::{Activity, CallStage, Signal};
 use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 
 /// The monitors of the checked properties and their shared ghost state.
@@ -129,6 +130,16 @@ impl Monitors {
     /// The slots that the signals of a thread's read can read and write.
     pub fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<u16> {
         self.ghost.snapshots.signal_slots(thread, data)
+    }
+
+    /// The liveness marks of a [`Signal::Call`].
+    pub fn call_marks(&self, memory: &[u16], site: CallSite, stage: CallStage) -> u32 {
+        self.liveness.calls.marks(&self.ghost, memory, site, stage)
+    }
+
+    /// The read set of [`Monitors::call_marks`]; `None` if the call never has a mark.
+    pub fn call_reads(&self, site: CallSite, stage: CallStage) -> Option<Vec<u16>> {
+        self.liveness.calls.reads(&self.ghost, site, stage)
     }
 
     /// Whether the liveness properties need more facts or marks than there are bits for.

@@ -208,7 +208,11 @@ impl Snapshots {
                     set(memory, call, NONE);
                 }
             }
-            Signal::NewGrant | Signal::Job(_) | Signal::Request(..) | Signal::Results(_) => {}
+            Signal::NewGrant
+            | Signal::Job(_)
+            | Signal::Request(..)
+            | Signal::Results(_)
+            | Signal::Call(..) => {}
         }
     }
 

@@ -226,7 +226,7 @@ fn only_a_live_holder_excuses_waiting() {
     let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
     for property in [Property::StuckLock, Property::WorkDone] {
         assert!(!accepts(property, &waiting, &[], Activity::Active));
-        for hung in [Activity::Stopped, Activity::Paused, Activity::Blocked] {
+        for hung in [Activity::Stopped, Activity::Paused, Activity::Blocked(0)] {
             assert!(accepts(property, &waiting, &[], hung));
             assert!(accepts(
                 property,
@@ -242,7 +242,7 @@ fn only_a_live_holder_excuses_waiting() {
             held(B, 1),
             Wanted(A, 0),
         ];
-        assert!(!accepts(property, &other, &[], Activity::Blocked));
+        assert!(!accepts(property, &other, &[], Activity::Blocked(0)));
     }
 }
 
