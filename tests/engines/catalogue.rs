@@ -88,6 +88,27 @@ fn small_variants_meet_their_expectations() {
     assert!(compared >= scale(3, 130), "only {compared} compared");
 }
 
+/// A collection sized for two clients overflows within the first few steps of a third.
+#[test]
+fn every_system_accepts_a_third_client() {
+    let mut systems = files_in("models");
+    systems.remove("study-guide"); // The short form has no `copies`.
+    for name in sample(systems) {
+        let mut lines = catalogue::text(&name).unwrap().lines();
+        let client = lines
+            .find_map(|line| line.strip_prefix("[client.")?.strip_suffix(']'))
+            .unwrap();
+        let three = Override::parse(&format!("client.{client}.copies=3")).unwrap();
+        let model = catalogue::get(&name)
+            .unwrap()
+            .model(None, &[three])
+            .unwrap();
+        let outcome =
+            fencepost_search::explore(&Fast::default(), &model, asked_of(&model), &max_states(500));
+        assert!(outcome.is_ok(), "{name}: {:?}", outcome.err());
+    }
+}
+
 /// Runs `check` without limits on every variant in a directory.
 fn check_directory(directory: &str) {
     let mut failures = String::new();
