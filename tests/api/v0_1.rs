@@ -305,6 +305,8 @@ const _: () = { fn f(x: &language::ast::Expr) { match x {
     language::ast::Expr::Record { 0: x0, 1: x1 } => { is::<language::ast::Name>(x0); is::<Vec<(language::ast::Name, language::ast::ExprAt)>>(x1); }
     language::ast::Expr::Choose { 0: x0, 1: x1, 2: x2 } => { is::<Box<language::ast::ExprAt>>(x0); is::<Box<language::ast::ExprAt>>(x1); is::<Box<language::ast::ExprAt>>(x2); }
     language::ast::Expr::Error => {}
+    // EXCEPTION language::ast::Expr: gains one variant for all operators of properties.
+    language::ast::Expr::Formula(_) => {}
 } } };
 const _: () = { fn f() { implements!(language::ast::Expr: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq + Eq); } };
 

@@ -13,7 +13,7 @@ use fencepost_semantics::interpreter::signal::Activity;
 use fencepost_semantics::next_state::{
     AcceptanceCondition, Group, NextState, Slot, SlotSet, Slots, TickPart, TransitionLabel,
 };
-use fencepost_semantics::property::{Property, PropertySet, marks};
+use fencepost_semantics::property::{Property, PropertySet, carrier, marks};
 
 use crate::ir::{Analysis, Evaluator, Findings, Query, System, ThreadStatus, unite};
 use crate::{Coverage, Options, lower, symmetry, tick};
@@ -28,6 +28,8 @@ pub struct Compiled {
     urgent_reads: Vec<SlotSet>,
     tick_reads: SlotSet,
     acceptance: Vec<AcceptanceCondition>,
+    /// The status slot and the fact of each instance of a response without a deadline.
+    pending: Vec<(u16, u64)>,
     symmetric_clients: Vec<Vec<u8>>,
     symmetric_services: Vec<u8>,
     derived: Vec<u16>,
@@ -55,10 +57,19 @@ impl Compiled {
         unite(&mut tick_reads, &urgent_reads.concat());
         let (parts, part_updates) = tick::partition(&system);
         let mut acceptance = system.monitors.loops();
+        let responses =
+            carrier::response_loops(&system.program, asked, system.monitors.facts_used());
+        let pending: Vec<_> = system
+            .pending
+            .iter()
+            .zip(&responses)
+            .map(|(slot, it)| (*slot, it.with))
+            .collect();
+        acceptance.extend(responses);
         for condition in &mut acceptance {
             condition
                 .fair
-                .extend(weak_fairness(&system).map(|(mark, fact, _)| (mark, fact)));
+                .extend(weak_fairness(&system, pending.len()).map(|(mark, fact, _)| (mark, fact)));
         }
         let first = system.monitor_slots.start;
         Ok(Compiled {
@@ -77,6 +88,7 @@ impl Compiled {
             urgent_reads,
             tick_reads,
             acceptance,
+            pending,
             system,
         })
     }
@@ -185,12 +197,15 @@ fn is_paused(thread: &ThreadStatus, state: &Slots) -> bool {
 }
 
 /// For each thread with `pace = "any"`: the mark of its steps, and the fact and query that say it is idle.
-fn weak_fairness(system: &System) -> impl Iterator<Item = (u32, u64, &Query)> {
+fn weak_fairness(
+    system: &System,
+    response_facts: usize,
+) -> impl Iterator<Item = (u32, u64, &Query)> {
     let threads = (0..)
         .zip(&system.threads)
         .filter_map(|(thread, it)| marks::acted(thread).zip(it.idle.as_ref()));
     threads
-        .zip(system.monitors.facts_used()..64)
+        .zip(system.monitors.facts_used() + response_facts..64)
         .map(|((mark, idle), bit)| (mark, 1 << bit, idle))
 }
 
@@ -285,7 +300,13 @@ impl NextState for Compiled {
         let memory = &state[monitor_slots.start.into()..monitor_slots.end.into()];
         let facts =
             monitors.facts_with(memory, &is_running, &|thread| self.activity(thread, state));
-        let idle = weak_fairness(&self.system).filter(|(_, _, idle)| self.holds(idle, state));
+        let pending = self
+            .pending
+            .iter()
+            .filter(|it| state[usize::from(it.0)] != 0);
+        let facts = pending.fold(facts, |facts, it| facts | it.1);
+        let idle = weak_fairness(&self.system, self.pending.len())
+            .filter(|(_, _, idle)| self.holds(idle, state));
         idle.fold(facts, |facts, (_, fact, _)| facts | fact)
     }
 
@@ -298,6 +319,7 @@ impl NextState for Compiled {
             .iter()
             .map(|it| system.monitor_slots.start + it)
             .collect();
+        reads.extend(self.pending.iter().map(|it| it.0));
         for thread in &system.threads {
             reads.push(thread.location);
             reads.extend(&thread.pauses);
@@ -333,7 +355,7 @@ impl NextState for Compiled {
     }
 
     fn asked(&self) -> PropertySet {
-        self.system.monitors.asked()
+        self.system.asked
     }
 
     fn subject(&self) -> String {

@@ -67,6 +67,9 @@ fn compare(
             }
             text
         };
+        if path.is_empty() && interpreted.violated(&node) != lowered.violated(&state) {
+            return Err("the initial violations differ".to_owned());
+        }
         if interpreted.facts(&node) != lowered.facts(&state) {
             return Err(with_path("the facts differ".to_owned()));
         }

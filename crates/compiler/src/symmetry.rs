@@ -21,7 +21,10 @@ pub(crate) fn clients(program: &Program) -> Vec<Vec<ClientId>> {
     }
     let mut sets: Vec<Vec<ClientId>> = Vec::new();
     for (id, client) in (0..).zip(&program.clients) {
-        if program.inhabitants(client.node).count() == 1 {
+        let is_named = program
+            .selected_property()
+            .is_some_and(|it| it.named_clients.contains(&id));
+        if program.inhabitants(client.node).count() == 1 && !is_named {
             match sets
                 .iter_mut()
                 .find(|set| are_equivalent(program, client, &program.clients[usize::from(set[0])]))
@@ -83,6 +86,9 @@ fn distinguishes_clients(program: &Program) -> bool {
 pub(crate) fn services(program: &Program) -> Vec<ServiceId> {
     let is_symmetric = |(id, service): &(ServiceId, &Service)| {
         service.servers > 1
+            && program
+                .selected_property()
+                .is_none_or(|it| !it.named_servers.contains(id))
             && !service
                 .operations
                 .iter()

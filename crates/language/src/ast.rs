@@ -274,7 +274,8 @@ pub enum Stmt {
     NoAnswer(Guard),
     /// `return`, `return e, e`.
     Return(Vec<SpannedExpr>),
-    /// A call whose reply is ignored (`store.read`), or a procedure call (`settle`).
+    /// A call whose reply is ignored (`store.read`), or a procedure call (`settle`). `assert C` is a
+    /// call of the predefined procedure `assert`.
     Do(SpannedExpr),
     /// `send lock.release to all`, `send copy(v) to others`.
     Send(Call),
@@ -524,8 +525,34 @@ pub enum Expr {
     Record(Name, Vec<(Name, SpannedExpr)>),
     /// `a if C else b`.
     Choose(Box<SpannedExpr>, Box<SpannedExpr>, Box<SpannedExpr>),
+    /// An operator that only properties and assertions have.
+    Formula(Box<Formula>),
     /// A placeholder for a reported syntax error.
     Error,
+}
+
+/// The operators of properties and assertions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Formula {
+    /// `all c in worker: P`.
+    Quantified(Quantifier, Binder, SpannedExpr),
+    /// `P implies Q`.
+    Implies(SpannedExpr, SpannedExpr),
+    /// `c holds [LOCK]`.
+    Holds(SpannedExpr, Option<SpannedExpr>),
+    /// `c at LABEL`.
+    At(SpannedExpr, Name),
+}
+
+/// A quantifier.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+#[allow(missing_docs, reason = "the names are the keywords")]
+pub enum Quantifier {
+    All,
+    Some,
+    Count,
 }
 
 /// The selection of one element.

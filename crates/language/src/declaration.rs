@@ -7,6 +7,7 @@ use super::ast;
 use super::clocks::Rate;
 use super::diagnostic::Diagnostic;
 use super::program::{Bound, Delay, LossKind, Ticks};
+use super::properties::PropertyKind;
 
 /// A whole model file, before names are looked up.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -121,6 +122,23 @@ pub struct NodeDecl {
     pub name: String,
     /// Its code, which has only `state`: a position in [`ModelDecl::sources`].
     pub source: u16,
+}
+
+/// `[property.NAME]`. Each `u16` is a position in [`ModelDecl::sources`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PropertyDecl {
+    /// Its name.
+    pub name: String,
+    /// The author's description.
+    pub summary: Option<String>,
+    /// Its temporal operator.
+    pub kind: PropertyKind,
+    /// `always`, `reachable` or `eventually`.
+    pub condition: (u16, ast::SpannedExpr),
+    /// `whenever`.
+    pub whenever: Option<(u16, ast::SpannedExpr)>,
+    /// `for-each`.
+    pub for_each: Option<(u16, ast::Binder)>,
 }
 
 /// The built-in faults, which code cannot declare.

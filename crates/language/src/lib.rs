@@ -35,5 +35,6 @@ mod versions;
 pub mod waiting_writes;
 
 pub use format::format;
+pub use parse::formula::{parse_binder, parse_condition};
 pub use parse::parse;
 pub use resolve::resolve;

@@ -142,3 +142,21 @@ pub(super) const BINDINGS: Limit = Limit {
     what: "combinations of `for any` values in one rule",
     help: "use fewer or smaller ranges",
 };
+
+pub(super) const QUANTIFIED: Limit = Limit {
+    max: 5_000,
+    what: "values of quantifiers in one condition or routine",
+    help: "quantifiers are unrolled: nest fewer of them, or use smaller ranges",
+};
+
+pub(super) const INSTANCES: Limit = Limit {
+    max: 20,
+    what: "values of `for-each`",
+    help: "split the range over several properties",
+};
+
+pub(super) const PROPERTIES: Limit = Limit {
+    max: 254,
+    what: "`[property]` tables",
+    help: "combine invariants with `and`",
+};

@@ -158,6 +158,8 @@ impl Program {
             reads: (0..).take(self.data.len()).collect(),
             grants: (0..).take(self.locks.len()).collect(),
         };
+        let observed = self.observed_variables(thread);
+        forget.state.retain(|it| !observed.contains(it));
         // Values needed by handlers, beliefs and restarts outlive the thread and are live at every
         // yield point.
         if !kind.handlers.is_empty()

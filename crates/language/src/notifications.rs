@@ -139,7 +139,9 @@ impl Program {
             .filter(|(_, it)| it.name == *name);
         let places: Vec<u8> = places.map(|(place, _)| place).take(needed).collect();
         let session = match handlers().collect::<Vec<_>>()[..] {
-            [handler] if handler.takes_value && !is_awaited => {
+            [handler]
+                if handler.takes_value && !is_awaited && !self.is_assertion(handler.code, 0) =>
+            {
                 compared_id(&self.codes[usize::from(handler.code)].lines)
             }
             _ => None,

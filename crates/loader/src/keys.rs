@@ -42,6 +42,7 @@ const TABLES: &[Key] = &[
     key("network", "[network]"),
     key("clock", "[clock]"),
     key("adversary", "[adversary]"),
+    key("property", "[property.my-invariant]"),
     key("variant", "[[variant]]"),
 ];
 
@@ -65,6 +66,20 @@ const CODE: &[Key] = &[
 ];
 
 pub(super) const NODE: &[Key] = &[key("code", "'''…'''"), key("file", r#""my.lock""#)];
+
+/// Keys of `[property.NAME]`.
+pub(super) const PROPERTY: &[Key] = &[
+    key("summary", r#""a one-line description""#),
+    key("always", r#""(count c in client: c holds) <= 1""#),
+    key("reachable", r#""A holds""#),
+    key("for-each", r#""c in client""#),
+    key("whenever", r#""lock.owner is nobody""#),
+    key("eventually", r#""some c in client: c holds""#),
+    key("within", "10"),
+];
+
+/// The deadline of a response property, in ticks.
+pub(super) const WITHIN: RangeInclusive<u16> = 0..=30_000;
 
 pub(super) const PAUSES: &[Key] = &[
     key("count", "1"),

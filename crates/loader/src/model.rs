@@ -7,6 +7,7 @@ use fencepost_language::declaration::LocatedDiagnostic;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::program::{ClientId, PauseRule, PauseTarget, Program};
+use fencepost_language::resolve::resolve_with;
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::code::{ParseCache, Source, with_notes};
@@ -159,7 +160,7 @@ impl ModelBuilder {
     ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
         let read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
-        let program = fencepost_language::resolve(&read.decl).map_err(|found| {
+        let program = resolve_with(&read.decl, &read.properties).map_err(|found| {
             let found = found.iter().filter(|found| read.is_independent(found));
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });

@@ -9,6 +9,7 @@ mod history;
 mod progress;
 #[cfg(test)]
 mod tests;
+mod user;
 mod witness;
 
 use std::collections::BTreeMap;
@@ -18,7 +19,7 @@ use fencepost_language::program::Program;
 use fencepost_search::{Cause, Counterexample, Failure, Outcome};
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 
 use grants::Grants;
 use history::History;
@@ -31,6 +32,10 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
     let grants = &Grants::of(history);
     let cycle = loop_from.and_then(|from| Cycle::fair(history, grants, &execution.steps, from));
     let witness = |property: Property| match property {
+        _ if carrier::of_user_property(history.program) == Some(property) => {
+            user::is_violated(execution, history, loop_from.filter(|_| cycle.is_some()))
+                .then_some(Witness::UserProperty)
+        }
         Property::GrantOverlap => grants.leases_overlap(),
         Property::DoubleGrant => grants.quorums_overlap(),
         Property::TokenOrder => grants.tokens_out_of_order(),
@@ -62,7 +67,7 @@ pub fn confirm_all(program: &Arc<Program>, outcome: &Outcome) -> Result<(), Fail
             cause: Cause::World,
             message: format!(
                 "concrete replay does not confirm the counterexample to `{}`: {why}",
-                property.name()
+                PropertyId::selected_in(program).unwrap_or((*property).into())
             ),
             choices: found.choices.clone(),
         })

@@ -103,6 +103,8 @@ pub enum Witness {
     StuckLock(Contention),
     /// No write is accepted again.
     NoWorkDone(Contention),
+    /// The selected user property. The interpreter's `Evidence` has the values.
+    UserProperty,
 }
 
 impl Witness {

@@ -3,11 +3,13 @@
 //! Invariant: it states every limit of a proof that does not fail an assertion.
 
 use fencepost_language::program::Program;
+use fencepost_language::properties::PropertyKind;
 use fencepost_semantics::interpreter::may_stop_time;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::PropertySet;
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::model::{Model, define};
+use crate::monitors::property_name;
 use crate::syntax::comment;
 
 /// SPIN's default limit on the state vector, in bytes.
@@ -32,7 +34,7 @@ pub(crate) fn header(head: &Head, program: &Program, asked: PropertySet, model: 
     let sections = [
         title,
         usage(head, model),
-        properties(asked),
+        properties(program, asked),
         limits(program, asked, model),
         legend(program),
     ];
@@ -68,10 +70,20 @@ fn usage(head: &Head, model: &Model) -> Vec<String> {
     lines
 }
 
-fn properties(asked: PropertySet) -> Vec<String> {
-    let names: Vec<_> = asked.iter().map(Property::name).collect();
+fn properties(program: &Program, asked: PropertySet) -> Vec<String> {
+    let names: Vec<_> = asked.iter().map(|it| property_name(program, it)).collect();
     let mut lines = vec![format!("Asked: {}.", names.join(", "))];
-    if let Some(define) = asked.iter().find(|it| !it.is_about_loops()).map(define) {
+    if program
+        .selected_property()
+        .is_some_and(|it| it.kind == PropertyKind::Reachable)
+    {
+        lines.push("This is a reachability goal: \"violated\" means that it is reached.".into());
+    }
+    if let Some(define) = asked
+        .iter()
+        .find(|it| !it.is_about_loops())
+        .map(|it| define(&property_name(program, it)))
+    {
         lines.extend([
             "For a counterexample, make a property an assertion (-DCHECK_ALL asserts them all):"
                 .into(),
@@ -86,7 +98,12 @@ fn properties(asked: PropertySet) -> Vec<String> {
 fn limits(program: &Program, asked: PropertySet, model: &Model) -> Vec<String> {
     let mut lines = vec!["A model error fails an assertion. So does a limit of the checker, after a line \"unknown\".".into()];
     let liveness = asked.iter().filter(|it| it.is_about_loops());
-    lines.extend(liveness.map(|it| format!("Not checked: {}, a liveness property.", it.name())));
+    lines.extend(liveness.map(|it| {
+        format!(
+            "Not checked: {}, a liveness property.",
+            property_name(program, it)
+        )
+    }));
     if may_stop_time(program) {
         lines.push("Not checked: that no cycle of urgent actions stops time.".into());
     }

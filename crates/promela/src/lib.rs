@@ -55,6 +55,6 @@ pub fn promela(program: &Program, asked: PropertySet, head: &Head) -> Result<Str
         derives_promises: false,
     };
     let system = lower(&Arc::new(program.clone()), asked, options).map_err(Unsupported)?;
-    let model = model::Model::new(&system, asked);
+    let model = model::Model::new(&system);
     Ok(header::header(head, program, asked, &model) + &model.text)
 }

@@ -9,10 +9,9 @@
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::System;
-use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::expression::Expressions;
-use crate::monitors::Monitors;
+use crate::monitors::{Monitors, property_name};
 use crate::syntax::{Block, Stmt, all, clear, comment, for_range, not, print, set, when, write};
 use crate::translate::{EPILOGUE, Translator};
 use crate::variables::{Variable, Variables};
@@ -27,10 +26,10 @@ pub(crate) struct Model {
 }
 
 impl Model {
-    pub(crate) fn new(system: &System, asked: PropertySet) -> Model {
+    pub(crate) fn new(system: &System) -> Model {
         let mut variables = Variables::new(&system.slots);
         let slots = declare_slots(system, &mut variables);
-        let monitors = Monitors::new(&system.program, asked, &mut variables);
+        let monitors = Monitors::new(system, &mut variables);
         let mut translator = Translator::new(
             system,
             &monitors,
@@ -80,19 +79,29 @@ impl Model {
             }
             text += &format!("int {array}[{length}];\n");
         }
+        let mut reports = Vec::new();
         for (property, flag) in monitors.flags() {
+            let name = property_name(&system.program, *property);
             text += &format!(
                 "\n#if defined(CHECK_ALL) || defined({})\n#define check_{flag} assert(!{flag})\n#else\n#define check_{flag} skip\n#endif\n",
-                define(*property)
+                define(&name)
             );
-            step.extend(when(
+            reports.extend(when(
                 flag,
                 vec![
-                    print("violated", property.name()),
+                    print("violated", &name),
                     Stmt::Simple(format!("check_{flag}")),
                 ],
             ));
         }
+
+        // No transition leads to the initial state, so its violation is reported on leaving it.
+        let is_violated_initially = system
+            .violated
+            .as_ref()
+            .is_some_and(|it| system.initial[usize::from(it.0)] != 0);
+        let at = if is_violated_initially { 0 } else { step.len() };
+        step.splice(at..at, reports);
 
         d_step::group(&mut step);
         text += "\ninit {\n  do\n  :: atomic {\n";
@@ -107,8 +116,8 @@ impl Model {
 }
 
 /// The macro that turns a property into an assertion.
-pub(crate) fn define(property: Property) -> String {
-    format!("CHECK_{}", property.name().to_uppercase().replace('-', "_"))
+pub(crate) fn define(property: &str) -> String {
+    format!("CHECK_{}", property.to_uppercase().replace('-', "_"))
 }
 
 /// Declares all slots but those of the checker's monitors.

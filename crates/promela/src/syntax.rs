@@ -91,9 +91,10 @@ pub(crate) fn assertion(condition: &str, error: &str) -> Stmt {
     Stmt::Simple(format!("assert({condition}) /* {} */", comment(error)))
 }
 
-/// Prints a line. The `'static` bounds keep text from a model out of the format string.
-pub(crate) fn print(prefix: &'static str, text: &'static str) -> Stmt {
+/// Prints a line. Nothing in `text` can leave the format string.
+pub(crate) fn print(prefix: &'static str, text: &str) -> Stmt {
     let text = text.replace('"', "'").replace('%', "%%");
+    let text = text.replace(|it: char| it.is_control() || matches!(it, '\\' | '?'), " ");
     Stmt::Simple(format!("printf(\"{prefix}: {text}\\n\")"))
 }
 

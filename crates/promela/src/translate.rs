@@ -261,6 +261,7 @@ impl<'a> Translator<'a> {
                 self.call(*procedure, args, results.clone(), scope)
             }
             ir::Stmt::Observe(event) => self.monitors.observe(event, expr),
+            ir::Stmt::Violate(property) => self.monitors.violate_user_property(*property),
             ir::Stmt::Fail(error) => vec![assertion("false", error)],
             ir::Stmt::Discard(None) => self.discard("inconsistent choices", scope),
             ir::Stmt::Discard(Some(Cutoff::CounterBound)) => {

@@ -9,11 +9,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use fencepost_language::document::wording::counted;
-use fencepost_language::program::ClassId;
+use fencepost_language::program::{ClassId, Program};
 use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Coverage, Trigger};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, Property, PropertySet};
+use fencepost_semantics::property::{Level, Property, PropertySet, carrier};
+use fencepost_semantics::vacuity;
 use serde::{Deserialize, Serialize};
 
 /// Resource limits of a search. `None` means unlimited.
@@ -296,6 +297,12 @@ impl Outcome {
     pub fn vacuity(&self, property: Property) -> Option<&'static str> {
         let (trigger, never) = Trigger::needed_by(property);
         (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
+    }
+
+    /// As [`Outcome::vacuity`], for the property that a program is specialised for.
+    pub fn selected_vacuity(&self, program: &Program) -> Option<&'static str> {
+        let built_in = self.vacuity(carrier::of(program)?)?;
+        Some(vacuity::requirement(program).map_or(built_in, |(_, reason)| reason))
     }
 
     /// Why a search that ran to its end cannot prove a property, if so: a limit of the checker, or a bound that

@@ -5,7 +5,8 @@ use std::mem::{Discriminant, discriminant};
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use crate::interpreter::Event;
-use crate::property::Property;
+use crate::property::{Property, carrier};
+use crate::vacuity;
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 
 const EXECUTED: u8 = 1;
@@ -155,6 +156,9 @@ impl Coverage {
         let mut never = Vec::new();
         let mut occurred = BTreeSet::new();
         for (code, it) in (0..).zip(&program.codes) {
+            if program.is_condition(code) {
+                continue;
+            }
             let lines = (0..).zip(&it.lines);
             let is_written = |pc: Pc| {
                 it.spans
@@ -185,6 +189,7 @@ impl Coverage {
                 if executed
                     && matches!(line, Instruction::Branch(..))
                     && was_true != was_false
+                    && !program.is_assertion(code, pc)
                     && is_written(pc)
                 {
                     let what = if was_true {
@@ -197,6 +202,15 @@ impl Coverage {
                 if !is_glue(line) {
                     before_was_taken = executed;
                 }
+            }
+        }
+        if let Some(carrier) = carrier::of_user_property(program) {
+            let (trigger, _) = Trigger::needed_by(carrier);
+            occurred.remove(&trigger);
+            if vacuity::requirement(program)
+                .is_none_or(|(lines, _)| lines.iter().any(|(code, pc)| of_this(*code, *pc).0))
+            {
+                occurred.insert(trigger);
             }
         }
         // Report each instruction, and then each source location, once.

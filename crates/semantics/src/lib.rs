@@ -10,3 +10,4 @@ pub mod property;
 pub mod space;
 pub mod static_cutoffs;
 pub mod trap;
+pub mod vacuity;

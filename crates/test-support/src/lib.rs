@@ -6,5 +6,6 @@ pub mod catalogue;
 pub mod effort;
 pub mod random_model;
 pub mod random_program;
+pub mod random_property;
 pub mod rng;
 pub mod study_guide;

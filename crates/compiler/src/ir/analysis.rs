@@ -262,6 +262,10 @@ impl<'a> Analysis<'a> {
                     }
                 }
                 Stmt::Observe(event) => self.observe(event, &mut state),
+                Stmt::Violate(_) => self
+                    .found
+                    .writes
+                    .extend(self.system.violated.as_ref().map(|it| it.0)),
                 Stmt::Fail(_) | Stmt::Discard(_) => return None,
                 Stmt::CountFault | Stmt::Lag(_) | Stmt::Line(..) | Stmt::Side(..) => {}
             }

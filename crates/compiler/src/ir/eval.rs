@@ -11,6 +11,7 @@ use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::TransitionLabel;
+use fencepost_semantics::property::PropertySet;
 
 use super::fold::selected;
 use super::{Command, Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, Stmt, System, Var};
@@ -99,8 +100,11 @@ impl<'a> Evaluator<'a> {
     /// Applies a deterministic update to the target state.
     pub(crate) fn update(&mut self, update: &'a Procedure) {
         self.enter(update.locals);
-        // Only an action's condition can fail here. The next command that evaluates it reports the error.
+        // Only a condition can fail here. The next command that evaluates it reports the error.
         let _ = self.run(update);
+        if let Some((slot, _)) = self.system.violated {
+            self.target[usize::from(slot)] |= self.violated;
+        }
     }
 
     /// Visits the transitions of an enabled command. Returns whether a fault-free one was discarded.
@@ -227,6 +231,7 @@ impl<'a> Evaluator<'a> {
                     self.frame = caller;
                 }
                 Stmt::Observe(event) => self.observe(event),
+                Stmt::Violate(property) => self.violate([*property].into_iter().collect()),
                 Stmt::CountFault => self.kind.faults += 1,
                 Stmt::Fail(error) => return Err(Exit::Fail(error)),
                 Stmt::Discard(cutoff) => {
@@ -341,11 +346,15 @@ impl<'a> Evaluator<'a> {
         if verdict.is_full {
             self.findings.cutoffs.note(Cutoff::Jobs);
         }
-        if !verdict.violated.is_empty()
+        self.violate(verdict.violated);
+    }
+
+    fn violate(&mut self, violated: PropertySet) {
+        if !violated.is_empty()
             && let Some((_, properties)) = &self.system.violated
         {
             for (bit, property) in properties.iter().enumerate() {
-                self.violated |= u16::from(verdict.violated.contains(*property)) << bit;
+                self.violated |= u16::from(violated.contains(*property)) << bit;
             }
         }
     }

@@ -25,7 +25,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::CallStage;
 use fencepost_semantics::next_state::{Group, Slot};
-use fencepost_semantics::property::{Monitors, Property};
+use fencepost_semantics::property::{Monitors, Property, PropertySet};
 
 pub(crate) use self::analysis::{Analysis, unite};
 pub(crate) use self::eval::{Evaluator, Findings};
@@ -77,6 +77,10 @@ pub struct System {
     pub monitor_slots: Range<u16>,
     /// The slot that records what the last transition violated, and the property of each bit.
     pub violated: Option<(u16, Vec<Property>)>,
+    /// The properties to check.
+    pub asked: PropertySet,
+    /// For each instance of the selected response property, a slot that is not 0 while it is pending.
+    pub pending: Vec<u16>,
 }
 
 /// A guarded command. It has one transition for each path through its choices, in depth-first order.
@@ -234,6 +238,8 @@ pub enum TimerKind {
     Notification,
     /// The time until an `instant` is too old to be distinguished. -1: `none`.
     Instant,
+    /// The deadline of a response property. -1: not pending. Time passing at 0 violates the property.
+    Response,
 }
 
 /// A 32-bit integer expression. Conditions are 0 or 1.
@@ -310,6 +316,8 @@ pub enum Stmt {
     },
     /// Reports an event to the monitors.
     Observe(Box<Event>),
+    /// Records that the transition violates the user property with this carrier, if it is asked.
+    Violate(Property),
     /// Adds one fault to the cost of the transition.
     CountFault,
     /// Stops the search with a model error.

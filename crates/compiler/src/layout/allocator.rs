@@ -104,7 +104,7 @@ impl Allocator<'_> {
             TimerKind::Variable | TimerKind::Lease | TimerKind::Wait => (0, self.clock),
             TimerKind::Deadline => (1, self.clock),
             TimerKind::Delay => (0, None),
-            TimerKind::Outage | TimerKind::Instant => (1, None),
+            TimerKind::Outage | TimerKind::Instant | TimerKind::Response => (1, None),
             TimerKind::Notification => (2, None),
         };
         let slot = self.slot(name, base + max, owner);

@@ -8,6 +8,7 @@ mod clients;
 mod durations;
 mod faults;
 mod messages;
+mod property;
 mod services;
 mod shape;
 mod slots;
@@ -52,6 +53,7 @@ impl Layout {
                 .then(|| allocator.slot("uninitialised".into(), 1, GLOBAL));
             allocator.initialise(uninitialised, 1);
             allocator.clocks();
+            allocator.user_property();
             allocator.monitors(monitors, safety);
             Ok(Layout {
                 uninitialised,

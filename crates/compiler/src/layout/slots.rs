@@ -11,6 +11,7 @@ use fencepost_language::program::{
     ClientId, CodeId, DataId, Domain, LockId, Machine, PauseTarget, Pc, Program, ServerId,
     ServiceId, ThreadId,
 };
+use fencepost_language::properties::Ghost;
 use fencepost_semantics::next_state::{Slot, SlotType};
 
 use super::shape::{Scalar, Shape};
@@ -55,6 +56,10 @@ pub(crate) struct Layout {
     pub(crate) ordered_instants: Vec<(u16, Scalar)>,
     /// The snapshots and versions of each protected value: 0 for `none`, 1 if stale, 2 if current.
     pub(crate) snapshots: BTreeMap<DataId, Vec<u16>>,
+    /// The status of each instance of the selected user property.
+    pub(crate) statuses: Vec<u16>,
+    /// Its history variables.
+    pub(crate) ghosts: BTreeMap<Ghost, u16>,
     pub(crate) monitors: Range<u16>,
     pub(crate) violated: Option<u16>,
     pub(super) limits: Limits,

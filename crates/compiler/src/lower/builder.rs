@@ -35,6 +35,7 @@ pub(super) enum Key {
     RemoveMessage(ThreadId),
     IsActionUrgent,
     UpdateDeadline(u16),
+    UpdateStatuses,
     CheckLag(ClassId, u16),
 }
 
@@ -112,6 +113,7 @@ impl Builder<'_> {
     }
 
     pub(super) fn event(&mut self, event: Event) {
+        self.track_belief(&event);
         self.emit(Stmt::Observe(Box::new(event)));
     }
 

@@ -21,6 +21,7 @@ mod operation;
 mod partition;
 mod pause;
 mod promise;
+mod property;
 mod rpc;
 mod scope;
 mod statement;
@@ -31,7 +32,7 @@ mod value;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
-use fencepost_semantics::property::{Monitors, PropertySet};
+use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
 use self::builder::{Builder, Frame, Output};
 use crate::ir::{Analysis, Evaluator, Findings, Stmt, System, unite};
@@ -51,7 +52,7 @@ pub fn lower(
         true => merge::merge_servers(program),
         false => (program.clone(), vec![1; program.services.len()]),
     };
-    let monitors = Monitors::new(&program, asked);
+    let monitors = Monitors::new(&program, carrier::built_in(&program, asked));
     let safety: Vec<_> = asked.iter().filter(|it| !it.is_about_loops()).collect();
     let layout = Layout::new(&program, &monitors, safety.len())?;
     let mut builder = Builder {
@@ -66,6 +67,7 @@ pub fn lower(
     builder.commands();
     builder.define_lag_checks();
     let deadlines = builder.deadline_updates();
+    let status_update = builder.status_update();
     let mut system = System {
         tick: builder.tick(monitors.parts().len()),
         threads: (0..)
@@ -83,18 +85,25 @@ pub fn lower(
         initial: layout.initial,
         timers: layout.timers.into_values().collect(),
         monitor_slots: layout.monitors,
+        asked,
+        pending: layout.statuses,
         violated: layout.violated.map(|slot| (slot, safety)),
         monitors,
         program,
     };
     add_dependencies(&mut system, &deadlines);
+    if let Some(update) = status_update {
+        property::add_status_update(&mut system, update);
+    }
 
     let (mut initial, findings) = (system.initial.clone(), Findings::new(&system.program));
     let mut evaluator = Evaluator::new(&system, &findings, &[], &mut initial);
 
     deadlines
         .iter()
-        .for_each(|(_, it)| evaluator.update(&system.procedures[*it]));
+        .map(|it| it.1)
+        .chain(status_update)
+        .for_each(|it| evaluator.update(&system.procedures[it]));
     system.derive(&mut initial);
     system.initial = initial;
     Ok(system)
@@ -102,6 +111,7 @@ pub fn lower(
 
 impl Builder<'_> {
     fn commands(&mut self) {
+        self.condition_command();
         for (client, declared) in (0..).zip(&self.program.clients) {
             let pauses = self.pauses_of(client);
             pauses

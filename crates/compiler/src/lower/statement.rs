@@ -74,8 +74,11 @@ impl<'a> Builder<'a> {
             Instruction::Jump(target) => self.goto_line(*target, progressed),
             Instruction::Branch(condition, otherwise) => {
                 let condition = self.condition(scope, condition);
-                let side = |b: &mut Self, taken, target| {
+                let side = |b: &mut Self, taken: bool, target| {
                     b.emit(Stmt::Side(scope.code, pc, taken));
+                    if !taken && b.program.checks_assertion(scope.code, pc) {
+                        b.violate();
+                    }
                     b.signal_completion(scope, pc, target);
                     b.goto_line(target, progressed);
                 };
@@ -94,6 +97,12 @@ impl<'a> Builder<'a> {
             _ => {
                 if let Instruction::Call(_) | Instruction::Send(_) = line {
                     self.signal_call(scope, pc, CallStage::Issued);
+                }
+                if *line == Instruction::Step {
+                    self.enter_label(
+                        scope.actor.thread.filter(|_| scope.actor.server.is_none()),
+                        pc,
+                    );
                 }
                 self.effect(scope, line);
                 self.goto_line(pc + 1, true);
@@ -185,10 +194,12 @@ impl<'a> Builder<'a> {
             }
             Instruction::StartThread(other) => {
                 let other = self.sibling(actor, *other);
+                self.set_label(other, None);
                 self.start_thread(other);
             }
             Instruction::StopThread(other) => {
                 let other = self.sibling(actor, *other);
+                self.set_label(other, None);
                 self.stop_thread(other);
             }
             Instruction::Send(call) => {

@@ -41,6 +41,9 @@ impl Builder<'_> {
         let deadlines = self.deadline_updates();
         let mut updates = Vec::new();
         let mut update = |body: &dyn Fn(&mut Self)| updates.push(self.procedure(body));
+        if !layout.statuses.is_empty() {
+            update(&Builder::check_response_deadlines);
+        }
         for part in 0..monitor_parts {
             update(&|b| b.event(Event::Tick(part)));
         }

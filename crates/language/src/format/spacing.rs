@@ -1,5 +1,6 @@
 //! The formatter's rules for spacing between tokens.
 
+use crate::parse::formula::is_assertion;
 use crate::parse::token::{Lexeme, Token};
 
 pub(super) fn spaced(code: &str, lexemes: &[Lexeme]) -> String {
@@ -53,6 +54,9 @@ fn joins(lexemes: &[Lexeme], at: usize) -> bool {
     let Some(word_here) = word(&lexemes[at]) else {
         return false;
     };
+    if (at == 0 || word_here == "implies") && is_assertion(lexemes) {
+        return true;
+    }
     match at.checked_sub(1).map(|before| &lexemes[before].token) {
         None => BEFORE_EXPRESSION.contains(&word_here),
         Some(Token::Symbol(".")) => false,

@@ -16,6 +16,8 @@ pub(super) struct Cursor<'a> {
     pub(super) depth: usize,
     /// The most levels of operators, indexes and fields in any operand of the current chain.
     pub(super) height: usize,
+    /// Whether the operators of properties and assertions are keywords.
+    pub(super) in_formula: bool,
 }
 
 impl<'a> Cursor<'a> {
@@ -25,6 +27,7 @@ impl<'a> Cursor<'a> {
             at: 0,
             depth: 0,
             height: 0,
+            in_formula: false,
         }
     }
 

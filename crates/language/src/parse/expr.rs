@@ -17,6 +17,9 @@ impl Cursor<'_> {
         self.nested(|line| {
             let start = line.start();
             let value = line.or()?;
+            if line.in_formula && line.take(&["implies"]) {
+                return line.implication(value);
+            }
             if !line.is_at(&["if"]) {
                 return Ok(value);
             }
@@ -53,6 +56,9 @@ impl Cursor<'_> {
     fn comparison(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
         let one = self.sum()?;
+        if let Some(predicate) = self.client_predicate(&one)? {
+            return Ok(predicate);
+        }
         let op_span = self.here();
         if self.take(&["is"]) {
             let negated = self.take(&["not"]);
@@ -150,7 +156,7 @@ impl Cursor<'_> {
             .iter()
             .any(|word| self.is_at(&[word]));
         let can_be_call = matches!(value.node, Expr::Call(_) | Expr::Field(..));
-        if !begins_suffix || !can_be_call {
+        if !begins_suffix || !can_be_call || self.in_formula {
             return Ok(value);
         }
         let mut call = into_call(value)?;
@@ -279,6 +285,9 @@ impl Cursor<'_> {
             self.advance();
             return Ok(at(simple, self.since(start)));
         }
+        if let Some(quantified) = self.quantified()? {
+            return Ok(quantified);
+        }
         if self.take(&["fresh", "id"]) {
             return Ok(at(Expr::FreshId, self.since(start)));
         }
@@ -329,7 +338,9 @@ impl Cursor<'_> {
             return Ok(Some(at(found, self.since(start))));
         };
         let inner = self.nested(Cursor::called)?;
-        if gather == Aggregate::Count && matches!(inner.node, Expr::Name(_) | Expr::Index(..)) {
+        if gather == Aggregate::Count
+            && (self.in_formula || matches!(inner.node, Expr::Name(_) | Expr::Index(..)))
+        {
             return Ok(Some(at(Expr::LengthOf(Box::new(inner)), self.since(start))));
         }
         let mut call = into_call(inner)?;

@@ -7,6 +7,7 @@ pub(super) mod block;
 mod chain;
 mod cursor;
 mod expr;
+pub(crate) mod formula;
 pub(super) mod indent;
 mod stmt;
 pub(crate) mod token;

@@ -311,6 +311,9 @@ fn token(lexemes: &[Lexeme], at: usize) -> Option<&Token> {
 
 impl Cursor<'_> {
     fn simple(&mut self) -> ParseResult<Stmt> {
+        if let Some(assertion) = self.assertion()? {
+            return Ok(assertion);
+        }
         if let Some(statement) = self.by_keyword()? {
             return Ok(statement);
         }

@@ -47,7 +47,7 @@ impl Lower<'_, '_> {
     pub(super) fn as_call(&mut self, expr: &SpannedExpr) -> Option<ast::Call> {
         match &expr.node {
             ast::Expr::Call(call) => Some((**call).clone()),
-            ast::Expr::Field(base, operation) => {
+            ast::Expr::Field(base, operation) if self.context != Context::Property => {
                 let ast::Expr::Name(service) = &base.node else {
                     return None;
                 };
@@ -189,7 +189,7 @@ impl Lower<'_, '_> {
     fn may_wait(&mut self, span: &Span) -> bool {
         match self.context {
             Context::Thread(..) | Context::Handler(_) => true,
-            Context::Operation(..) | Context::Action(_) => {
+            Context::Operation(..) | Context::Action(_) | Context::Property => {
                 self.report
                     .error(span, "a server cannot wait for a reply")
                     .help("use `send`, which does not wait");

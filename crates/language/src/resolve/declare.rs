@@ -52,6 +52,13 @@ pub(super) fn declare<'p>(decl: &'p ModelDecl, report: &mut Diagnostics) -> Env<
         state_size: 0,
         crashes: Vec::new(),
         partition: None,
+        properties: &[],
+        property_scope: SourceScope {
+            parameters: decl.parameters.iter().collect(),
+            ..SourceScope::default()
+        },
+        assertions: Vec::new(),
+        thread_names: BTreeMap::new(),
     };
     for parameter in all_parameters(decl) {
         if let Some(words) = &parameter.one_of
@@ -696,7 +703,7 @@ pub(super) fn arguments(
                 .iter()
                 .find(|one| one.name == param.name.node)
                 .map(|one| one.span.clone()),
-            Owner::Node(_) => None,
+            Owner::Node(_) | Owner::Property => None,
         };
         if let Some(span) = shadowed {
             let title = format!("{} shadows a variable", quoted(&param.name.node));

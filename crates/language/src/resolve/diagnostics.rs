@@ -86,6 +86,11 @@ impl Diagnostics {
         }
     }
 
+    /// The number of errors so far.
+    pub(super) fn count(&self) -> usize {
+        self.found.len()
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.found.is_empty() && self.exceeded.is_none()
     }

@@ -6,7 +6,7 @@ use super::constant::Parameters;
 use super::number::to_id;
 use super::types::optional;
 use crate::ast::{self, Span};
-use crate::declaration::ModelDecl;
+use crate::declaration::{ModelDecl, PropertyDecl};
 use crate::program::{
     ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
     ServiceId, Ticks, Type,
@@ -56,9 +56,23 @@ pub(super) struct Env<'p> {
     pub state_size: usize,
     pub crashes: Vec<CrashRule>,
     pub partition: Option<PartitionRule>,
+    pub properties: &'p [PropertyDecl],
+    /// The scope of the condition being lowered.
+    pub property_scope: SourceScope<'p>,
+    /// The source and span of each `assert` in this pass.
+    pub assertions: Vec<(u16, Span)>,
+    /// By routine.
+    pub thread_names: BTreeMap<usize, ThreadNames>,
+}
+
+/// The names in a thread that a property can refer to, including those in unreachable code.
+pub(super) struct ThreadNames {
+    pub locals: BTreeMap<String, u16>,
+    pub labels: BTreeSet<String>,
 }
 
 /// The definitions local to one source text.
+#[derive(Default)]
 pub(super) struct SourceScope<'p> {
     pub source: u16,
     pub parameters: Parameters<'p>,

@@ -12,10 +12,13 @@ use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 impl Lower<'_, '_> {
     pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         self.env.code_size += 1;
-        with_stack(|| self.expr_node(expr, expected))
+        with_stack(|| match self.context {
+            Context::Property => self.property_expr(expr, expected),
+            _ => self.expr_node(expr, expected),
+        })
     }
 
-    fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
+    pub(super) fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         let span = &expr.span;
         match &expr.node {
             ast::Expr::Number(value) => self.constant_number(*value, span),
@@ -61,6 +64,7 @@ impl Lower<'_, '_> {
             ast::Expr::Call(call) => self.call_in_expression(call, expr, expected),
             ast::Expr::Record(name, fields) => self.record(name, fields, expected),
             ast::Expr::Choose(yes, condition, no) => self.choose(yes, condition, no, expected),
+            ast::Expr::Formula(formula) => self.formula(formula, span),
             ast::Expr::Error => Typed::unknown(),
         }
     }
@@ -311,6 +315,9 @@ impl Lower<'_, '_> {
             return (one, other);
         }
         let one = self.expr(left, None);
+        if self.context == Context::Property && one.ty == Ty::Unknown && self.is_bare_word(right) {
+            return (one, Typed::unknown()); // It may be a word of the choice that failed to resolve.
+        }
         let other = self.expr(right, one.ty.known());
         (one, other)
     }
@@ -512,7 +519,10 @@ impl Lower<'_, '_> {
             return typed;
         }
         if let StateWord::Up | StateWord::Down = word.node {
-            let up = self.is_up(of, word);
+            let up = match self.context {
+                Context::Property => self.machine_is_up(of),
+                _ => self.is_up(of, word),
+            };
             return match word.node {
                 StateWord::Up => up,
                 _ => negated(up),

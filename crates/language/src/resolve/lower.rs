@@ -1,6 +1,6 @@
 //! The context for lowering one routine to instructions: scopes, locals, labels and name lookup.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::constant;
 use super::declare::check_name;
@@ -15,6 +15,7 @@ use crate::declaration::{Constant, Parameter};
 use crate::document::wording::quoted;
 use crate::limits;
 use crate::program::{self, Base, Expr, Literal, Place, Type};
+use crate::properties::Probe;
 
 /// Runs one level of a recursion, on a new stack segment if little stack is left.
 pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {
@@ -31,20 +32,22 @@ pub(super) enum Context {
     Thread(usize, usize),
     /// A notification or restart handler of a client kind.
     Handler(usize),
+    /// A condition of a `[property]` table.
+    Property,
 }
 
 impl Context {
     pub(super) fn service(self) -> Option<usize> {
         match self {
             Context::Operation(service, _) | Context::Action(service) => Some(service),
-            Context::Thread(..) | Context::Handler(_) => None,
+            Context::Thread(..) | Context::Handler(_) | Context::Property => None,
         }
     }
 
     pub(super) fn kind(self) -> Option<usize> {
         match self {
             Context::Thread(kind, _) | Context::Handler(kind) => Some(kind),
-            Context::Operation(..) | Context::Action(_) => None,
+            Context::Operation(..) | Context::Action(_) | Context::Property => None,
         }
     }
 
@@ -52,6 +55,7 @@ impl Context {
         match self {
             Context::Operation(service, _) | Context::Action(service) => Owner::Service(service),
             Context::Thread(kind, _) | Context::Handler(kind) => Owner::Kind(kind),
+            Context::Property => Owner::Property,
         }
     }
 }
@@ -123,6 +127,24 @@ pub(super) struct Lower<'a, 'p> {
     pub depth: usize,
     /// The number of labels so far, including inlined ones.
     pub label_count: usize,
+    /// The number of quantifier bodies unrolled so far.
+    pub quantified: usize,
+    /// Present in [`Context::Property`].
+    pub global: Option<GlobalScope<'a>>,
+}
+
+/// What the condition of a property can see, and what it has used so far.
+pub(super) struct GlobalScope<'a> {
+    pub program: &'a program::Program,
+    pub probes: BTreeMap<u16, Probe>,
+    pub named: &'a mut Named,
+}
+
+/// The clients, and the services with servers, that a property tells apart.
+#[derive(Default)]
+pub(super) struct Named {
+    pub clients: BTreeSet<program::ClientId>,
+    pub servers: BTreeSet<program::ServiceId>,
 }
 
 #[derive(Clone, Debug)]
@@ -200,6 +222,8 @@ impl<'a, 'p> Lower<'a, 'p> {
             copies: 0,
             depth: 0,
             label_count: 0,
+            quantified: 0,
+            global: None,
         };
         lower.report.source = Some(lower.text().source);
         lower
@@ -209,6 +233,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         match self.context.owner() {
             Owner::Service(service) => &self.env.services[service].text,
             Owner::Kind(kind) => &self.env.kinds[kind].text,
+            Owner::Property => &self.env.property_scope,
             Owner::Node(_) => unreachable!("a node has no code"),
         }
     }
@@ -226,7 +251,12 @@ impl<'a, 'p> Lower<'a, 'p> {
         self.local(name, ty, None)
     }
 
-    fn local(&mut self, name: &str, ty: Option<Type>, variable: Option<Variable>) -> u16 {
+    pub(super) fn local(
+        &mut self,
+        name: &str,
+        ty: Option<Type>,
+        variable: Option<Variable>,
+    ) -> u16 {
         let number = to_id(self.locals.len());
         self.locals.push(Local {
             name: name.to_string(),
@@ -273,7 +303,7 @@ impl<'a, 'p> Lower<'a, 'p> {
                     at(&node.state).map(|index| Base::Node(to_id(index)))
                 })
             }
-            Owner::Node(_) => None,
+            Owner::Node(_) | Owner::Property => None,
         }
     }
 
@@ -414,7 +444,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         let declared: Vec<&VariableEnv> = match self.context.owner() {
             Owner::Service(service) => self.env.fields(service).collect(),
             Owner::Kind(kind) => self.env.kinds[kind].state.iter().collect(),
-            Owner::Node(_) => Vec::new(),
+            Owner::Node(_) | Owner::Property => Vec::new(),
         };
         names.extend(declared.iter().map(|one| one.name.clone()));
         if let Some(node) = self
@@ -428,6 +458,9 @@ impl<'a, 'p> Lower<'a, 'p> {
                     .iter()
                     .map(|one| one.name.clone()),
             );
+        }
+        if self.context == Context::Property {
+            names.extend(self.env.clients.iter().map(|it| it.name.clone()));
         }
         names.extend(self.text().parameters.iter().map(|one| one.name.clone()));
         names

@@ -20,6 +20,7 @@ mod number;
 pub(super) mod paths;
 mod place;
 mod program;
+mod property;
 mod reads;
 mod size;
 mod statement;
@@ -36,7 +37,7 @@ pub use types::{can_be_none, type_name};
 
 use crate::document::wording::quoted;
 
-use super::declaration::{LocatedDiagnostic, ModelDecl, Parameter};
+use super::declaration::{LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
 use super::live_variables;
 use super::program::{ClassId, CounterClass, Lock, Program, Type};
 use diagnostics::Diagnostics;
@@ -53,8 +54,20 @@ const COUNTER_BOUND: u16 = 15;
 /// # Errors
 /// All independent errors, in source order.
 pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
+    resolve_with(decl, &[])
+}
+
+/// Resolves a model and its `[property]` tables.
+///
+/// # Errors
+/// As [`resolve`].
+pub fn resolve_with(
+    decl: &ModelDecl,
+    properties: &[PropertyDecl],
+) -> Result<Program, Vec<LocatedDiagnostic>> {
     let mut report = Diagnostics::default();
     let mut env = declare::declare(decl, &mut report);
+    env.properties = properties;
     // Invalid declarations would cause spurious errors in code.
     if too_many(&env, &mut report) || !report.is_empty() {
         return Err(report.into_sorted());
@@ -66,7 +79,7 @@ pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     let classes = close(&mut env);
     env.used_procedures.clear();
     env.assigned.clear();
-    let mut program = program::program(&mut env, &mut report);
+    let mut program = lower_all(&mut env, &mut report);
     clocks::check_names(decl, &program, &mut report);
     program.adversary.clocks = clocks::clocks(decl, &program, &mut report);
     if report.is_empty() {
@@ -95,6 +108,12 @@ pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
     }
     program.bound_instants(env.shift, clocks::max_skew(decl));
     Ok(program)
+}
+
+fn lower_all(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
+    let mut program = program::program(env, report);
+    property::add_all(env, report, &mut program);
+    program
 }
 
 fn too_many(env: &Env<'_>, report: &mut Diagnostics) -> bool {
@@ -128,7 +147,7 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
     for round in 0..=MAX_PASSES {
         env.changed = false;
         env.growing = None;
-        program::program(env, report);
+        lower_all(env, report);
         if !env.changed || report.has_exceeded_limit() {
             break;
         }

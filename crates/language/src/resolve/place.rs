@@ -15,6 +15,7 @@ impl Lower<'_, '_> {
         match &expr.node {
             Expr::Name(name) => self.named_place(name, expr),
             Expr::Index(base, index) => self.indexed(base, index),
+            Expr::Field(base, field) if self.is_owner(base) => self.global_variable(base, field),
             Expr::Field(base, field) => self.field(base, field),
             Expr::Error => None,
             _ => {

@@ -434,6 +434,7 @@ impl ProgramBuilder<'_, '_, '_> {
             let code = self.code(context, full, Instruction::Stop, |lower| {
                 lower.block(body);
                 lower.emit.yield_at_entry();
+                lower.export_names();
             });
             threads.push(ThreadKind {
                 name,
@@ -725,11 +726,7 @@ impl Lower<'_, '_> {
     /// Lowers a guard. It is re-evaluated continually, so it cannot choose or create ids.
     pub(super) fn guard_condition(&mut self, condition: &ast::SpannedExpr) -> Expr {
         let typed = self.yes_no(condition);
-        let mut chooses = false;
-        visit::each_part(&typed.expr, &mut |part| {
-            chooses |= matches!(part, Expr::AnyOf(..) | Expr::Pick(..) | Expr::FreshId);
-        });
-        if chooses {
+        if visit::chooses(&typed.expr) {
             let title = "a guard cannot use `any` or `fresh id`";
             self.report
                 .error(&condition.span, title)
@@ -760,7 +757,14 @@ impl Lower<'_, '_> {
                 }
                 ast::Domain::Members(of) => match self.collection(of) {
                     Some((place, member, _)) => {
-                        let domain = self.domain_of(&member, of);
+                        let domain = self.domain_of(
+                            (
+                                "`for any`",
+                                "pick a member in the body: `any p in … where …`",
+                            ),
+                            &member,
+                            of,
+                        );
                         (domain, Some(member), Some(place))
                     }
                     None => (None, None, None),
@@ -792,7 +796,13 @@ impl Lower<'_, '_> {
         (domains, condition, self.max_delay(within))
     }
 
-    fn domain_of(&mut self, ty: &Type, of: &ast::SpannedExpr) -> Option<Domain> {
+    /// The domain of a collection's members. `what` names the construct in errors.
+    pub(super) fn domain_of(
+        &mut self,
+        (what, help): (&str, &str),
+        ty: &Type,
+        of: &ast::SpannedExpr,
+    ) -> Option<Domain> {
         match ty {
             Type::Client => Some(Domain::Client),
             Type::Server(service) => Some(Domain::Server(*service)),
@@ -801,13 +811,13 @@ impl Lower<'_, '_> {
             Type::YesNo => Some(Domain::YesNo),
             other => {
                 let title = format!(
-                    "`for any` cannot range over this collection ({} each)",
+                    "{what} cannot range over this collection ({} each)",
                     type_name(other)
                 );
                 self.report
                     .error(&of.span, title)
                     .note("it ranges over clients, servers, numbers and choices")
-                    .help("pick a member in the body: `any p in … where …`");
+                    .help(help);
                 None
             }
         }

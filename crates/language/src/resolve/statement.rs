@@ -70,7 +70,10 @@ impl Lower<'_, '_> {
             Stmt::Refuse(guard) => self.guarded(guard, Instruction::Refuse, "refuse", span),
             Stmt::NoAnswer(guard) => self.guarded(guard, Instruction::NoAnswer, "no answer", span),
             Stmt::Return(values) => self.returned(values, span),
-            Stmt::Do(expr) => self.call_statement(expr, span),
+            Stmt::Do(expr) => match self.as_assertion(expr) {
+                Some(args) => self.assertion(args, span),
+                None => self.call_statement(expr, span),
+            },
             Stmt::Send(call) => self.send(call, span),
             Stmt::Retry { targets, call } => self.retry(targets, call, span),
             Stmt::Notify {

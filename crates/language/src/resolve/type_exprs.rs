@@ -17,13 +17,14 @@ pub(super) enum Owner {
     Service(usize),
     Kind(usize),
     Node(usize),
+    Property,
 }
 
 pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e SourceScope<'p>> {
     match owner {
         Owner::Service(service) => Some(&env.services[*service].text),
         Owner::Kind(kind) => Some(&env.kinds[*kind].text),
-        Owner::Node(_) => None,
+        Owner::Node(_) | Owner::Property => None,
     }
 }
 
@@ -96,6 +97,7 @@ pub(super) fn type_of(
                 Owner::Service(service) => format!("{}.{name}", env.services[*service].name),
                 Owner::Kind(kind) => format!("{}.{name}", env.kinds[*kind].name),
                 Owner::Node(node) => format!("{}.{name}", env.nodes[*node].name),
+                Owner::Property => name.to_owned(),
             };
             Some(Type::Counter(env.counters.add(full)))
         }
@@ -131,7 +133,7 @@ fn server(
     match (service, owner) {
         (Some(name), _) => known_service(env, name, report).map(Type::Server),
         (None, Owner::Service(service)) => Some(Type::Server(to_id(*service))),
-        (None, Owner::Kind(_) | Owner::Node(_)) => {
+        (None, Owner::Kind(_) | Owner::Node(_) | Owner::Property) => {
             let error = report.error(&ty.span, "`server` needs a service name here");
             if let Some(service) = env.services.first() {
                 error.help(format!(
@@ -377,7 +379,7 @@ pub(super) fn named_data(
 ) -> Option<DataId> {
     let own = match owner {
         Owner::Service(service) => Some(*service),
-        Owner::Kind(_) | Owner::Node(_) => None,
+        Owner::Kind(_) | Owner::Node(_) | Owner::Property => None,
     };
     let (service, field) = named_field(env, own, expr, report)?;
     let source = env.decl.services[service].source;

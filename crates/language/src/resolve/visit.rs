@@ -184,3 +184,12 @@ pub(crate) fn each_place(line: &Instruction, visit: &mut dyn FnMut(&Place)) {
         _ => {}
     }
 }
+
+/// Whether an expression makes a nondeterministic choice or creates an id.
+pub(super) fn chooses(expr: &Expr) -> bool {
+    let mut found = false;
+    each_part(expr, &mut |part| {
+        found |= matches!(part, Expr::AnyOf(..) | Expr::Pick(..) | Expr::FreshId);
+    });
+    found
+}

@@ -12,13 +12,14 @@ mod network;
 mod parameter;
 mod partition;
 mod program_text;
+mod property;
 mod reader;
 mod service;
 mod summary;
 
 use std::path::Path;
 
-use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl};
+use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl, PropertyDecl};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location};
 
@@ -31,6 +32,7 @@ use reader::{Broken, Reader};
 #[derive(Debug)]
 pub(super) struct LongForm {
     pub decl: ModelDecl,
+    pub properties: Vec<PropertyDecl>,
     pub sources: Vec<Source>,
     /// Indexed by location key.
     pub places: Vec<Location>,
@@ -76,6 +78,7 @@ pub(super) fn read(
         as_written,
     };
     let mut bounds = Vec::new();
+    let mut properties = Vec::new();
     if let Some(fields) = reader.fields("", root, &keys::model()) {
         bounds = reader.front_matter(&fields);
         parameter::read_all(&mut reader, &fields);
@@ -86,6 +89,7 @@ pub(super) fn read(
         adversary::read(&mut reader, &fields);
         network::read(&mut reader, &fields);
         clock::read(&mut reader, &fields);
+        properties = property::read_all(&mut reader, &fields);
     }
     bounds.extend(bounds::of(&reader.decl.adversary));
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
@@ -93,6 +97,7 @@ pub(super) fn read(
         fencing: reader.fencing(),
         line: summary::line(&reader.decl),
         decl: reader.decl,
+        properties,
         sources: reader.sources,
         places: reader.places,
         bounds,

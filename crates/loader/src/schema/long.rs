@@ -44,6 +44,10 @@ fn of_model(key: &str) -> Value {
         ),
         "clock" => described(clock(), "Clock skew, drift and jumps."),
         "adversary" => described(adversary(), "The allowed faults."),
+        "property" => described(
+            named(property()),
+            "Invariants, reachability goals and response properties.",
+        ),
         "variant" => described(
             json!({ "type": "array", "items": table(VARIANT, &["name"], of_variant) }),
             "Named sets of overrides with expected verdicts.",
@@ -54,6 +58,31 @@ fn of_model(key: &str) -> Value {
 
 fn named(items: Value) -> Value {
     json!({ "type": "object", "additionalProperties": items })
+}
+
+fn property() -> Value {
+    let mut schema = table(keys::PROPERTY, &[], |key| match key {
+        "summary" => described(words(), "The sentence that reports show."),
+        "always" => described(words(), "A condition that must be true in every state."),
+        "reachable" => described(words(), "A condition that must be true in some state."),
+        "for-each" => described(
+            words(),
+            "A variable that `whenever` and `eventually` share, and its range.",
+        ),
+        "whenever" => described(words(), "The condition that requires a response."),
+        "eventually" => described(words(), "The condition that must then become true."),
+        "within" => described(
+            number_or_expression(&keys::WITHIN),
+            "The deadline of the response, in ticks.",
+        ),
+        _ => Value::Bool(true),
+    });
+    schema["oneOf"] = json!([
+        { "required": ["always"] },
+        { "required": ["reachable"] },
+        { "required": ["whenever", "eventually"] },
+    ]);
+    schema
 }
 
 fn parameter() -> Value {

@@ -3,6 +3,7 @@
 mod explore;
 mod laws;
 mod protocols;
+mod user_properties;
 
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Engine, Fast, Limits, Reference, StaterightBfs, Task};

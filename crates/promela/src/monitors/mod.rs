@@ -15,10 +15,13 @@ mod reads;
 mod shared;
 mod tokens;
 
-use fencepost_compiler::ir::{Event, Expr};
+use std::collections::BTreeMap;
+
+use fencepost_compiler::ir::{Event, Expr, System};
 use fencepost_language::program::{ClientId, LockId, Program};
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
-use fencepost_semantics::property::{Property, PropertySet, Uses};
+use fencepost_semantics::next_state::SlotType;
+use fencepost_semantics::property::{Property, PropertyId, Uses, carrier};
 
 use self::beliefs::Beliefs;
 use self::effects::Effects;
@@ -27,8 +30,15 @@ use self::leases::Leases;
 use self::reads::Reads;
 use self::shared::Context;
 use self::tokens::Tokens;
-use crate::syntax::{Block, all, any, not, when};
+use crate::syntax::{Block, all, any, not, set, when};
 use crate::variables::Variables;
+
+/// The name of a property, or of the selected one that it carries.
+pub(crate) fn property_name(program: &Program, property: Property) -> String {
+    let selected =
+        PropertyId::selected_in(program).filter(|_| carrier::of(program) == Some(property));
+    selected.unwrap_or(property.into()).to_string()
+}
 
 pub(crate) struct Monitors<'a> {
     cx: Context<'a>,
@@ -46,11 +56,20 @@ struct Lock {
 }
 
 impl<'a> Monitors<'a> {
-    pub(crate) fn new(program: &'a Program, asked: PropertySet, variables: &mut Variables) -> Self {
-        let safety = asked.iter().filter(|it| !it.is_about_loops());
-        let flags = safety
-            .map(|it| (it, variables.number(&format!("violated {}", it.name()), 1)))
-            .collect();
+    pub(crate) fn new(system: &'a System, variables: &mut Variables) -> Self {
+        let program = &*system.program;
+        let mut flags = BTreeMap::new();
+        if let Some((slot, safety)) = &system.violated {
+            for (bit, property) in safety.iter().enumerate() {
+                let name = format!("violated {}", property_name(program, *property));
+                let initial = system.initial[usize::from(*slot)] >> bit & 1;
+                flags.insert(
+                    *property,
+                    variables.declare(&name, 1, initial, SlotType::Plain),
+                );
+            }
+        }
+        let asked = carrier::built_in(program, system.asked);
         let cx = Context {
             program,
             uses: Uses::of(program),
@@ -80,6 +99,10 @@ impl<'a> Monitors<'a> {
     /// The variable of each safety property that is set if the last transition violated it.
     pub(crate) fn flags(&self) -> impl Iterator<Item = (&Property, &String)> {
         self.cx.flags.iter()
+    }
+
+    pub(crate) fn violate_user_property(&self, carrier: Property) -> Block {
+        Vec::from_iter(self.cx.flags.get(&carrier).map(|it| set(it, 1)))
     }
 
     /// Advances time by one tick.

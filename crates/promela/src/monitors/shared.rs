@@ -23,7 +23,7 @@ impl Context<'_> {
     /// Flags a property, if it is asked and the condition holds.
     pub(super) fn violate(&self, property: Property, condition: &str) -> Block {
         match self.flags.get(&property) {
-            Some(flag) if condition != "0" => {
+            Some(flag) if condition != "0" && self.asked.contains(property) => {
                 vec![set(flag, any([flag.clone(), condition.to_owned()]))]
             }
             _ => Vec::new(),

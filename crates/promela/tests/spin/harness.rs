@@ -7,7 +7,7 @@ use fencepost_language::program::Program;
 use fencepost_promela::{Head, promela};
 use fencepost_search::{Cause, Engine, Limits, Task};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use tempfile::TempDir;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Spin {
     }
 }
 
-fn summarise(output: &str) -> Summary {
+fn summarise(output: &str, program: &Program) -> Summary {
     if !output.contains("errors: 0") {
         return Summary::Error;
     }
@@ -78,7 +78,11 @@ fn summarise(output: &str) -> Summary {
         let line = output.lines().find(|it| it.contains(label)).unwrap();
         line.split_whitespace().next().unwrap().parse().unwrap()
     };
-    let is_violated = |it: &Property| output.contains(&format!("violated: {}\n", it.name()));
+    let is_violated = |it: &Property| {
+        let selected =
+            PropertyId::selected_in(program).filter(|_| carrier::of(program) == Some(*it));
+        output.contains(&format!("violated: {}\n", selected.unwrap_or((*it).into())))
+    };
     Summary::Complete {
         states: number("states, stored"),
         transitions: number("transitions (=") - 1 - output.matches("discarded: ").count(),
@@ -130,7 +134,7 @@ pub(crate) fn compare(
         Err(failure) => return Err(failure.to_string()),
     };
     let spin = Spin::new(program, asked);
-    let actual = summarise(&spin.verify("", states));
+    let actual = summarise(&spin.verify("", states), program);
     if actual != expected {
         return Err(format!(
             "SPIN {actual:?}, checker {expected:?}; see {}",

@@ -9,10 +9,10 @@ use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
 use fencepost_search::{Engine, Fast, Reference};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{catalogue, random_model, random_program};
+use fencepost_test_support::{catalogue, random_model, random_program, random_property};
 
 use self::harness::{Spin, Summary, compare};
 
@@ -305,5 +305,20 @@ fn spin_agrees_on_random_models() {
             }
             _ => Ok(None),
         }
+    }));
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
+fn spin_agrees_on_random_user_properties() {
+    assert_most_are_complete(&each_seed(seeds(0, 12), |seed| {
+        let file = ModelFile::parse("random.toml", &random_property::text(seed));
+        let Ok(program) = file.and_then(|it| it.program(None, &[])) else {
+            return Ok(None);
+        };
+        let name =
+            ["assertions", "always", "reachable", "deadline"][usize::try_from(seed % 4).unwrap()];
+        let program = PropertyId::from_name(name).select(&program).unwrap();
+        compare(&program, carrier::asked(&program), &Reference, 5_000)
     }));
 }

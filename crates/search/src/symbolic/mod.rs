@@ -78,6 +78,13 @@ impl<'a> SymbolicSearch<'a> {
         }
         let blocks = Blocks::new(rules);
         let violated = rules.violated().map(|(slot, _)| slot);
+        // Only the transitions of groups are examined for violations.
+        if violated.is_some_and(|slot| {
+            rules.initial()[usize::from(slot)] != 0
+                || rules.parts().iter().any(|it| it.slots.contains(&slot))
+        }) {
+            return None;
+        }
         // Fewest guards first, so that deliveries precede the steps they enable.
         let mut groups: Vec<usize> = (0..rules.groups().len()).collect();
         groups.sort_by_key(|group| rules.groups()[*group].needs.len());

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::ModelFile;
+use fencepost_semantics::property::PropertySet;
 use fencepost_test_support::random_model::text;
 use fencepost_test_support::random_program::each;
 use fencepost_test_support::rng::{each_seed, seeds};
@@ -18,10 +19,18 @@ const MAX_STATES: usize = 2_500;
 
 /// The state count (0 if too large), or how the engines differ.
 pub(super) fn agree(program: &Arc<Program>) -> Result<usize, String> {
+    agree_on(program, all(), MAX_STATES)
+}
+
+pub(super) fn agree_on(
+    program: &Arc<Program>,
+    asked: PropertySet,
+    max_states: usize,
+) -> Result<usize, String> {
     let explored =
-        |engine: &dyn Engine, limits: &Limits| explore_program(engine, program, all(), limits);
+        |engine: &dyn Engine, limits: &Limits| explore_program(engine, program, asked, limits);
     let few = Limits {
-        states: Some(MAX_STATES),
+        states: Some(max_states),
         ..Limits::default()
     };
     let plain = explored(&Reference, &few);

@@ -6,4 +6,5 @@ mod mutated;
 mod parallel;
 mod regressions;
 mod symbolic;
+mod user_properties;
 mod zeno;

@@ -56,6 +56,13 @@ impl Execution {
         &self.world.program
     }
 
+    /// The initial state, then the state after each step.
+    pub fn states(&self) -> impl Iterator<Item = &State> {
+        [&self.initial]
+            .into_iter()
+            .chain(self.steps.iter().map(|it| &it.after))
+    }
+
     fn state(&self) -> &State {
         self.steps.last().map_or(&self.initial, |step| &step.after)
     }

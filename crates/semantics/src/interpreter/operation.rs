@@ -7,6 +7,7 @@ use fencepost_language::program::{
 
 use super::Observation;
 use super::run::{Executor, Fallible, Frame, Run};
+use super::signal::Signal;
 use super::state::{BlockedOperation, Value};
 
 /// How an operation ended at one server.
@@ -203,8 +204,13 @@ impl Run<'_> {
     ) -> Fallible<Pc> {
         let is_true = self.is_true(frame, condition)?;
         self.taken.branches.push((frame.code, pc, is_true));
+        if !is_true && self.program().checks_assertion(frame.code, pc) {
+            let values = self.readings(frame, condition);
+            self.signal(Signal::AssertionFailed(frame.code, pc, values));
+        }
         if let Executor::Thread(thread) = frame.executor
             && let Some(runs) = looks_at_timer(condition)
+            && !self.program().is_assertion(frame.code, pc)
         {
             self.emit(Observation::LookedAtTimer(thread, is_true == runs));
         }

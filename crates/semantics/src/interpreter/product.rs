@@ -7,9 +7,10 @@ use fencepost_language::program::{ClassId, ClientId, CodeId, PauseTarget, Pc, Pr
 
 use super::cutoff::{Cutoff, Cutoffs};
 use super::signal::Signal;
+use super::user_monitor::UserMonitor;
 use super::{Event, Interpreter, ModelError, Observation, State};
-use crate::next_state::{IDS_PER_POOL, SlotType};
-use crate::property::{Monitors, Property, PropertySet, marks};
+use crate::next_state::{AcceptanceCondition, IDS_PER_POOL, SlotType};
+use crate::property::{Monitors, Property, PropertySet, carrier, marks};
 
 /// An interpreter composed with the monitors of some properties.
 #[derive(Clone, Debug)]
@@ -29,7 +30,7 @@ pub struct Product {
 pub struct ProductState {
     /// The interpreter's state.
     pub state: State,
-    /// The monitors' slots.
+    /// The slots of the built-in monitors, then those of the selected user property.
     pub memory: Vec<u16>,
     /// The properties that the last transition violated.
     pub violated: PropertySet,
@@ -59,7 +60,7 @@ impl Product {
     /// The product for a program and a set of properties.
     #[must_use]
     pub fn new(program: &Arc<Program>, asked: PropertySet) -> Product {
-        let monitors = Monitors::new(program, asked);
+        let monitors = Monitors::new(program, carrier::built_in(program, asked));
         let meanings = monitors.slots().iter().map(|slot| slot.meaning).collect();
         Product {
             world: Interpreter::new(program),
@@ -92,8 +93,48 @@ impl Product {
             violated: PropertySet::EMPTY,
             is_mistake: false,
         };
+        if let Some(monitor) = UserMonitor::of(&self.world.program) {
+            let mut memory = vec![0; monitor.slots()];
+            // The first transition reports an undefined condition.
+            if monitor.examine(&node.state, &mut memory) == Ok(true) {
+                node.violated = self.user_violation();
+            }
+            node.memory.extend(memory);
+        }
         self.rename(&mut node);
         node
+    }
+
+    pub(super) fn user_memory<'a>(&self, node: &'a ProductState) -> &'a [u16] {
+        &node.memory[self.meanings.len()..]
+    }
+
+    fn user_violation(&self) -> PropertySet {
+        carrier::of(&self.world.program)
+            .into_iter()
+            .filter(|it| self.asked.contains(*it))
+            .collect()
+    }
+
+    fn response_loops(&self) -> Vec<AcceptanceCondition> {
+        carrier::response_loops(&self.world.program, self.asked, self.monitors.facts_used())
+    }
+
+    /// The coverage entry of the selected property's trigger, if that holds in a state.
+    fn triggered(&self, node: &ProductState) -> Result<Option<(CodeId, Pc)>, ModelError> {
+        let Some(monitor) = UserMonitor::of(&self.world.program) else {
+            return Ok(None);
+        };
+        let holds = monitor
+            .evaluate(&node.state, self.user_memory(node))?
+            .iter()
+            .any(|it| it.0);
+        Ok(monitor
+            .property
+            .trigger
+            .as_ref()
+            .filter(|_| holds)
+            .map(|it| (it.code, 0)))
     }
 
     /// The enabled events, in a fixed order.
@@ -120,7 +161,9 @@ impl Product {
     /// # Errors
     /// On a run-time error in the model.
     pub fn told(&self, node: &ProductState, event: &Event) -> Result<ObservedStep, ModelError> {
+        let triggered = self.triggered(node)?;
         let mut told = self.judged(node, event, &mut Vec::new())?;
+        told.lines.extend(triggered);
         self.rename(&mut told.node);
         Ok(told)
     }
@@ -135,6 +178,7 @@ impl Product {
         event: &Event,
         seen: &mut Vec<Observation>,
     ) -> Result<ObservedStep, ModelError> {
+        self.triggered(node)?;
         let mut told = self.judged(node, event, seen)?;
         let ProductState { state, memory, .. } = &mut told.node;
         state.clear_dead_references(&self.world.program, memory, &self.meanings);
@@ -200,6 +244,23 @@ impl Product {
                 self.cutoffs.note(Cutoff::Jobs);
             }
         }
+        let mut fails = signals
+            .iter()
+            .any(|it| matches!(it.1, Signal::AssertionFailed(..)));
+        if let Some(monitor) = UserMonitor::of(&self.world.program) {
+            let memory = &mut memory[self.meanings.len()..];
+            monitor.record(memory, &seen[before..], &signals);
+            fails = match event {
+                // A tick cannot fail, so the next transition reports an undefined condition.
+                Event::Tick => {
+                    monitor.tick(memory) | (monitor.examine(&successor.state, memory) == Ok(true))
+                }
+                _ => monitor.examine(&successor.state, memory)?,
+            };
+        }
+        if fails {
+            violated = violated.union(self.user_violation());
+        }
         if let Event::Act { thread, .. } = event {
             marks |= self
                 .slow()
@@ -230,6 +291,13 @@ impl Product {
         let facts = self
             .monitors
             .facts_with(&node.memory, &is_running, &activity);
+        let responses = self
+            .response_loops()
+            .into_iter()
+            .zip(self.user_memory(node));
+        let facts = responses
+            .filter(|it| *it.1 != 0)
+            .fold(facts, |facts, it| facts | it.0.with);
         let idle = self
             .slow()
             .filter(|(thread, _, _)| node.state.has_nothing_to_do(program, *thread));
@@ -238,8 +306,9 @@ impl Product {
 
     /// The acceptance conditions, with weak fairness for `pace = "any"` threads.
     #[must_use]
-    pub fn loops(&self) -> Vec<crate::next_state::AcceptanceCondition> {
+    pub fn loops(&self) -> Vec<AcceptanceCondition> {
         let mut loops = self.monitors.loops();
+        loops.extend(self.response_loops());
         for endless in &mut loops {
             let fair = self.slow().map(|(_, mark, fact)| (mark, fact));
             endless.fair.extend(fair);
@@ -258,7 +327,8 @@ impl Product {
         };
         let threads = (0..).take(program.threads.len()).filter(is_slow);
         let marked = threads.filter_map(|thread| Some((thread, marks::acted(thread)?)));
-        let facts = (self.monitors.facts_used()..64).map(|bit| 1_u64 << bit);
+        let facts =
+            (self.monitors.facts_used() + self.response_loops().len()..64).map(|bit| 1_u64 << bit);
         marked
             .zip(facts)
             .map(|((thread, mark), fact)| (thread, mark, fact))

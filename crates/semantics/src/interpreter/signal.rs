@@ -1,7 +1,7 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
 use fencepost_language::acquisitions::CallSite;
-use fencepost_language::program::{DataId, Pc, ServiceId, ThreadId};
+use fencepost_language::program::{CodeId, DataId, Pc, ServiceId, ThreadId};
 
 use super::state::Value;
 
@@ -21,6 +21,12 @@ pub enum Signal {
     Request(ServiceId, u8, Vec<Value>),
     /// The full results of the call that is observed next.
     Results(Vec<Value>),
+    /// A thread enters a label, or (`None`) is started or stopped by other code. Only emitted while a
+    /// named property is selected.
+    Label(ThreadId, Option<String>),
+    /// An `assert` fails, with the names and values that it reads. Only emitted while assertions are
+    /// selected.
+    AssertionFailed(CodeId, Pc, Vec<(String, String)>),
     /// A client's call reaches a stage.
     Call(CallSite, CallStage),
 }

@@ -86,6 +86,7 @@ impl Run<'_> {
             Instruction::Step if progress.is_effective || progress.has_passed => Next::Yield(pc, 0),
             Instruction::Step => {
                 progress.has_passed = true;
+                self.enter_label(id, pc);
                 Next::Line(pc + 1)
             }
             Instruction::Jump(to) => Next::Line(*to),

@@ -91,8 +91,12 @@ impl Run<'_> {
                     job,
                 });
             }
-            Instruction::StartThread(number) => self.start_thread(frame.executor, *number)?,
+            Instruction::StartThread(number) => {
+                self.leave_label(self.sibling(frame.executor, *number));
+                self.start_thread(frame.executor, *number)?;
+            }
             Instruction::StopThread(number) => {
+                self.leave_label(self.sibling(frame.executor, *number));
                 if let Some(thread) = self.sibling(frame.executor, *number) {
                     self.stop(thread);
                 }

@@ -62,7 +62,7 @@ impl Beliefs {
 }
 
 /// The belief that an observation sets or clears.
-pub(crate) fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
+pub fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
     match *seen {
         Observation::Held {
             client, lock, now, ..

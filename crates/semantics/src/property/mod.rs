@@ -47,6 +47,7 @@ mod token_order;
 mod unlocked_write;
 mod uses;
 
+pub use beliefs::belief_change;
 pub use control_flow::can_come_twice;
 pub use facts::MOST_FACTS;
 pub use id::PropertyId;

@@ -208,11 +208,7 @@ impl Snapshots {
                     set(memory, call, NONE);
                 }
             }
-            Signal::NewGrant
-            | Signal::Job(_)
-            | Signal::Request(..)
-            | Signal::Results(_)
-            | Signal::Call(..) => {}
+            _ => {}
         }
     }
 

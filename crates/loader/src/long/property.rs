@@ -1,0 +1,143 @@
+//! Reads the `[property.NAME]` tables and parses their conditions.
+
+#[cfg(test)]
+mod tests;
+
+use fencepost_language::declaration::{PropertyDecl, SourceCode};
+use fencepost_language::diagnostic::Diagnostic;
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::Entry;
+use fencepost_language::document::wording::quoted;
+use fencepost_language::properties::PropertyKind;
+use fencepost_language::{parse_binder, parse_condition};
+use fencepost_semantics::property::PropertyId;
+
+use super::reader::{self, Reader};
+use crate::code::Source;
+use crate::keys;
+
+/// Returns no property if any part of the model is broken, since its names may be missing.
+pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<PropertyDecl> {
+    let Some(field) = fields.optional("property") else {
+        return Vec::new();
+    };
+    let entries = reader.entries(&field);
+    let properties: Vec<_> = entries.iter().filter_map(|it| read(reader, it)).collect();
+    if properties.len() == entries.len() && !reader.broken.any {
+        return properties;
+    }
+    // A variable or parameter that only a property uses would be reported as unused.
+    reader.broken.any = true;
+    reader
+        .broken
+        .sources
+        .extend((0..=u16::MAX).take(reader.sources.len()));
+    Vec::new()
+}
+
+fn read(reader: &mut Reader<'_>, entry: &Entry) -> Option<PropertyDecl> {
+    let name = reader.errors.take(name(entry))?;
+    let fields = reader.fields(&format!("property.{name}"), &entry.node, keys::PROPERTY)?;
+    let is_known = |entry: &Entry| keys::PROPERTY.iter().any(|it| it.name == entry.key);
+    if !entry.node.table()?.entries.iter().all(is_known) {
+        return None; // Already reported.
+    }
+    let (kind, key) = match reader.errors.take(operator(&fields))? {
+        "always" => (PropertyKind::Always, "always"),
+        "reachable" => (PropertyKind::Reachable, "reachable"),
+        _ => {
+            reader.errors.take(fields.required("whenever"))?;
+            let within = match fields.optional("within") {
+                Some(field) => Some(reader.number(&field, keys::WITHIN)?),
+                None => None,
+            };
+            (PropertyKind::Response(within), "eventually")
+        }
+    };
+    let declaration = || {
+        Ok(PropertyDecl {
+            name,
+            summary: fields
+                .optional("summary")
+                .map(|it| it.text().map(str::to_owned))
+                .transpose()?,
+            kind,
+            for_each: fields
+                .optional("for-each")
+                .map(|it| parsed(reader, &it, parse_binder))
+                .transpose()?,
+            whenever: fields
+                .optional("whenever")
+                .map(|it| parsed(reader, &it, parse_condition))
+                .transpose()?,
+            condition: parsed(reader, &fields.required(key)?, parse_condition)?,
+        })
+    };
+    let declaration = declaration();
+    reader.errors.take(declaration)
+}
+
+fn name(entry: &Entry) -> Result<String, SpecError> {
+    let name = reader::name("a property", entry)?;
+    if matches!(PropertyId::from_name(&name), PropertyId::Named(_)) {
+        return Ok(name);
+    }
+    let title = format!("there is already a property {}", quoted(&name));
+    Err(SpecError::at(&entry.key_place, title, "a built-in property").help(["choose another name"]))
+}
+
+/// The key that decides the kind of a property. Only those of a response can be combined.
+fn operator(fields: &Fields<'_>) -> Result<&'static str, SpecError> {
+    const HELP: &str =
+        "a property has either `always`, or `reachable`, or `whenever` and `eventually`";
+    let keys = [
+        "always",
+        "reachable",
+        "whenever",
+        "eventually",
+        "within",
+        "for-each",
+    ];
+    let mut given = keys
+        .into_iter()
+        .filter_map(|key| Some((key, fields.entry(key)?)));
+    match (given.next(), given.next()) {
+        (Some((first @ ("always" | "reachable"), _)), Some((second, entry))) => {
+            let title = format!("`{second}` cannot be combined with `{first}`");
+            let help = if second == "for-each" {
+                "use `all` or `some` in the condition"
+            } else {
+                HELP
+            };
+            Err(SpecError::at(&entry.key_place, title, "").help([help]))
+        }
+        (Some((first, _)), _) => Ok(first),
+        (None, _) => Err(SpecError::at(
+            fields.place(),
+            format!("{} has no condition", fields.described()),
+            "",
+        )
+        .help([HELP])),
+    }
+}
+
+/// Parses a string and registers it as a source.
+fn parsed<T>(
+    reader: &mut Reader<'_>,
+    field: &Field<'_>,
+    parse: fn(&str) -> Result<T, Diagnostic>,
+) -> Result<(u16, T), SpecError> {
+    field.text()?;
+    let source = Source::of_string(&field.node.place)
+        .map_err(|_| field.must_be("a string without backslash escapes"))?;
+    let tree = parse(source.code()).map_err(|error| source.to_spec_error(&error))?;
+    let index = u16::try_from(reader.sources.len())
+        .map_err(|_| field.must_be("left out: the model has too many conditions"))?;
+    reader.decl.sources.push(SourceCode {
+        text: source.code().to_owned(),
+        ..SourceCode::default()
+    });
+    reader.sources.push(source);
+    Ok((index, tree))
+}

@@ -1,0 +1,51 @@
+//! All engines agree on random user properties.
+
+use std::sync::Arc;
+
+use fencepost_compiler::Compiled;
+use fencepost_compiler::lockstep::{lockstep, whole};
+use fencepost_language::program::Program;
+use fencepost_loader::ModelFile;
+use fencepost_semantics::property::{PropertyId, carrier};
+use fencepost_test_support::rng::{each_seed, seeds};
+use fencepost_test_support::{random_model, random_property};
+
+use super::engines::agree_on;
+use crate::{Fast, Limits, explore_program, symbolic};
+
+/// Whether the program was small enough to compare.
+fn agree(program: &Arc<Program>) -> Result<bool, String> {
+    let (asked, limits) = (carrier::asked(program), Limits::default());
+    lockstep(program, asked, whole(), 100)?;
+    if agree_on(program, asked, 600)? <= 1 {
+        return Ok(false);
+    }
+    if let Some(found) = symbolic::explore(&Compiled::new(program, asked, whole())?, &limits) {
+        let explicit = explore_program(&Fast::default(), program, asked, &limits).unwrap();
+        if explicit.bounds.is_empty() && found.open.is_empty() != explicit.violations.is_empty() {
+            return Err("the symbolic verdict differs".to_owned());
+        }
+    }
+    Ok(true)
+}
+
+#[test]
+fn all_engines_agree_on_random_properties() {
+    let compared = each_seed(seeds(3, 20), |seed| {
+        if ModelFile::parse("random.toml", &random_model::text(seed)).is_err() {
+            return Ok(Vec::new()); // Some generated models are invalid.
+        }
+        let text = random_property::text(seed);
+        let file = ModelFile::parse("random.toml", &text).map_err(|it| it[0].to_string())?;
+        let program = file.program(None, &[]).unwrap();
+        PropertyId::stated_in(&program)
+            .iter()
+            .map(|id| {
+                agree(&id.select(&program).unwrap()).map_err(|why| format!("{id}: {why}\n{text}"))
+            })
+            .collect()
+    })
+    .concat();
+    let count = compared.iter().filter(|it| **it).count();
+    assert!(4 * count > compared.len(), "{count} of {}", compared.len());
+}

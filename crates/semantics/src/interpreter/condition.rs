@@ -1,0 +1,80 @@
+//! Evaluates the conditions of user properties in a state, and signals the labels that they refer to.
+
+use fencepost_language::program::{Pc, Program, ThreadId};
+use fencepost_language::properties::{Condition, Ghost, Probe};
+
+use super::run::{Executor, Frame, ModelError, Run};
+use super::signal::Signal;
+use super::state::{State, Value, initials};
+
+impl State {
+    /// The value of a condition for each instance, given the values of the history variables.
+    ///
+    /// # Errors
+    /// If it is undefined in this state, for example because it orders `none`.
+    pub fn satisfies(
+        &self,
+        program: &Program,
+        condition: &Condition,
+        ghost: &dyn Fn(&Ghost) -> bool,
+    ) -> Result<Vec<bool>, ModelError> {
+        let values: Result<_, _> = self.with_probes(program, condition, ghost, |run, frame| {
+            condition
+                .exprs
+                .iter()
+                .map(|it| run.is_true(frame, it))
+                .collect()
+        });
+        values.map_err(|error| ModelError {
+way_out: Some("a condition is evaluated in every state; guard the value, as in `x is not none and …`"),
+..error
+})
+    }
+
+    /// Runs `evaluate` in a frame that has the values of a condition's probes.
+    pub(super) fn with_probes<T>(
+        &self,
+        program: &Program,
+        condition: &Condition,
+        ghost: &dyn Fn(&Ghost) -> bool,
+        evaluate: impl FnOnce(&mut Run<'_>, &mut Frame) -> T,
+    ) -> T {
+        let mut frame = Frame {
+            code: condition.code,
+            locals: initials(program, &program.codes[usize::from(condition.code)].locals),
+            executor: Executor::Thread(0), // Unused: a condition reads only locals.
+        };
+        for (local, probe) in &condition.probes {
+            frame.locals[usize::from(*local)] = match probe {
+                Probe::Variable(owner, index) => self.of(*owner)[usize::from(*index)].clone(),
+                Probe::Local(thread, index) => {
+                    self.threads[usize::from(*thread)].locals[usize::from(*index)].clone()
+                }
+                Probe::Up(machine) => Value::YesNo(self.is_up(*machine)),
+                Probe::Ghost(it) => Value::YesNo(ghost(it)),
+            };
+        }
+        let (mut state, mut seen) = (self.clone(), Vec::new());
+        let mut run = Run::for_condition(program, &mut state, &mut seen, &[]);
+        run.taken.lines.push((condition.code, 0));
+        evaluate(&mut run, &mut frame)
+    }
+}
+
+impl Run<'_> {
+    pub(super) fn enter_label(&mut self, thread: ThreadId, pc: Pc) {
+        if self.program().selected_property().is_some()
+            && let Some(label) = self.program().thread_code(thread).label_of_step(pc)
+        {
+            self.signal(Signal::Label(thread, Some(label.to_owned())));
+        }
+    }
+
+    pub(super) fn leave_label(&mut self, thread: Option<ThreadId>) {
+        if self.program().selected_property().is_some()
+            && let Some(thread) = thread
+        {
+            self.signal(Signal::Label(thread, None));
+        }
+    }
+}

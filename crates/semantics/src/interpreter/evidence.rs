@@ -1,0 +1,149 @@
+//! Replays a path to say why it violates a user property, or reaches a goal.
+
+use std::sync::Arc;
+
+use fencepost_language::ast::Span;
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::{CodeId, Pc, Program};
+use fencepost_language::properties::PropertyKind;
+
+use super::event::Event;
+use super::product::{Product, ProductState};
+use super::signal::Signal;
+use super::user_monitor::UserMonitor;
+use crate::property::carrier;
+
+/// The condition that decided a user property on one path.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Evidence {
+    /// What happened, without a full stop.
+    pub sentence: String,
+    /// The names and values that the condition read.
+    pub values: Vec<(String, String)>,
+    /// The index of the condition's source text.
+    pub source: u16,
+    /// Its span in that text.
+    pub span: Span,
+    /// For a response, the number of steps after which it became pending.
+    pub since: Option<usize>,
+}
+
+impl Evidence {
+    /// The evidence for the first violation of the selected property on a path. For a response without
+    /// a deadline, the path must be a counterexample.
+    #[must_use]
+    pub fn of(program: &Arc<Program>, choices: &[usize]) -> Option<Evidence> {
+        let carrier = carrier::of_user_property(program)?;
+        let product = Product::new(program, carrier::asked(program));
+        let mut nodes = vec![product.initial()];
+        for choice in choices {
+            let node = nodes.last()?;
+            if !node.violated.is_empty() {
+                break;
+            }
+            let event = product.events(node).into_iter().nth(*choice)?;
+            let next = product
+                .step_for_people(node, &event, &mut Vec::new())
+                .ok()?
+                .node;
+            if !next.violated.is_empty() && program.selected_property().is_none() {
+                return of_assertion(&product, node, &event);
+            }
+            nodes.push(next);
+        }
+        if nodes.last()?.violated.is_empty() && !carrier.is_about_loops() {
+            return None;
+        }
+        of_condition(&product, &nodes)
+    }
+
+    fn at(
+        program: &Program,
+        (code, pc): (CodeId, Pc),
+        sentence: String,
+        values: Vec<(String, String)>,
+    ) -> Evidence {
+        let code = &program.codes[usize::from(code)];
+        Evidence {
+            sentence,
+            values,
+            source: code.source,
+            span: code.spans[usize::from(pc)].clone(),
+            since: None,
+        }
+    }
+}
+
+fn of_assertion(product: &Product, node: &ProductState, event: &Event) -> Option<Evidence> {
+    let program = &product.world.program;
+    let (_, signals) = product
+        .world
+        .execute(
+            &node.state,
+            event,
+            &product.highest(node),
+            &mut 0,
+            &mut Vec::new(),
+        )
+        .ok()?;
+    signals.into_iter().find_map(|(_, signal)| {
+        let Signal::AssertionFailed(code, pc, values) = signal else {
+            return None;
+        };
+        let sentence = format!(
+            "an `assert` in `{}` fails",
+            program.codes[usize::from(code)].name
+        );
+        Some(Evidence::at(program, (code, pc), sentence, values))
+    })
+}
+
+fn of_condition(product: &Product, mut nodes: &[ProductState]) -> Option<Evidence> {
+    let program = &product.world.program;
+    let monitor = UserMonitor::of(program)?;
+    let (property, condition) = (monitor.property, &monitor.property.condition);
+    if let PropertyKind::Response(Some(_)) = property.kind {
+        nodes = nodes.split_last()?.1; // The last tick is already too late.
+    }
+    // The instance that has been pending longest.
+    let since = |instance: usize| {
+        nodes
+            .iter()
+            .rposition(|it| product.user_memory(it)[instance] == 0)
+            .map_or(0, |it| it + 1)
+    };
+    let instance = (0..property.instances.len())
+        .min_by_key(|it| since(*it))
+        .filter(|it| since(*it) < nodes.len())?;
+    let last = nodes.last()?;
+    let ghost = |it: &_| monitor.ghost(product.user_memory(last), it);
+    let mut values = Vec::from_iter(property.instances[instance].binding.clone());
+    values.extend(
+        last.state
+            .with_probes(program, condition, &ghost, |run, frame| {
+                run.readings(frame, &condition.exprs[instance])
+            }),
+    );
+    let text = &condition.text;
+    let (sentence, since) = match (property.kind, &property.trigger) {
+        (PropertyKind::Response(within), Some(trigger)) => {
+            let duration = within.map_or("ever".to_owned(), |it| {
+                format!("more than {}", counted(it, "tick"))
+            });
+            (
+                format!(
+                    "after `{}`, `{text}` stays false for {duration}",
+                    trigger.text
+                ),
+                Some(since(instance)),
+            )
+        }
+        (PropertyKind::Reachable, _) => (format!("`{text}` is true"), None),
+        _ => (format!("`{text}` is false"), None),
+    };
+    Some(Evidence {
+        since,
+        ..Evidence::at(program, (condition.code, 0), sentence, values)
+    })
+}

@@ -1,0 +1,132 @@
+//! The names and values of the variables that an expression reads, for counterexamples.
+
+use fencepost_language::program::{Base, Domain, Expr, Machine, PathStep, Place, Program, Type};
+use fencepost_language::resolve::visit::each_part;
+
+use super::run::{Frame, Run};
+use super::state::Value;
+
+impl Run<'_> {
+    /// In source order, without duplicates. Entries with an invalid index are left out.
+    pub(super) fn readings(&mut self, frame: &mut Frame, expr: &Expr) -> Vec<(String, String)> {
+        let (mut readings, mut bound) = (Vec::new(), Vec::new());
+        each_part(expr, &mut |part| {
+            if let Expr::First(_, Some((local, _))) = part {
+                bound.push(Base::Local(*local));
+            }
+            let reading = match part {
+                Expr::Caller | Expr::MeClient => {
+                    let name = if *part == Expr::Caller {
+                        "caller"
+                    } else {
+                        "me"
+                    };
+                    self.eval(frame, part)
+                        .ok()
+                        .map(|it| (name.to_owned(), text(self.program(), &Type::Client, &it)))
+                }
+                Expr::LeftOf(place) | Expr::IsRunning(place) if !bound.contains(&place.base) => {
+                    let left = self.eval(frame, &Expr::LeftOf(place.clone())).ok();
+                    self.place_name(frame, place).zip(left).map(|(name, it)| {
+                        (
+                            format!("left of {name}"),
+                            text(self.program(), &place.ty, &it),
+                        )
+                    })
+                }
+                Expr::Load(place)
+                | Expr::LengthOf(place)
+                | Expr::In(_, place)
+                | Expr::First(place, _)
+                    if !bound.contains(&place.base) =>
+                {
+                    let value = self
+                        .load(frame, place)
+                        .ok()
+                        .map(|it| text(self.program(), &place.ty, &it));
+                    self.place_name(frame, place).zip(value)
+                }
+                _ => None,
+            };
+            readings.extend(reading.filter(|it| !readings.contains(it)));
+        });
+        readings
+    }
+
+    fn place_name(&mut self, frame: &mut Frame, place: &Place) -> Option<String> {
+        let program = self.program();
+        let variable = self.declared(frame, place.base)?;
+        let mut name = variable.name.clone();
+        let mut ty = &program
+            .probed_variable(frame.code, place.base)
+            .unwrap_or(variable)
+            .ty;
+        for step in &place.path {
+            match (step, ty) {
+                (PathStep::Field(field), Type::Record(fields)) => {
+                    let field = &fields[usize::from(*field)];
+                    name += &format!(".{}", field.0);
+                    ty = &field.1;
+                }
+                (PathStep::Index(index, domain), Type::Table(_, entry)) => {
+                    let index_type = match (index, domain) {
+                        (_, Domain::Server(service)) => &Type::Server(*service),
+                        (Expr::Load(place), _) => &place.ty,
+                        _ => ty,
+                    };
+                    name += &format!(
+                        "[{}]",
+                        text(program, index_type, &self.eval(frame, index).ok()?)
+                    );
+                    ty = entry;
+                }
+                _ => return None,
+            }
+        }
+        Some(name)
+    }
+}
+
+fn text(program: &Program, ty: &Type, value: &Value) -> String {
+    match (value, ty) {
+        (Value::None, Type::Client) | (Value::Grant { to: None, .. }, _) => "nobody".to_owned(),
+        (
+            Value::Client(client)
+            | Value::Grant {
+                to: Some(client), ..
+            },
+            _,
+        ) => program.clients[usize::from(*client)].name.clone(),
+        (Value::YesNo(value), _) => if *value { "yes" } else { "no" }.to_owned(),
+        (Value::Number(number), _) => number.to_string(),
+        (Value::Counter(number) | Value::Timer(number), _) => number.to_string(),
+        (Value::Choice(word), Type::Choice { words, .. }) => words[usize::from(*word)].clone(),
+        (Value::Server(server), Type::Server(service)) => {
+            program.machine_name(Machine::Server(*service, *server))
+        }
+        (Value::Choice(index) | Value::Server(index), _) => format!("#{}", index + 1),
+        (Value::Id { pool, number }, _) => match program.clients.get(usize::from(*pool)) {
+            Some(client) => format!("id {number} of {}", client.name),
+            None => format!("id {number}"),
+        },
+        (Value::Instant(offset), _) => format!("now{offset:+}"),
+        (Value::Snapshot { current, .. }, _) => {
+            if *current { "current" } else { "outdated" }.to_owned()
+        }
+        (
+            Value::List(members) | Value::Table(members),
+            Type::Queue(ty, _) | Type::Set(ty, _) | Type::Table(_, ty),
+        ) => {
+            let members: Vec<_> = members.iter().map(|it| text(program, ty, it)).collect();
+            format!("[{}]", members.join(", "))
+        }
+        (Value::Record(values), Type::Record(fields)) => {
+            let fields = fields
+                .iter()
+                .zip(values)
+                .map(|((name, ty), it)| format!("{name}: {}", text(program, ty, it)));
+            format!("({})", fields.collect::<Vec<_>>().join(", "))
+        }
+        _ => "none".to_owned(),
+    }
+}
