@@ -81,7 +81,7 @@ pub use api::verdict::Verdict;
 #[doc(hidden)]
 pub use compat::*;
 #[doc(inline)]
-pub use fencepost_semantics::property::{Level, Property};
+pub use fencepost_semantics::property::{Level, Property, PropertyId};
 #[doc(inline)]
 pub use report::TraceFormat;
 #[doc(hidden)]

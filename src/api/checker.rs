@@ -9,8 +9,8 @@ use std::time::Duration;
 use fencepost_loader::{ModelFile, Override, SpecError};
 use fencepost_search::{Fast, Limits};
 
-use crate::check::{self, Job, Run};
-use crate::{Error, Property, Report, catalogue};
+use crate::check::{Job, Request, Run};
+use crate::{Error, PropertyId, Report, catalogue};
 
 const MAX_THREADS: usize = 128;
 
@@ -26,7 +26,7 @@ pub struct Checker {
     file: ModelFile,
     variant: Option<String>,
     overrides: Vec<String>,
-    properties: Vec<Property>,
+    properties: Vec<PropertyId>,
     engine: Fast,
     limits: Limits,
 }
@@ -91,8 +91,10 @@ impl Checker {
     }
 
     /// Checks only this property, like `--property`. Call it again to add others.
-    pub fn property(mut self, property: Property) -> Checker {
-        self.properties.push(property);
+    ///
+    /// It takes a [`Property`](crate::Property) or a name, such as `"starvation"` or one that the model declares.
+    pub fn property(mut self, property: impl Into<PropertyId>) -> Checker {
+        self.properties.push(property.into());
         self
     }
 
@@ -114,7 +116,7 @@ impl Checker {
         self
     }
 
-    /// Stops each search after this time.
+    /// Stops the check of each variant after this time.
     pub fn timeout(mut self, timeout: Duration) -> Checker {
         self.limits.time = Some(timeout);
         self
@@ -133,13 +135,9 @@ impl Checker {
     pub fn run(&self) -> Result<Report, Error> {
         let overrides = self.overrides.iter().map(|it| Override::parse(it));
         let overrides: Vec<_> = overrides.collect::<Result<_, _>>().map_err(Error::input)?;
-        let job = check::one_world(
-            &self.file,
-            self.variant.as_deref(),
-            &overrides,
-            &self.properties,
-        );
-        self.search(job.map_err(Error::input)?)
+        let jobs = Request::new(&self.file, &overrides, &self.properties)
+            .configuration(self.variant.as_deref());
+        self.search(&jobs.map_err(Error::input)?)
     }
 
     /// Checks each variant against its `expect` table, like `fencepost check MODEL`.
@@ -155,19 +153,28 @@ impl Checker {
                 "`run_variants` checks all variants as written; use `run` with `variant` or `set`",
             ));
         }
-        let jobs = check::plan(&self.file, None, &[], &self.properties).map_err(Error::input)?;
-        jobs.into_iter().map(|job| self.search(job)).collect()
+        let jobs = Request::new(&self.file, &[], &self.properties)
+            .jobs(None)
+            .map_err(Error::input)?;
+        jobs.chunk_by(Job::is_continued_by)
+            .map(|jobs| self.search(jobs))
+            .collect()
     }
 
-    fn search(&self, job: Job) -> Result<Report, Error> {
+    fn search(&self, jobs: &[Job]) -> Result<Report, Error> {
         if !(1..=MAX_THREADS).contains(&self.engine.threads) {
             return Err(Error::option(format!(
                 "`threads` must be between 1 and {MAX_THREADS}"
             )));
         }
-        let model = job.model.clone();
-        Run::of(job, &self.engine, &self.limits)
+        let limits = self.limits.begun();
+        let search = |job: &Job| {
+            Run::of(job.clone(), &self.engine, &limits)
+                .map_err(|failure| Error::search(&failure, &job.model))
+        };
+        jobs.iter()
+            .map(search)
+            .collect::<Result<_, _>>()
             .map(Report::new)
-            .map_err(|failure| Error::search(&failure, &model))
     }
 }

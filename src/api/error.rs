@@ -5,7 +5,7 @@ use std::fmt;
 use fencepost_loader::{Model, SpecError};
 use fencepost_search::{Cause, Failure};
 
-use crate::check::PlanError;
+use crate::check::{PlanError, RequestError};
 use crate::report::human;
 use crate::report::sanitise::Sanitised;
 
@@ -45,13 +45,13 @@ impl Error {
         Error { kind, message }
     }
 
-    pub(super) fn input(error: impl Into<PlanError>) -> Error {
+    pub(super) fn input(error: impl Into<RequestError>) -> Error {
         let error = error.into();
         let kind = match error {
-            PlanError::Spec(_) => ErrorKind::Input,
-            PlanError::Vacuous { .. } => ErrorKind::NotApplicable,
+            RequestError::Spec(_) => ErrorKind::Input,
+            RequestError::NotApplicable(..) => ErrorKind::NotApplicable,
         };
-        Error::new(kind, &error.to_string())
+        Error::new(kind, &PlanError::from(error).to_string())
     }
 
     pub(super) fn option(message: impl Into<String>) -> Error {

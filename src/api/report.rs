@@ -1,53 +1,55 @@
 //! The result of a check: verdicts, assertions and report formats.
 
-use std::{fmt, slice};
+use std::fmt;
 
 use fencepost_search::Verdict as SearchVerdict;
 
-use crate::check::{Conclusion, Row, Run};
+use crate::check::{Conclusion, Configuration, Row, Run};
 use crate::report::human::{self, ReportOptions};
 use crate::report::sanitise::Sanitised;
 use crate::report::{Case, Invocation, html, json, junit};
-use crate::{Counterexample, Error, Property, Verdict};
+use crate::{Counterexample, Error, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
 ///
 /// The `assert_` methods panic with that report, counterexamples included. None of them accepts an unknown verdict
-/// or a property that was not checked.
+/// or a property that was not checked. A property is given as a [`Property`](crate::Property) or by its name.
 #[derive(Debug)]
 #[must_use = "a violation is not an error; assert on the report"]
 #[non_exhaustive]
 pub struct Report {
-    run: Run,
+    runs: Vec<Run>,
     invocation: Invocation,
 }
 
 impl Report {
-    pub(super) fn new(run: Run) -> Report {
+    pub(super) fn new(runs: Vec<Run>) -> Report {
         let invocation = Invocation {
             program: "fencepost".to_owned(),
             explorer: ([127, 0, 0, 1], 3000).into(),
         };
-        Report { run, invocation }
+        Report { runs, invocation }
     }
 
     /// Panics unless the verdict is [`Verdict::Proved`].
     #[track_caller]
-    pub fn assert_proved(&self, property: Property) {
-        self.expect(property, "be proved", |it| *it == Verdict::Proved);
+    pub fn assert_proved(&self, property: impl Into<PropertyId>) {
+        self.expect(property.into(), "be proved", |it| *it == Verdict::Proved);
     }
 
-    /// Panics unless the property is proved, with or without bounds. A vacuous proof does not count.
+    /// Panics unless the property is proved, with or without bounds, or is a goal that is reached. A
+    /// vacuous proof does not count.
     #[track_caller]
-    pub fn assert_holds(&self, property: Property) {
-        self.expect(property, "hold", Verdict::holds);
+    pub fn assert_holds(&self, property: impl Into<PropertyId>) {
+        self.expect(property.into(), "hold", Verdict::holds);
     }
 
     /// Panics unless the property is violated. Returns the counterexample.
     #[track_caller]
-    pub fn assert_violated(&self, property: Property) -> Counterexample<'_> {
-        self.expect(property, "be violated", |it| *it == Verdict::Violated);
-        self.counterexample(property)
+    pub fn assert_violated(&self, property: impl Into<PropertyId>) -> Counterexample<'_> {
+        let id = property.into();
+        self.expect(id, "be violated", |it| *it == Verdict::Violated);
+        self.counterexample(id)
             .expect("a violation has a counterexample")
     }
 
@@ -66,7 +68,7 @@ impl Report {
     /// of the fencing rule. Use [`assert_holds`](Report::assert_holds) to require a particular property.
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.run.conclusion() == Conclusion::Holds
+        self.configuration().conclusion() == Conclusion::Holds
             && !self
                 .verdicts()
                 .any(|(_, it)| matches!(it, Verdict::Unknown(_)))
@@ -74,38 +76,48 @@ impl Report {
 
     /// The verdict on a property.
     #[must_use]
-    pub fn verdict(&self, property: Property) -> Verdict {
-        let Some(row) = self.row(property) else {
-            let reason = self.run.job.model.not_asked(property);
+    pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
+        let id = property.into();
+        let Some((run, row)) = self.row(id) else {
+            let reason = self.configuration().job().model.why_inapplicable(id);
             return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
         };
-        if let Some(reason) = self.run.vacuity(row) {
+        if let Some(reason) = run.vacuity(row) {
             return Verdict::Vacuous(reason);
         }
-        let outcome = &self.run.outcome;
+        let outcome = &run.outcome;
+        let is_goal = run.info(row).is_goal();
         match &row.verdict {
+            SearchVerdict::Reached(_) if is_goal => Verdict::Reached,
+            SearchVerdict::Proved | SearchVerdict::ProvedWithin(_) if is_goal => {
+                Verdict::Unreachable(outcome.bounds(&run.job.model))
+            }
             SearchVerdict::Proved => Verdict::Proved,
             SearchVerdict::ProvedWithin(bounds) => Verdict::ProvedWithin(bounds.clone()),
             SearchVerdict::Violated(_) | SearchVerdict::Reached(_) => Verdict::Violated,
-            SearchVerdict::Unknown(limit) => Verdict::Unknown(match outcome.undecided(property) {
-                Some(reason) if outcome.cut_off.is_none() => reason.to_owned(),
-                _ => format!("{limit} stopped the search"),
-            }),
+            SearchVerdict::Unknown(limit) => {
+                Verdict::Unknown(match outcome.undecided(row.property) {
+                    Some(reason) if outcome.cut_off.is_none() => reason.to_owned(),
+                    _ => format!("{limit} stopped the search"),
+                })
+            }
         }
     }
 
     /// Every property that was checked, with its verdict.
-    pub fn verdicts(&self) -> impl Iterator<Item = (Property, Verdict)> {
-        self.run
-            .rows
-            .iter()
-            .map(|row| (row.property, self.verdict(row.property)))
+    pub fn verdicts(&self) -> impl Iterator<Item = (PropertyId, Verdict)> {
+        let ids = self
+            .configuration()
+            .rows()
+            .map(|(run, row)| run.info(row).id);
+        ids.map(|id| (id, self.verdict(id)))
     }
 
-    /// The counterexample to a property, if one was found.
+    /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
-    pub fn counterexample(&self, property: Property) -> Option<Counterexample<'_>> {
-        let case = Case::of(&self.run, self.row(property)?)?;
+    pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
+        let (run, row) = self.row(property.into())?;
+        let case = Case::of(run, row)?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -115,19 +127,19 @@ impl Report {
     /// The name of the variant that was checked, if any.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {
-        self.run.job.variant.as_deref()
+        self.configuration().job().variant.as_deref()
     }
 
-    /// The number of distinct states explored.
+    /// The number of distinct states explored, summed over the searches.
     #[must_use]
     pub fn states(&self) -> usize {
-        self.run.outcome.states
+        self.configuration().states()
     }
 
-    /// The number of transitions explored.
+    /// The number of transitions explored, summed over the searches.
     #[must_use]
     pub fn transitions(&self) -> usize {
-        self.run.outcome.transitions
+        self.configuration().transitions()
     }
 
     /// The report in the format of `--format json`.
@@ -136,8 +148,8 @@ impl Report {
     /// If serialisation fails, which is a bug.
     pub fn to_json(&self) -> Result<String, Error> {
         json::report(
-            slice::from_ref(&self.run),
-            self.run.conclusion(),
+            &self.runs,
+            self.configuration().conclusion(),
             &self.invocation,
         )
         .map_err(Error::serialisation)
@@ -148,7 +160,7 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_junit(&self) -> Result<String, Error> {
-        junit::report(slice::from_ref(&self.run), &self.invocation).map_err(Error::serialisation)
+        junit::report(&self.runs, &self.invocation).map_err(Error::serialisation)
     }
 
     /// The report as a self-contained HTML page.
@@ -156,15 +168,21 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_html(&self) -> Result<String, Error> {
-        html::page(slice::from_ref(&self.run), &self.invocation).map_err(Error::serialisation)
+        html::page(&self.runs, &self.invocation).map_err(Error::serialisation)
     }
 
-    fn row(&self, property: Property) -> Option<&Row> {
-        self.run.rows.iter().find(|row| row.property == property)
+    fn configuration(&self) -> Configuration<'_> {
+        Configuration::new(&self.runs)
+    }
+
+    fn row(&self, id: PropertyId) -> Option<(&Run, &Row)> {
+        self.configuration()
+            .rows()
+            .find(|(run, row)| run.info(row).id == id)
     }
 
     #[track_caller]
-    fn expect(&self, property: Property, expected: &str, accepts: fn(&Verdict) -> bool) {
+    fn expect(&self, property: PropertyId, expected: &str, accepts: fn(&Verdict) -> bool) {
         let verdict = self.verdict(property);
         assert!(
             accepts(&verdict),
@@ -178,7 +196,7 @@ impl Report {
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let options = ReportOptions::plain(self.invocation.clone());
-        let text = human::report(slice::from_ref(&self.run), &options);
+        let text = human::report(&self.runs, &options);
         f.write_str(Sanitised::plain(&text).as_str())
     }
 }

@@ -15,6 +15,10 @@ pub enum Verdict {
     /// There is a [`Counterexample`](crate::Counterexample). For a [note](crate::Property::is_note), reports
     /// call this "reached".
     Violated,
+    /// A reachability goal is met. [`Report::counterexample`](crate::Report::counterexample) has the path.
+    Reached,
+    /// No execution within these bounds, if there are any, meets a reachability goal.
+    Unreachable(Vec<String>),
     /// The search could not decide the property, for this reason.
     Unknown(String),
     /// The property was not requested or does not apply to the model. The text says why.
@@ -22,10 +26,14 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// Whether this is [`Proved`](Verdict::Proved) or [`ProvedWithin`](Verdict::ProvedWithin).
+    /// Whether this is [`Proved`](Verdict::Proved), [`ProvedWithin`](Verdict::ProvedWithin) or
+    /// [`Reached`](Verdict::Reached).
     #[must_use]
     pub fn holds(&self) -> bool {
-        matches!(self, Verdict::Proved | Verdict::ProvedWithin(_))
+        matches!(
+            self,
+            Verdict::Proved | Verdict::ProvedWithin(_) | Verdict::Reached
+        )
     }
 }
 
@@ -38,6 +46,11 @@ impl fmt::Display for Verdict {
             }
             Verdict::Vacuous(reason) => write!(f, "vacuously true ({reason})"),
             Verdict::Violated => f.write_str("violated"),
+            Verdict::Reached => f.write_str("reached"),
+            Verdict::Unreachable(bounds) if bounds.is_empty() => f.write_str("unreachable"),
+            Verdict::Unreachable(bounds) => {
+                write!(f, "unreachable within bounds ({})", bounds.join("; "))
+            }
             Verdict::Unknown(reason) => write!(f, "unknown ({reason})"),
             Verdict::NotChecked(reason) => write!(f, "not checked ({reason})"),
         }

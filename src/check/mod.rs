@@ -1,9 +1,10 @@
 //! The check pipeline: from model files to verdicts and an exit code.
 //!
-//! [`plan()`] expands a model file into [`Job`]s, one per configuration (a variant plus overrides).
-//! [`Run::of`] searches one job, has the oracle confirm its counterexamples, and applies the job's
-//! [`PassCriterion`] to each verdict.
+//! A [`Request`] expands a model file into [`Job`]s. Each configuration (a variant plus overrides) has one for its
+//! built-in properties and one per user property. [`Run::of`] searches one job, has the oracle confirm its
+//! counterexamples, and applies the job's [`PassCriterion`] to each verdict. A [`Configuration`] joins the runs again.
 
+mod configuration;
 mod plan;
 mod remedy;
 mod runtime_error;
@@ -11,14 +12,16 @@ mod runtime_error;
 use std::collections::BTreeMap;
 
 pub use crate::compat::renamed::check::*;
-pub use plan::{Job, PassCriterion, PlanError, one_world, plan, rendered};
+pub use configuration::Configuration;
+pub use plan::{Job, PassCriterion, PlanError, Request, RequestError, one_world, plan, rendered};
+pub(crate) use remedy::{Fix, Verdicts};
 pub use remedy::{Remedy, VariantVerdicts};
 pub use runtime_error::RuntimeError;
 
 use fencepost_loader::{Expected, Model};
 use fencepost_search::{Counterexample, Engine, Failure, Limits, Outcome, Verdict};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::Trace;
 
 /// The result of checking one [`Job`].
@@ -37,7 +40,7 @@ pub struct Run {
 /// The result for one property.
 #[derive(Debug)]
 pub struct Row {
-    /// The property.
+    /// The property, or the carrier of a [selected](Job::selected) one. [`Run::info`] tells them apart.
     pub property: Property,
     /// The verdict of the search.
     pub verdict: Verdict,
@@ -50,7 +53,7 @@ pub struct Row {
 pub enum Status {
     /// The property holds, or the verdict is the expected one.
     Good,
-    /// A deciding property is violated.
+    /// A deciding property is violated, or a goal is unreachable.
     Violated,
     /// A violation outside the fencing rule's guarantees: reported, but not a failure.
     Finding,
@@ -71,7 +74,7 @@ pub enum Conclusion {
     Holds,
     /// A limit stopped a search before a verdict.
     Unknown,
-    /// A deciding property is violated, an expectation is not met, or [nothing was checked](Run::empty_check).
+    /// A deciding property is violated, an expectation is not met, or [nothing was checked](Configuration::empty_check).
     Fails,
     /// A model has a runtime error.
     Mistaken,
@@ -103,7 +106,11 @@ impl Run {
         job.model.program = program;
         let bounds = outcome.bounds(&job.model);
         let row = |property| {
-            let verdict = outcome.verdict(property, &bounds);
+            let is_goal = PropertyInfo::of(&job.model.program, property).is_goal();
+            let verdict = match outcome.verdict(property, &bounds) {
+                Verdict::Violated(example) if is_goal => Verdict::Reached(example),
+                verdict => verdict,
+            };
             let is_accepted = matches!(
                 (&verdict, &job.judge),
                 (Verdict::Unknown(_), PassCriterion::Expectations(_))
@@ -142,6 +149,21 @@ impl Run {
         }
     }
 
+    /// The property of a row.
+    #[must_use]
+    pub fn info(&self, row: &Row) -> PropertyInfo<'_> {
+        PropertyInfo::of(&self.job.model.program, row.property)
+    }
+
+    pub(crate) fn name(&self, row: &Row) -> &'static str {
+        self.info(row).name()
+    }
+
+    /// The row's verdict, as reports spell it.
+    pub(crate) fn word(&self, row: &Row) -> &'static str {
+        self.info(row).word(row.verdict.word())
+    }
+
     /// The rows with their indices, notes last.
     pub fn rows_by_weight(&self) -> impl Iterator<Item = (usize, &Row)> {
         let is_note = |(_, row): &(usize, &Row)| row.standing == Status::Note;
@@ -154,7 +176,10 @@ impl Run {
     /// The verdict on a property, or `None` if it was not checked.
     #[must_use]
     pub fn verdict(&self, property: Property) -> Option<&Verdict> {
-        let row = self.rows.iter().find(|row| row.property == property)?;
+        let row = self
+            .rows
+            .iter()
+            .find(|row| self.info(row).id == property.into())?;
         Some(&row.verdict)
     }
 
@@ -183,54 +208,28 @@ impl Run {
     /// Why the row is a vacuous proof, if it is one.
     pub(crate) fn vacuity(&self, row: &Row) -> Option<String> {
         let is_proof = matches!(row.verdict, Verdict::Proved | Verdict::ProvedWithin(_));
-        let never = self.outcome.vacuity(row.property).filter(|_| is_proof)?;
+        let never = match self.job.selected() {
+            Some(_) => self.outcome.selected_vacuity(&self.job.model.program),
+            None => self.outcome.vacuity(row.property),
+        };
+        let never = never.filter(|_| is_proof && !self.info(row).is_goal())?;
         Some(format!("{never} in this model"))
     }
 
-    /// The error message if the run checked nothing, which fails it: no property applies to the model, or
-    /// all verdicts are vacuous proofs that the variant does not expect.
-    #[must_use]
-    pub fn empty_check(&self) -> Option<&'static str> {
-        let is_empty = |row: &Row| {
-            self.vacuity(row).is_some() && !self.job.model.expected.contains(row.property)
-        };
-        if self.mistake.is_some() {
-            None
-        } else if self.rows.is_empty() {
-            Some(
-                "nothing was checked: no property applies to this model; declare the lock as a `grant` \
-                 or the protected value as `data`, and use it in an operation that a client calls",
-            )
-        } else if self.rows.iter().all(is_empty) {
-            Some(
-                "nothing was checked: every proof is vacuous; fix the code that is never reached, or \
-                 expect these verdicts in a `[[variant]]` if they are intended",
-            )
-        } else {
-            None
-        }
-    }
-
-    /// The overall result of this run.
+    /// The result of this run alone. Prefer [`Configuration::conclusion`], for which a vacuous proof of one user
+    /// property is not an empty check.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        if self.mistake.is_some() {
-            return Conclusion::Mistaken;
-        }
-        if self.empty_check().is_some() {
-            return Conclusion::Fails;
-        }
-        self.rows
-            .iter()
-            .map(|row| row.standing.conclusion())
-            .max()
-            .unwrap_or(Conclusion::Holds)
+        Configuration::new(std::slice::from_ref(self)).conclusion()
     }
 }
 
 impl Job {
     /// See [`Run::is_warning`].
     fn only_warns(&self, property: Property, verdict: &Verdict) -> bool {
+        if self.selected().is_some() {
+            return false;
+        }
         let is_unrequested = match self.judge.standing(&self.model, property, verdict) {
             Status::NoExpectation => true,
             Status::Violated | Status::Unknown => {
@@ -259,6 +258,10 @@ impl Job {
 }
 
 impl Status {
+    pub(crate) fn is_failure(self) -> bool {
+        self.conclusion() == Conclusion::Fails
+    }
+
     fn conclusion(self) -> Conclusion {
         match self {
             Status::Good | Status::Finding | Status::Note => Conclusion::Holds,
@@ -270,9 +273,21 @@ impl Status {
 
 impl PassCriterion {
     fn standing(&self, model: &Model, property: Property, verdict: &Verdict) -> Status {
+        let info = PropertyInfo::of(&model.program, property);
         match self {
+            // `starvation` needs no expectation, so without one it must hold.
+            PassCriterion::Expectations(expected)
+                if info.id == PropertyId::Starvation
+                    && expected.is_empty()
+                    && model.expected_unknown.is_empty() =>
+            {
+                let deciding = [property].into_iter().collect();
+                PassCriterion::Properties { deciding }.standing(model, property, verdict)
+            }
             PassCriterion::Expectations(expected) => as_expected(expected, property, verdict),
             PassCriterion::Properties { deciding } => match verdict {
+                Verdict::Proved | Verdict::ProvedWithin(_) if info.is_goal() => Status::Violated,
+                Verdict::Reached(_) if info.is_goal() => Status::Good,
                 Verdict::Proved | Verdict::ProvedWithin(_) => Status::Good,
                 Verdict::Reached(_) => Status::Note,
                 Verdict::Violated(_) if deciding.contains(property) => Status::Violated,

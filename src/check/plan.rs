@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use fencepost_language::document::{Override, SpecError};
-use fencepost_loader::{Expected, Model, ModelFile, Settings};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_loader::{Expected, Model, ModelFile, Settings, Variant};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 
-/// One configuration of a model, ready to check.
+/// One search of a model configuration: for its built-in properties, or for one [selected](Job::selected) property.
 #[derive(Clone, Debug)]
 pub struct Job {
     /// The name of the model.
@@ -36,6 +36,30 @@ pub struct Job {
     pub asked_by_name: bool,
     /// The condition for passing.
     pub judge: PassCriterion,
+}
+
+impl Job {
+    /// The user property, or `starvation`, that the job checks. `asked` then holds only its [`carrier`].
+    #[must_use]
+    pub fn selected(&self) -> Option<PropertyId> {
+        PropertyId::selected_in(&self.model.program)
+    }
+
+    /// Whether `next` is a later search of the same configuration.
+    #[must_use]
+    pub fn is_continued_by(&self, next: &Job) -> bool {
+        (&self.origin, &self.variant) == (&next.origin, &next.variant)
+            && self
+                .overrides
+                .iter()
+                .map(Override::argument)
+                .eq(next.overrides.iter().map(Override::argument))
+            && self.model.program.properties.selected < next.model.program.properties.selected
+    }
+
+    pub(crate) fn checks_expectations(&self) -> bool {
+        matches!(self.judge, PassCriterion::Expectations(_))
+    }
 }
 
 /// The condition under which a check passes.
@@ -106,9 +130,8 @@ impl fmt::Display for PlanError {
                 reason,
             } => write!(
                 f,
-                "error: `--property {}` cannot be checked in `{model}`: {reason}, so nothing could \
-                 violate it; omit it, or choose a configuration in which it can fail",
-                property.name()
+                "error: {}",
+                inapplicable(model, (*property).into(), reason)
             ),
         }
     }
@@ -116,135 +139,242 @@ impl fmt::Display for PlanError {
 
 impl std::error::Error for PlanError {}
 
-/// Plans the jobs for one model file.
-///
-/// By default, every variant is checked against its expectations. With a variant or overrides, or if the
-/// file has no variants, there is one job, as in [`one_world`]. Properties selected by name are checked
-/// in every variant to which they apply.
+fn inapplicable(model: &str, property: PropertyId, reason: &str) -> String {
+    format!(
+        "`--property {property}` cannot be checked in `{model}`: {reason}, so nothing could violate it; omit it, \
+         or choose a configuration in which it can fail"
+    )
+}
+
+/// Why a [`Request`] cannot be planned.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum RequestError {
+    /// An error in the model, the overrides or a property's name.
+    Spec(Vec<SpecError>),
+    /// The name of the model, a requested property that does not apply to it, and the reason.
+    NotApplicable(String, PropertyId, String),
+}
+
+impl From<SpecError> for RequestError {
+    fn from(error: SpecError) -> RequestError {
+        RequestError::Spec(vec![error])
+    }
+}
+
+impl From<Vec<SpecError>> for RequestError {
+    fn from(errors: Vec<SpecError>) -> RequestError {
+        RequestError::Spec(errors)
+    }
+}
+
+impl From<RequestError> for PlanError {
+    fn from(error: RequestError) -> PlanError {
+        match error {
+            RequestError::Spec(errors) => PlanError::Spec(errors),
+            RequestError::NotApplicable(model, id, reason) => match id.built_in() {
+                Some(property) => PlanError::Vacuous {
+                    model,
+                    property,
+                    reason,
+                },
+                None => SpecError::new(inapplicable(&model, id, &reason)).into(),
+            },
+        }
+    }
+}
+
+/// [`Request::jobs`], where only built-in properties can be named.
 ///
 /// # Errors
-/// If an override is invalid, the variant does not exist, or a selected property applies nowhere.
+/// As [`Request::jobs`].
 pub fn plan(
     file: &ModelFile,
     variant: Option<&str>,
     overrides: &[Override],
     by_name: &[Property],
 ) -> Result<Vec<Job>, PlanError> {
-    if variant.is_some() || !overrides.is_empty() || file.variants.is_empty() {
-        return Ok(vec![one_world(file, variant, overrides, by_name)?]);
-    }
-    Request {
-        file,
-        overrides,
-        by_name,
-        one_world: false,
-    }
-    .all_variants()
+    let by_name: Vec<_> = by_name.iter().copied().map(PropertyId::from).collect();
+    Ok(Request::new(file, overrides, &by_name).jobs(variant)?)
 }
 
-/// Plans a single configuration, which passes if no deciding property is violated.
+/// [`Request::configuration`], for built-in properties only.
 ///
 /// # Errors
-/// As [`plan`].
+/// As [`plan`], and if the job would leave out a property that has a search of its own.
 pub fn one_world(
     file: &ModelFile,
     variant: Option<&str>,
     overrides: &[Override],
     by_name: &[Property],
 ) -> Result<Job, PlanError> {
-    Request {
-        file,
-        overrides,
-        by_name,
-        one_world: true,
+    let by_name: Vec<_> = by_name.iter().copied().map(PropertyId::from).collect();
+    let mut jobs = Request::new(file, overrides, &by_name).configuration(variant)?;
+    match jobs.iter().find_map(Job::selected) {
+        None => Ok(jobs.remove(0)),
+        Some(id) => Err(
+            SpecError::new(format!("`one_world` cannot check the property `{id}`"))
+                .in_file(&file.origin)
+                .help(["use `fencepost::Checker`, or name the built-in properties to check"])
+                .into(),
+        ),
     }
-    .one_world(variant)
 }
 
-struct Request<'a> {
+/// What to check in one model file.
+#[derive(Debug)]
+pub struct Request<'a> {
     file: &'a ModelFile,
     overrides: &'a [Override],
-    by_name: &'a [Property],
-    /// In a single configuration, every selected property must apply.
-    one_world: bool,
+    by_name: &'a [PropertyId],
 }
 
-impl Request<'_> {
-    fn one_world(&self, variant: Option<&str>) -> Result<Job, PlanError> {
-        let model = self.file.model(variant, self.overrides)?;
-        let asked = self.applicable_properties(&model)?;
-        let decides = |property: &Property| {
-            !property.is_note() && (!self.by_name.is_empty() || model.decides(*property))
-        };
-        let deciding = asked.iter().copied().filter(decides).collect();
-        Ok(self.job(
-            variant,
-            model,
-            asked,
-            PassCriterion::Properties { deciding },
-        ))
+impl<'a> Request<'a> {
+    /// Without `by_name`, every applicable property is checked, but `starvation` only where it is expected.
+    #[must_use]
+    pub fn new(
+        file: &'a ModelFile,
+        overrides: &'a [Override],
+        by_name: &'a [PropertyId],
+    ) -> Request<'a> {
+        Request {
+            file,
+            overrides,
+            by_name,
+        }
     }
 
-    fn all_variants(&self) -> Result<Vec<Job>, PlanError> {
+    /// Plans the check of every variant against its expectations, skipping those to which no named property
+    /// applies. With a variant or overrides, or if the file has no variants, plans one
+    /// [`configuration`](Request::configuration).
+    ///
+    /// # Errors
+    /// If an override is invalid, the variant does not exist, or a named property is unknown or applies nowhere.
+    pub fn jobs(&self, variant: Option<&str>) -> Result<Vec<Job>, RequestError> {
+        if variant.is_some() || !self.overrides.is_empty() || self.file.variants.is_empty() {
+            return self.configuration(variant);
+        }
+        let variants = self.file.variants.iter();
+        let models: Vec<_> = variants
+            .clone()
+            .map(|it| self.file.model(Some(&it.name), &[]))
+            .collect::<Result<_, _>>()?;
+        for id in self.by_name {
+            if models
+                .iter()
+                .all(|model| id.declaration(&model.program).is_none())
+            {
+                self.check_name(&models[0], *id)?;
+            }
+        }
         let mut jobs = Vec::new();
-        let mut inapplicable = None;
-        for variant in &self.file.variants {
-            let model = self.file.model(Some(&variant.name), &[])?;
-            match self.applicable_properties(&model) {
-                Ok(asked) => {
-                    let judge = PassCriterion::Expectations(variant.expect.clone());
-                    jobs.push(Job {
-                        settings: self.file.settings(Some(&variant.name), &[])?,
-                        ..self.job(Some(&variant.name), model, asked, judge)
-                    });
-                }
-                Err(vacuous) => inapplicable = Some(vacuous),
+        for (variant, model) in variants.zip(&models) {
+            let settings = self.file.settings(Some(&variant.name), &[])?;
+            for job in self.searches(Some(variant), model) {
+                let expected = match job.selected() {
+                    None => variant.expect.clone(),
+                    Some(id) => job
+                        .asked
+                        .iter()
+                        .copied()
+                        .zip(variant.expectations.get(&id).and_then(|it| it.expected))
+                        .collect(),
+                };
+                jobs.push(Job {
+                    settings: settings.clone(),
+                    judge: PassCriterion::Expectations(expected),
+                    ..job
+                });
             }
         }
-        match inapplicable {
-            Some(vacuous) if jobs.is_empty() => Err(vacuous),
-            _ => Ok(jobs),
+        if jobs.is_empty() {
+            models
+                .iter()
+                .rev()
+                .try_for_each(|model| self.check_applicable(model))?;
         }
+        Ok(jobs)
     }
 
-    /// The applicable properties, restricted to the selected ones if there are any.
-    fn applicable_properties(&self, model: &Model) -> Result<Vec<Property>, PlanError> {
-        let applies = |property: &Property| model.not_asked(*property).is_none();
-        let wanted = if self.by_name.is_empty() {
-            &Property::ALL[..]
-        } else {
-            self.by_name
-        };
-        let asked: Vec<_> = wanted.iter().copied().filter(applies).collect();
-        let with_reason = |property: &Property| Some((*property, model.not_asked(*property)?));
-        match self.by_name.iter().find_map(with_reason) {
-            Some((property, reason)) if asked.is_empty() || self.one_world => {
-                let model = self.file.name.clone();
-                Err(PlanError::Vacuous {
-                    model,
-                    property,
+    /// Plans a single configuration, which passes if no deciding property is violated. There is at least one job.
+    ///
+    /// # Errors
+    /// As [`Request::jobs`]. Every named property must apply.
+    pub fn configuration(&self, variant: Option<&str>) -> Result<Vec<Job>, RequestError> {
+        let model = self.file.model(variant, self.overrides)?;
+        self.check_applicable(&model)?;
+        let variant = variant.map(|name| self.file.variant(name)).transpose()?;
+        Ok(self.searches(variant, &model))
+    }
+
+    fn check_name(&self, model: &Model, id: PropertyId) -> Result<(), SpecError> {
+        model.check_name(id, |title| SpecError::new(title).in_file(&self.file.origin))
+    }
+
+    fn check_applicable(&self, model: &Model) -> Result<(), RequestError> {
+        for id in self.by_name {
+            self.check_name(model, *id)?;
+            if let Some(reason) = model.why_inapplicable(*id) {
+                return Err(RequestError::NotApplicable(
+                    self.file.name.clone(),
+                    *id,
                     reason,
-                })
+                ));
             }
-            _ => Ok(asked),
         }
+        Ok(())
     }
 
-    fn job(
-        &self,
-        variant: Option<&str>,
-        model: Model,
-        asked: Vec<Property>,
-        judge: PassCriterion,
-    ) -> Job {
-        let described = variant.and_then(|name| self.file.variant(name).ok());
-        let (line, column) = described.map_or((1, 1), |variant| (variant.line, variant.column));
+    /// One job for the built-in properties, then one for each other property.
+    fn searches(&self, variant: Option<&Variant>, model: &Model) -> Vec<Job> {
+        let expectation = |id| variant.and_then(|variant| variant.expectations.get(&id));
+        let is_checked = |id: PropertyId| {
+            let is_wanted = match self.by_name {
+                [] => id != PropertyId::Starvation || expectation(id).is_some(),
+                named => named.contains(&id),
+            };
+            is_wanted && model.why_inapplicable(id).is_none()
+        };
+        let own_search = |id| {
+            let mut model = model.select(id)?;
+            let asked = carrier::asked(&model.program);
+            match expectation(id).filter(|_| self.overrides.is_empty()) {
+                Some(it) if it.expected.is_some() => model.expected = asked,
+                Some(_) => model.expected_unknown = asked,
+                None => {}
+            }
+            Some(self.job(variant, model, asked.iter().collect()))
+        };
+        let others = [PropertyId::Starvation]
+            .into_iter()
+            .chain(PropertyId::stated_in(&model.program));
+        let mut jobs: Vec<_> = others
+            .filter(|id| is_checked(*id))
+            .filter_map(own_search)
+            .collect();
+        let mut built_in = match self.by_name {
+            [] => Property::ALL.to_vec(),
+            named => named.iter().filter_map(|id| id.built_in()).collect(),
+        };
+        built_in.retain(|it| is_checked((*it).into()));
+        // A job without properties is reported as an empty check.
+        if !built_in.is_empty() || (jobs.is_empty() && self.by_name.is_empty()) {
+            jobs.insert(0, self.job(variant, model.clone(), built_in));
+        }
+        jobs
+    }
+
+    fn job(&self, variant: Option<&Variant>, model: Model, asked: Vec<Property>) -> Job {
+        let all_decide = !self.by_name.is_empty() || model.program.properties.selected.is_some();
+        let decides = |it: &Property| !it.is_note() && (all_decide || model.decides(*it));
+        let deciding = asked.iter().copied().filter(decides).collect();
+        let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
         Job {
             name: self.file.name.clone(),
             summary: self.file.summary.clone(),
             origin: self.file.origin.clone(),
             argument: self.file.argument().to_string(),
-            variant: variant.map(str::to_string),
+            variant: variant.map(|it| it.name.clone()),
             line,
             column,
             overrides: self.overrides.to_vec(),
@@ -252,7 +382,7 @@ impl Request<'_> {
             model,
             asked,
             asked_by_name: !self.by_name.is_empty(),
-            judge,
+            judge: PassCriterion::Properties { deciding },
         }
     }
 }

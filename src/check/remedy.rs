@@ -1,12 +1,113 @@
 //! Derives fixes for a violation from variants that differ in exactly one setting, faults excluded.
 
-use fencepost_loader::{Change, ExpectedVerdict, Settings, Variant};
-use fencepost_search::Verdict;
-use fencepost_semantics::property::{Property, PropertySet};
+use std::collections::BTreeMap;
 
-use super::Run;
+use fencepost_loader::{Change, Settings, Variant};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet};
+
+use super::{Configuration, Run};
 
 /// A setting that fixes a violation.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Fix {
+    /// Properties that hold before the change and are violated after it.
+    pub price: Vec<PropertyId>,
+    pub change: Change,
+}
+
+/// A variant's settings and verdicts.
+pub(crate) struct Verdicts<'a> {
+    settings: &'a Settings,
+    /// Whether each applicable property holds; `None` if it is unknown or a reached note.
+    holds: BTreeMap<PropertyId, Option<bool>>,
+}
+
+fn holds(word: &str, is_goal: bool) -> Option<bool> {
+    match word {
+        "unknown" => None,
+        "reached" => is_goal.then_some(true),
+        word => Some(word.starts_with("proved")),
+    }
+}
+
+impl<'a> Verdicts<'a> {
+    pub(crate) fn found(configuration: Configuration<'a>) -> Verdicts<'a> {
+        let holds = configuration.rows().map(|(run, row)| {
+            let info = run.info(row);
+            (info.id, holds(run.word(row), info.is_goal()))
+        });
+        Verdicts {
+            settings: &configuration.job().settings,
+            holds: holds.collect(),
+        }
+    }
+
+    pub(crate) fn expected(variant: &Variant, settings: &'a Settings) -> Verdicts<'a> {
+        let holds = variant
+            .expectations
+            .iter()
+            .map(|(id, it)| (*id, holds(it.word, it.is_goal)));
+        Verdicts {
+            settings,
+            holds: holds.collect(),
+        }
+    }
+
+    pub(crate) fn holds(&self, id: PropertyId) -> Option<bool> {
+        *self.holds.get(&id)?
+    }
+
+    pub(crate) fn violated(&self) -> impl Iterator<Item = PropertyId> {
+        self.holds
+            .keys()
+            .copied()
+            .filter(|id| self.holds(*id) == Some(false))
+    }
+
+    /// Single-setting changes that lead to a variant with the same faults and without the violation.
+    /// Only changes that break the fewest other properties are returned.
+    pub(crate) fn fixes(&self, id: PropertyId, others: &[Verdicts]) -> Vec<Fix> {
+        let is_fixed = |other: &&Verdicts| match other.holds.get(&id) {
+            Some(holds) => *holds == Some(true),
+            // Nothing can violate a missing built-in property. Any other was just not checked.
+            None => id.built_in().is_some(),
+        };
+        let fix = |other: &Verdicts| {
+            let mut changes = self.settings.changes_to(other.settings);
+            let change = changes.pop_if(|change| !change.is_of_faults())?;
+            let price = other
+                .violated()
+                .filter(|it| self.holds(*it) == Some(true))
+                .collect();
+            changes.is_empty().then_some(Fix { price, change })
+        };
+        let mut fixes: Vec<_> = others.iter().filter(is_fixed).filter_map(fix).collect();
+        fixes.sort();
+        fixes.dedup();
+        let prices = fixes.iter().map(|fix| &fix.price);
+        let least = prices.min_by_key(|price| price.len()).cloned();
+        fixes.retain(|fix| Some(&fix.price) == least.as_ref());
+        fixes
+    }
+
+    fn built_in(&self) -> VariantVerdicts<'a> {
+        let asked: PropertySet = self.holds.keys().filter_map(|id| id.built_in()).collect();
+        let those = |holds| {
+            asked
+                .iter()
+                .filter(|it| self.holds((*it).into()) == Some(holds))
+                .collect()
+        };
+        VariantVerdicts {
+            settings: self.settings,
+            asked,
+            holds: those(true),
+            violated: those(false),
+        }
+    }
+}
+
+/// A setting that fixes the violation of a built-in property.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Remedy {
     /// Properties that hold before the change and are violated after it.
@@ -15,7 +116,7 @@ pub struct Remedy {
     pub change: Change,
 }
 
-/// A variant's settings and verdicts.
+/// A variant's settings and its verdicts on the built-in properties.
 #[derive(Clone, Debug)]
 pub struct VariantVerdicts<'a> {
     /// The variant's settings.
@@ -32,62 +133,42 @@ impl<'a> VariantVerdicts<'a> {
     /// Takes the verdicts from a finished run.
     #[must_use]
     pub fn found(run: &'a Run) -> VariantVerdicts<'a> {
-        let rows = || run.rows.iter();
-        let holds = rows().filter(|row| {
-            let verdict = &row.verdict;
-            matches!(verdict, Verdict::Proved | Verdict::ProvedWithin(_))
-        });
-        let violated = rows().filter(|row| matches!(row.verdict, Verdict::Violated(_)));
-        VariantVerdicts {
-            settings: &run.job.settings,
-            asked: rows().map(|row| row.property).collect(),
-            holds: holds.map(|row| row.property).collect(),
-            violated: violated.map(|row| row.property).collect(),
-        }
+        Verdicts::found(Configuration::new(std::slice::from_ref(run))).built_in()
     }
 
     /// Takes the verdicts from the variant's expectations.
     #[must_use]
     pub fn expected(variant: &Variant, settings: &'a Settings) -> VariantVerdicts<'a> {
-        let of = |wanted: &[ExpectedVerdict]| {
-            let expected = variant.expect.iter();
-            let expected = expected.filter(|(_, expected)| wanted.contains(&expected.verdict));
-            expected.map(|(property, _)| *property).collect()
-        };
-        VariantVerdicts {
-            settings,
-            asked: variant.expect.keys().copied().collect(),
-            holds: of(&[ExpectedVerdict::Proved, ExpectedVerdict::ProvedWithinBounds]),
-            violated: of(&[ExpectedVerdict::Violated]),
-        }
+        Verdicts::expected(variant, settings).built_in()
     }
 
-    /// Single-setting changes that lead to a variant with the same faults and without the violation.
-    /// Only changes that break the fewest other properties are returned.
+    /// The single-setting changes that fix the violation and break the fewest other properties.
     #[must_use]
     pub fn remedies(&self, property: Property, others: &[VariantVerdicts]) -> Vec<Remedy> {
-        let is_fixed = |other: &&VariantVerdicts| {
-            other.holds.contains(property) || !other.asked.contains(property)
+        let others: Vec<_> = others.iter().map(VariantVerdicts::widened).collect();
+        let remedy = |Fix { price, change }| Remedy {
+            price: price.into_iter().filter_map(PropertyId::built_in).collect(),
+            change,
         };
-        let remedy = |other: &VariantVerdicts| {
-            let mut changes = self.settings.changes_to(other.settings);
-            let change = changes.pop_if(|change| !change.is_of_faults())?;
-            changes.is_empty().then(|| Remedy {
-                price: self.newly_violated_in(other),
-                change,
-            })
-        };
-        let mut fixes: Vec<_> = others.iter().filter(is_fixed).filter_map(remedy).collect();
-        fixes.sort();
-        fixes.dedup();
-        let prices = fixes.iter().map(|fix| &fix.price);
-        let least = prices.min_by_key(|price| price.len()).cloned();
-        fixes.retain(|fix| Some(&fix.price) == least.as_ref());
-        fixes
+        self.widened()
+            .fixes(property.into(), &others)
+            .into_iter()
+            .map(remedy)
+            .collect()
     }
 
-    fn newly_violated_in(&self, other: &VariantVerdicts) -> Vec<Property> {
-        let lost = self.holds.iter();
-        lost.filter(|it| other.violated.contains(*it)).collect()
+    fn widened(&self) -> Verdicts<'a> {
+        let sets = [
+            (self.asked, None),
+            (self.holds, Some(true)),
+            (self.violated, Some(false)),
+        ];
+        let holds = sets
+            .into_iter()
+            .flat_map(|(set, holds)| set.iter().map(move |it| (it.into(), holds)));
+        Verdicts {
+            settings: self.settings,
+            holds: holds.collect(),
+        }
     }
 }

@@ -1,16 +1,16 @@
 //! `fencepost check`: plans jobs, searches them in turn and writes the reports.
 
 use clap::Args;
-use clap::builder::PossibleValuesParser;
-use fencepost::check::{Conclusion, Job, Run, plan};
+use fencepost::check::{Conclusion, Configuration, Job, Request, Run};
 use fencepost::report::human;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_errors};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
 use super::output::{emit, painted, wants_color};
 use super::outputs::Outputs;
+use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
 use super::{CliError, CliResult};
@@ -19,7 +19,7 @@ use super::{CliError, CliResult};
 ///
 /// By default, checks every variant against the verdicts that its file expects. With --fencing, --set or
 /// --variant, checks that one configuration and exits with 1 if a deciding property is violated: one
-/// that the fencing rule guarantees, or one selected with --property.
+/// that the model states or its fencing rule guarantees, or one selected with --property.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
@@ -40,9 +40,13 @@ pub(super) struct Check {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property, and require it under any fencing rule (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = properties())]
-    property: Vec<String>,
+    /// Check only this property, predefined or declared by the model, and require it under any fencing rule (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    property: Vec<PropertyId>,
+
+    /// Also show why properties are not asked, the code that never runs, and details of every variant
+    #[arg(long, short)]
+    verbose: bool,
 
     #[command(flatten)]
     search: SearchArgs,
@@ -52,10 +56,6 @@ pub(super) struct Check {
 
     #[command(flatten)]
     trace: TraceArgs,
-}
-
-pub(super) fn properties() -> PossibleValuesParser {
-    PossibleValuesParser::new(Property::ALL.iter().map(|property| property.name()))
 }
 
 impl Check {
@@ -74,37 +74,32 @@ impl Check {
             invocation: invocation(),
         };
         let mut runs: Vec<Run> = Vec::new();
-        for job in jobs {
-            let Some(run) = search.run_job_keeping_errors(job)? else {
-                continue; // Another process of the cluster reports.
-            };
+        for model in jobs.chunk_by(|job, next| job.origin == next.origin) {
+            let start = runs.len();
+            for configuration in model.chunk_by(Job::is_continued_by) {
+                runs.extend(search.run_configuration(configuration)?);
+            }
             if outputs.streams_text() {
+                let gap = if start == 0 { "" } else { "\n" };
                 emit(painted(&options, |options| {
-                    human::next_run(&run, runs.last(), options)
+                    gap.to_owned() + &human::models(&runs[start..], options, self.verbose)
                 }))?;
             }
-            runs.push(run);
         }
         if search.is_worker() {
             return search.wait_for_report();
         }
-        let conclusion = runs
-            .iter()
-            .map(Run::conclusion)
+        let conclusion = Configuration::all(&runs)
+            .map(Configuration::conclusion)
             .max()
             .unwrap_or(Conclusion::Holds);
-        outputs.write(&runs, conclusion, &options)?;
+        outputs.write(&runs, conclusion, &options, self.verbose)?;
         destinations.write(&runs, conclusion, &options.invocation)?;
         search.finish(conclusion.exit_code())
     }
 
     fn jobs(&self) -> Result<Vec<Job>, CliError> {
         let overrides = self.model_args.overrides()?;
-        let properties: Vec<_> = self
-            .property
-            .iter()
-            .filter_map(|name| Property::from_name(name))
-            .collect();
         let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
         let models = if self.models.is_empty() {
             &default[..]
@@ -115,7 +110,7 @@ impl Check {
         for argument in models {
             for file in fencepost::resolve(argument).map_err(spec_errors)? {
                 let variant = self.model_args.variant.as_deref();
-                let planned = plan(&file, variant, &overrides, &properties);
+                let planned = Request::new(&file, &overrides, &self.property).jobs(variant);
                 jobs.extend(planned.map_err(plan_error)?);
             }
         }

@@ -15,7 +15,8 @@ pub(super) fn spec_errors(errors: Vec<SpecError>) -> CliError {
     diagnostic(|color| rendered(&errors, color))
 }
 
-pub(super) fn plan_error(error: PlanError) -> CliError {
+pub(super) fn plan_error(error: impl Into<PlanError>) -> CliError {
+    let error = error.into();
     diagnostic(|color| error.render(color))
 }
 

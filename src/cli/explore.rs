@@ -1,23 +1,23 @@
 //! `fencepost explore`: checks a model, then serves the Explorer and the timeline page.
 
+use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
-use fencepost::check::{Conclusion, Job, one_world};
-use fencepost::explore::{self, Address, Listing, Server, Stateright};
+use fencepost::check::{Conclusion, Job, Request};
+use fencepost::explore::{self, Address, Server, Stateright};
 use fencepost::report::human;
 use fencepost_search::Limit;
-use fencepost_semantics::property::Property;
-use fencepost_trace::explanation;
+use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
-use super::check::properties;
 use super::errors::plan_error;
 use super::invocation::{default_address, invocation};
 use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_stderr};
+use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult, ctrl_c};
 
@@ -38,9 +38,9 @@ pub(super) struct Explore {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = properties())]
-    property: Vec<String>,
+    /// Check only this property, predefined or declared by the model (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    property: Vec<PropertyId>,
 
     #[command(flatten)]
     search: SearchArgs,
@@ -58,30 +58,30 @@ pub(super) struct Explore {
 
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
-        let job = self.job()?;
+        let jobs = self.jobs()?;
         let server = Server::listen(&self.addr)
             .map_err(|error| CliError::InvalidInput(format!("error: {error}")))?;
         let addr = server.addr();
         let search = self.search.local_search("explore")?;
-        let Some(run) = search.run_job(job)? else {
-            return Ok(0);
-        };
-        if run.outcome.cut_off == Some(Limit::Interrupted) {
+        let mut runs = Vec::new();
+        for job in jobs {
+            runs.extend(search.run_job(job)?);
+        }
+        if runs
+            .iter()
+            .any(|run| run.outcome.cut_off == Some(Limit::Interrupted))
+        {
             // After Ctrl-C, report partial results and do not serve.
             let options = human::ReportOptions::plain(invocation());
-            emit(&human::report(std::slice::from_ref(&run), &options))?;
+            emit(&human::report(&runs, &options))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
-        let explain = |property, found: &fencepost_search::Counterexample| {
-            explanation::explain(&run.trace(found), property)
-        };
-        let model = &run.job.model;
-        let listing = Listing::new(model.line(), model, &run.outcome, explain);
         let _directory = enter_empty_directory()?;
-        let stateright = Stateright::start(model, &run.outcome, &listing).map_err(|error| {
-            CliError::Internal(format!(
+        let stateright = Stateright::start(&runs).map_err(|error| match error.kind() {
+            ErrorKind::InvalidInput => CliError::InvalidInput(format!("error: {error}")),
+            _ => CliError::Internal(format!(
                 "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
-            ))
+            )),
         })?;
         if !addr.ip().is_loopback() {
             emit_stderr(&format!(
@@ -94,31 +94,22 @@ impl Explore {
         let mut options = human::ReportOptions::plain(invocation());
         options.invocation.explorer = addr;
         // Keep serving even if standard output is closed.
-        let _ = emit(&human::exploring(&run, &options));
+        let _ = emit(&human::links(&stateright.paths(), &options));
         if self.open {
             open_page(addr);
         }
-        let served = server.serve_with(&stateright, &listing, &stop);
+        let served = server.serve_with(&stateright, &stop);
         served
             .map(|()| 0)
             .map_err(|error| CliError::Internal(format!("error: {error}")))
     }
 
-    fn job(&self) -> Result<Job, CliError> {
+    fn jobs(&self) -> Result<Vec<Job>, CliError> {
         let file = one_model("explore", &self.model)?;
         let overrides = self.model_args.overrides()?;
-        let by_name: Vec<_> = self
-            .property
-            .iter()
-            .filter_map(|name| Property::from_name(name))
-            .collect();
-        one_world(
-            &file,
-            self.model_args.variant.as_deref(),
-            &overrides,
-            &by_name,
-        )
-        .map_err(plan_error)
+        Request::new(&file, &overrides, &self.property)
+            .configuration(self.model_args.variant.as_deref())
+            .map_err(plan_error)
     }
 }
 

@@ -1,18 +1,20 @@
 //! `fencepost export`: writes a model as Promela.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use fencepost::check::one_world;
+use fencepost::check::{Job, Request};
 use fencepost::report::files::place;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
 use super::model_args::{ModelArgs, one_model};
-use super::output::emit;
+use super::output::{emit, emit_stderr};
+use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
 
 /// Export a model as Promela, for SPIN
@@ -33,9 +35,11 @@ pub(super) struct Export {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Export only this property (repeatable) [default: all safety properties]
-    #[arg(long, value_name = "NAME", value_parser = names())]
-    property: Vec<String>,
+    /// Export only this property, predefined or declared by the model (repeatable) [default: all built-in safety properties]
+    ///
+    /// Liveness properties cannot be exported. Each property that the model states needs its own export.
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true)]
+    property: Vec<PropertyId>,
 
     /// Store counters as bounded numbers instead of ranks, for models that reset them
     #[arg(long)]
@@ -60,13 +64,6 @@ enum Format {
     Promela,
 }
 
-fn names() -> clap::builder::PossibleValuesParser {
-    let all = Property::ALL
-        .into_iter()
-        .filter(|property| !property.is_about_loops());
-    clap::builder::PossibleValuesParser::new(all.map(Property::name))
-}
-
 impl Export {
     pub(super) fn run(&self) -> CliResult {
         let file = one_model("export", &self.model)?;
@@ -81,16 +78,45 @@ impl Export {
         Ok(0)
     }
 
+    /// The one search to export.
+    fn job(&self, file: &ModelFile) -> Result<Job, CliError> {
+        let overrides = self.model_args.overrides()?;
+        let request = Request::new(file, &overrides, &self.property);
+        let mut jobs = request
+            .configuration(self.model_args.variant.as_deref())
+            .map_err(plan_error)?;
+        let program = Arc::clone(&jobs[0].model.program);
+        let is_liveness = |id: &PropertyId| id.is_liveness(&program);
+        let cannot_export = |id: PropertyId| {
+            CliError::InvalidInput(format!(
+                "error: `{id}` is a liveness property, which cannot be exported; use `check` for it"
+            ))
+        };
+        if let Some(id) = self.property.iter().copied().find(is_liveness) {
+            return Err(cannot_export(id));
+        }
+        jobs.sort_by_key(|job| job.selected().filter(is_liveness).is_some());
+        let job = jobs.remove(0);
+        if let Some(id) = job.selected().filter(is_liveness) {
+            return Err(cannot_export(id));
+        }
+        for id in jobs
+            .iter()
+            .filter_map(Job::selected)
+            .filter(|id| !is_liveness(id))
+        {
+            let advice = format!("`{id}` needs an export of its own, with only --property {id}");
+            if job.asked_by_name {
+                return Err(CliError::InvalidInput(format!("error: {advice}")));
+            }
+            emit_stderr(&format!("note: {advice}"));
+        }
+        Ok(job)
+    }
+
     fn text(&self, file: &ModelFile) -> Result<String, CliError> {
         let Format::Promela = self.format;
-        let overrides = self.model_args.overrides()?;
-        let named: Vec<_> = self
-            .property
-            .iter()
-            .filter_map(|name| Property::from_name(name))
-            .collect();
-        let variant = self.model_args.variant.as_deref();
-        let job = one_world(file, variant, &overrides, &named).map_err(plan_error)?;
+        let job = self.job(file)?;
         let mut program = Program::clone(&job.model.program);
         if self.exact_notices {
             program = program.without_merged_notices().unwrap_or(program);

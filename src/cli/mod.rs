@@ -15,6 +15,7 @@ mod new;
 mod output;
 mod outputs;
 mod progress;
+mod property_arg;
 mod result;
 mod run;
 mod schema;

@@ -188,12 +188,13 @@ impl Outputs {
         runs: &[Run],
         conclusion: Conclusion,
         options: &human::ReportOptions,
+        verbose: bool,
     ) -> Result<(), CliError> {
         let plain = human::ReportOptions::plain(options.invocation.clone());
         let mut files = Vec::new();
         for output in &self.0 {
             if let Some(file) = &output.file {
-                let text = report(output.format, runs, conclusion, &plain)?;
+                let text = report(output.format, runs, conclusion, &plain, verbose)?;
                 files.push((file.clone(), text.as_str().to_string()));
             }
         }
@@ -201,7 +202,7 @@ impl Outputs {
         for output in self.0.iter().filter(|output| output.file.is_none()) {
             match output.format {
                 Format::Human => emit(painted(options, |options| human::summary(runs, options)))?,
-                format => emit(report(format, runs, conclusion, options)?)?,
+                format => emit(report(format, runs, conclusion, options, verbose)?)?,
             }
         }
         Ok(())
@@ -213,12 +214,15 @@ fn report(
     runs: &[Run],
     conclusion: Conclusion,
     options: &human::ReportOptions,
+    verbose: bool,
 ) -> Result<Sanitised, CliError> {
     let invocation = &options.invocation;
     let internal_error =
         |error: &dyn std::fmt::Display| CliError::Internal(format!("error: {error}"));
     match format {
-        Format::Human => Ok(painted(options, |options| human::report(runs, options))),
+        Format::Human => Ok(painted(options, |options| {
+            human::models(runs, options, verbose) + &human::summary(runs, options)
+        })),
         Format::Json => json::report(runs, conclusion, invocation)
             .map(|text| Sanitised::json(&text))
             .map_err(|error| internal_error(&error)),

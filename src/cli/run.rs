@@ -14,8 +14,8 @@ use super::output::{emit, painted, wants_color};
 /// Execute one schedule and report its violations
 ///
 /// A schedule lists who acts at which tick. It runs as a path of its model; a step that the model does
-/// not allow is an error. Exits with 1 if the run violates a property that the fencing rule guarantees.
-/// A clean run proves nothing about other schedules: use `check` for that.
+/// not allow is an error. Exits with 1 if the run violates a property that the model states or its
+/// fencing rule guarantees. A clean run proves nothing about other schedules: use `check` for that.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost run study-guide              a built-in schedule
@@ -47,7 +47,7 @@ impl Run {
         emit(painted(&options, |options| {
             report::run(&self.schedule, &file, &search, &execution, options)
         }))?;
-        let conclusion = if execution.deciding_violations().is_empty() {
+        let conclusion = if execution.passed() {
             Conclusion::Holds
         } else {
             Conclusion::Fails

@@ -110,8 +110,20 @@ impl Search<'_> {
         limits
     }
 
+    /// Runs the jobs of one configuration. After a model error, that is its only result.
+    pub(super) fn run_configuration(&self, jobs: &[Job]) -> Result<Vec<Run>, CliError> {
+        let mut runs = Vec::new();
+        for job in jobs {
+            match self.run_job_keeping_errors(job.clone())? {
+                Some(run) if run.mistake.is_some() => return Ok(vec![run]),
+                run => runs.extend(run),
+            }
+        }
+        Ok(runs)
+    }
+
     /// Records a model error in the run, so that later jobs still run. A cluster aborts instead.
-    pub(super) fn run_job_keeping_errors(&self, job: Job) -> Result<Option<Run>, CliError> {
+    fn run_job_keeping_errors(&self, job: Job) -> Result<Option<Run>, CliError> {
         if self.session.is_some() {
             return self.run_job(job);
         }

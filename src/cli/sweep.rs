@@ -9,12 +9,12 @@ use fencepost::sweep::{
     self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, Target, picture,
 };
 use fencepost_search::Limits;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyId;
 
-use super::check::properties;
 use super::errors::{plan_error, spec_error};
 use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_picture, wants_color};
+use super::property_arg::PropertyName;
 use super::search_args::{self, SearchArgs, SweepSearch};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
 use super::{CliError, CliResult};
@@ -49,9 +49,9 @@ pub(super) struct Sweep {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = properties())]
-    property: Vec<String>,
+    /// Check only this property, predefined or declared by the model (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    property: Vec<PropertyId>,
 
     /// List the cells that contradict a formula, such as 'pause > max(12, ttl)'
     ///
@@ -152,13 +152,9 @@ impl Sweep {
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
         let overrides = self.model_args.overrides()?;
-        let by_name: Vec<_> = self
-            .property
-            .iter()
-            .filter_map(|name| Property::from_name(name))
-            .collect();
         let variant = self.model_args.variant.as_deref();
-        Plan::new(&file, variant, &overrides, axes, &by_name, limits).map_err(plan_error)
+        Plan::for_properties(&file, variant, &overrides, axes, &self.property, limits)
+            .map_err(plan_error)
     }
 
     fn prediction(&self, plan: &Plan) -> Result<Option<Prediction>, CliError> {

@@ -1,12 +1,8 @@
-//! The verdict table of the timeline page, embedded in its HTML as JSON.
+//! The verdicts of one search, for the timeline page.
 
 use fencepost_loader::Model;
 use fencepost_search::{Counterexample, Outcome, Verdict};
 use fencepost_semantics::property::Property;
-use fencepost_trace::escape::json_in_html;
-use serde::Serialize;
-
-use super::address::fragment;
 
 /// The search results shown on the start page.
 #[derive(Clone, Debug)]
@@ -54,90 +50,5 @@ impl Listing {
             world: line,
             findings: outcome.asked.iter().map(finding).collect(),
         }
-    }
-
-    pub(super) fn loops(&self) -> impl Iterator<Item = &Counterexample> {
-        self.findings
-            .iter()
-            .filter_map(|finding| finding.verdict.counterexample())
-            .filter(|found| found.loop_from.is_some())
-    }
-
-    /// Escaped so that text from the model cannot close the enclosing `<script>` element.
-    pub(super) fn json(&self) -> serde_json::Result<String> {
-        let findings = self.findings.iter().map(FindingView::of).collect();
-        let json = serde_json::to_string(&ListingView {
-            world: &self.world,
-            findings,
-        })?;
-        Ok(json_in_html(&json))
-    }
-}
-
-#[derive(Serialize)]
-struct ListingView<'a> {
-    world: &'a str,
-    findings: Vec<FindingView<'a>>,
-}
-
-#[derive(Serialize)]
-struct FindingView<'a> {
-    property: &'static str,
-    verdict: &'static str,
-    meaning: String,
-    violation: &'static str,
-    address: Option<String>,
-    steps: usize,
-    explanation: Option<&'a str>,
-}
-
-impl FindingView<'_> {
-    fn of(finding: &Finding) -> FindingView<'_> {
-        let found = finding.verdict.counterexample();
-        FindingView {
-            property: finding.property.name(),
-            verdict: finding.verdict.word(),
-            meaning: meaning(finding),
-            violation: finding.property.violation(),
-            address: found.map(fragment),
-            steps: found.map_or(0, |found| found.choices.len()),
-            explanation: finding.explanation.as_deref(),
-        }
-    }
-}
-
-fn meaning(finding: &Finding) -> String {
-    let property = finding.property;
-    match &finding.verdict {
-        Verdict::Proved => property.promise().to_string(),
-        Verdict::ProvedWithin(bounds) => {
-            format!(
-                "{}, within bounds: {}",
-                property.promise(),
-                bounds.join("; ")
-            )
-        }
-        Verdict::Violated(_) | Verdict::Reached(_) => property.violation().to_string(),
-        Verdict::Unknown(limit) => finding
-            .explanation
-            .clone()
-            .unwrap_or_else(|| format!("{limit} stopped the search before a verdict")),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn model_text_cannot_close_the_script_element() {
-        let listing = Listing {
-            world: "</script><script>alert('&')</script>".to_string(),
-            findings: Vec::new(),
-        };
-        let json = listing.json().unwrap();
-        assert!(!json.contains(['<', '>', '&']), "{json}");
-        let view: serde_json::Value = serde_json::from_str(&json).unwrap();
-        assert_eq!(view["world"], listing.world);
     }
 }

@@ -5,9 +5,11 @@
 //!
 //! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
 //! forwards to a running [`Stateright`]. Inside, `http` is the transport, `routes` checks and dispatches
-//! requests, and `page`, `navigation` and `path_view` make up the timeline.
+//! requests, `content` is what both pages show, and `page`, `navigation` and `path_view` make up the
+//! timeline.
 
 mod address;
+mod content;
 mod error;
 mod host;
 mod http;

@@ -3,17 +3,16 @@
 //! A path is a list of indices into each state's enabled events. Every request replays it from the
 //! initial state to recover real token values, which the search normalises away.
 
-use fencepost_search::Counterexample;
-use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_trace::Trace;
+use std::sync::Arc;
+
+use fencepost_semantics::interpreter::Event;
 use serde::Serialize;
 
+use super::content::{Content, Observed};
 use super::path_view::{self, PathView, Step};
 
 pub(super) struct Navigator {
-    product: Product,
-    /// Known lasso counterexamples.
-    loops: Vec<Counterexample>,
+    pub content: Arc<Content>,
 }
 
 #[derive(Debug, Serialize)]
@@ -32,44 +31,40 @@ struct Move {
 }
 
 impl Navigator {
-    pub(super) fn new(product: Product, loops: Vec<Counterexample>) -> Navigator {
-        Navigator { product, loops }
-    }
-
     /// Returns `None` if a choice is out of range or its step fails.
     pub(super) fn view(&self, choices: &[usize]) -> Option<Response> {
-        let mut node = self.product.initial();
+        let mut node = self.content.product.initial();
+        let mut observed = self.content.observe_start();
         let mut path = Vec::new();
         for choice in choices {
-            let event = self.product.events(&node).get(*choice)?.clone();
-            let step = self.product.step_for_people(&node, &event, &mut Vec::new());
+            let event = self.content.product.events(&node).get(*choice)?.clone();
+            let step = self
+                .content
+                .product
+                .step_for_people(&node, &event, &mut Vec::new());
             node = step.ok()?.node;
+            observed = self.content.observe(&observed, &event);
             path.push(event);
         }
-        let next = (0..).zip(self.product.events(&node));
+        let next = (0..).zip(self.content.product.events(&node));
         let moves = next.filter_map(|(choice, event)| {
-            let step = self.next(&path, event)?;
+            let step = self.next(&path, &observed, event)?;
             Some(Move { choice, step })
         });
+        let trace = self.content.trace(choices);
         Some(Response {
-            account: PathView::of(&self.product, &path),
+            account: PathView::of(&self.content, &path, &trace),
             moves: moves.collect(),
-            drawing: self.drawn(choices, &path),
+            drawing: fencepost_trace::svg::draw(&trace),
         })
     }
 
-    fn next(&self, path: &[Event], event: Event) -> Option<Step> {
+    fn next(&self, path: &[Event], before: &Observed, event: Event) -> Option<Step> {
+        let observed = self.content.observe(before, &event);
         let mut path = path.to_vec();
         path.push(event);
-        let trace = path_view::replayed(&self.product, &path);
+        let trace = path_view::replayed(&self.content.product, &path);
         let last = trace.steps.len().checked_sub(1)?;
-        Some(path_view::step(&trace, last))
-    }
-
-    fn drawn(&self, choices: &[usize], path: &[Event]) -> String {
-        let known = self.loops.iter().find(|found| found.choices == choices);
-        let loop_from = known.and_then(|found| found.loop_from);
-        let trace = Trace::replay(&self.product, path, loop_from);
-        fencepost_trace::svg::draw(&trace.unwrap_or_else(|_| Trace::beginning(&self.product)))
+        Some(path_view::step(&self.content, &trace, last, &observed))
     }
 }

@@ -1,6 +1,7 @@
 //! The timeline page's embedded HTML, CSS and JavaScript.
 
-use super::{Listing, http};
+use super::content::Content;
+use super::http;
 
 const INDEX: &str = include_str!("page/index.htm");
 const STYLE: &str = concat!(include_str!("page/base.css"), include_str!("page/app.css"));
@@ -25,7 +26,7 @@ pub(super) struct File {
     pub content: String,
 }
 
-pub(super) fn files(listing: &Listing, has_stateright: bool) -> serde_json::Result<[File; 3]> {
+pub(super) fn files(listing: &Content, has_stateright: bool) -> serde_json::Result<[File; 3]> {
     let file = |path, kind, content| File {
         path,
         kind,
@@ -46,10 +47,7 @@ mod tests {
 
     #[test]
     fn the_listing_is_part_of_the_index() {
-        let listing = Listing {
-            world: "one server".to_string(),
-            findings: Vec::new(),
-        };
+        let listing = crate::explore::content::tests::content("one server");
         let [File { content: index, .. }, ..] = files(&listing, true).unwrap();
         assert!(index.contains("\"world\":\"one server\""));
         assert!(!index.contains(LISTING));

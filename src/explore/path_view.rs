@@ -1,9 +1,11 @@
 //! The JSON view of a path's steps and states. The timeline page's script depends on the field names.
 
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::Trace;
 use serde::Serialize;
+
+use super::content::{Content, Observed};
 
 #[derive(Debug, Serialize)]
 pub(super) struct PathView {
@@ -29,22 +31,28 @@ struct StateView {
 }
 
 impl PathView {
-    pub(super) fn of(product: &Product, path: &[Event]) -> PathView {
+    /// The states are described from `shown`, a replay of the path in any of the searches.
+    pub(super) fn of(content: &Content, path: &[Event], shown: &Trace) -> PathView {
+        let product = &content.product;
+        let mut observed = content.observe_start();
         let trace = replayed(product, path);
         let mut normalised = vec![product.initial()];
         let mut account = PathView {
             steps: Vec::new(),
-            states: vec![StateView::of(&trace, 0, &normalised)],
+            states: vec![StateView::of(shown, 0, &normalised)],
         };
         for (position, step) in trace.steps.iter().enumerate() {
-            account.steps.push(self::step(&trace, position));
+            observed = content.observe(&observed, &step.event);
+            account
+                .steps
+                .push(self::step(content, &trace, position, &observed));
             let next = normalised
                 .last()
                 .and_then(|last| product.step(last, &step.event).ok());
             normalised.extend(next);
             account
                 .states
-                .push(StateView::of(&trace, position + 1, &normalised));
+                .push(StateView::of(shown, position + 1, &normalised));
         }
         account
     }
@@ -74,9 +82,12 @@ pub(super) fn replayed(product: &Product, path: &[Event]) -> Trace {
     Trace::replay(product, path, None).unwrap_or_else(|_| Trace::beginning(product))
 }
 
-pub(super) fn step(trace: &Trace, position: usize) -> Step {
+pub(super) fn step(content: &Content, trace: &Trace, position: usize, observed: &Observed) -> Step {
     let it = &trace.steps[position];
-    let (notes, violates): (Vec<_>, Vec<_>) = it.violated.iter().partition(|p| p.is_note());
+    let (notes, violates): (Vec<_>, Vec<_>) = content
+        .violated(it.violated, observed)
+        .into_iter()
+        .partition(|it| it.has_examples());
     Step {
         what: fencepost_trace::describe_event(trace, position),
         fault: it.faults > 0,
@@ -85,6 +96,6 @@ pub(super) fn step(trace: &Trace, position: usize) -> Step {
     }
 }
 
-fn names(properties: &[Property]) -> Vec<&'static str> {
+fn names(properties: &[PropertyInfo]) -> Vec<&'static str> {
     properties.iter().map(|property| property.name()).collect()
 }

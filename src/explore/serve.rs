@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_semantics::interpreter::Product;
 
+use super::content::Content;
 use super::host::{Address, AllowedHosts};
 use super::navigation::Navigator;
 use super::routes::Routes;
@@ -56,7 +57,7 @@ impl Server {
         listing: &Listing,
         stop: &AtomicBool,
     ) -> Result<(), serde_json::Error> {
-        self.run(model, None, listing, stop)
+        self.run(Arc::new(Content::new(model, listing)), None, stop)
             .map_err(serde::ser::Error::custom)
     }
 
@@ -64,26 +65,20 @@ impl Server {
     ///
     /// # Errors
     /// As [`Server::serve`], or if stateright panics or runs out of memory.
-    pub fn serve_with(
-        &self,
-        stateright: &Stateright,
-        listing: &Listing,
-        stop: &AtomicBool,
-    ) -> io::Result<()> {
-        self.run(stateright.product.clone(), Some(stateright), listing, stop)
+    pub fn serve_with(&self, stateright: &Stateright, stop: &AtomicBool) -> io::Result<()> {
+        self.run(Arc::clone(&stateright.content), Some(stateright), stop)
     }
 
     fn run(
         &self,
-        model: Product,
+        content: Arc<Content>,
         stateright: Option<&Stateright>,
-        listing: &Listing,
         stop: &AtomicBool,
     ) -> io::Result<()> {
         let routes = Arc::new(Routes {
             hosts: self.hosts.clone(),
-            files: page::files(listing, stateright.is_some())?,
-            navigator: Navigator::new(model, listing.loops().cloned().collect()),
+            files: page::files(&content, stateright.is_some())?,
+            navigator: Navigator { content },
             stateright: stateright.cloned(),
         });
         let handler = move |request| {

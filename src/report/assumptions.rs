@@ -7,7 +7,10 @@ use fencepost_language::document::wording::counted;
 use fencepost_language::program::{
     Delay, Instruction, LossKind, Machine, PauseTarget, Program, ServiceId,
 };
+use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
+
+use crate::check::Configuration;
 
 /// What a verdict assumes. `docs/json.md` describes the fields.
 #[derive(Serialize)]
@@ -15,11 +18,18 @@ pub(super) struct Assumptions {
     clients: usize,
     pace: String,
     message_delays: String,
-    faults_off: Vec<String>,
+    pub faults_off: Vec<String>,
     fairness: &'static str,
 }
 
 impl Assumptions {
+    /// The searches share their assumptions, except that the one for `starvation` can have more.
+    pub(super) fn of_configuration(configuration: Configuration) -> Assumptions {
+        let mut jobs = configuration.runs.iter().map(|run| &run.job);
+        let starvation = jobs.find(|job| job.selected() == Some(PropertyId::Starvation));
+        Assumptions::of(&starvation.unwrap_or(configuration.job()).model.program)
+    }
+
     pub(super) fn of(program: &Program) -> Assumptions {
         let paces = program.clients.iter().map(|client| {
             let kind = &program.kinds[usize::from(client.kind)];

@@ -2,10 +2,11 @@
 
 use fencepost_language::document::Override;
 use fencepost_search::Counterexample;
-use fencepost_trace::{Metadata, Trace, explanation};
+use fencepost_trace::{Metadata, Trace};
 
 use super::Invocation;
 use crate::check::{Row, Run};
+use crate::report::explanation::explain;
 
 /// A counterexample, or the example of a note, in the run that found it.
 #[derive(Debug)]
@@ -45,7 +46,7 @@ impl<'a> Case<'a> {
     /// A prose explanation of the violation.
     #[must_use]
     pub fn explanation(&self) -> String {
-        explanation::explain(&self.trace, self.row.property)
+        explain(&self.run.job.model, &self.trace, self.row.property)
     }
 
     /// Metadata for exported traces.
@@ -57,7 +58,7 @@ impl<'a> Case<'a> {
             variant: job.variant.clone(),
             set: job.overrides.iter().map(Override::argument).collect(),
             world: self.run.job.model.line(),
-            property: self.row.property.name(),
+            property: self.run.name(self.row),
             verdict: self.row.verdict.word(),
             explanation: self.explanation(),
             faults: self.trace.faults().to_string(),

@@ -2,6 +2,8 @@
 
 use anstyle::{AnsiColor, Style};
 
+use crate::check::Conclusion;
+
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Paint {
     pub color: bool,
@@ -22,6 +24,14 @@ impl Paint {
 
     pub(crate) fn strong(self, text: &str) -> String {
         self.with(Style::new().bold(), text)
+    }
+
+    pub(crate) fn by_result(self, conclusion: Conclusion, text: &str) -> String {
+        match conclusion {
+            Conclusion::Holds => self.good(text),
+            Conclusion::Unknown => self.note(text),
+            Conclusion::Fails | Conclusion::Mistaken => self.bad(text),
+        }
     }
 
     fn with(self, style: Style, text: &str) -> String {

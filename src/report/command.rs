@@ -1,7 +1,7 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
 use fencepost_language::document::Override;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyInfo};
 use fencepost_trace::escape::printable;
 
 use crate::check::Job;
@@ -23,7 +23,7 @@ impl Invocation {
             "{} check {}--property {}",
             self.program,
             job_arguments(job),
-            property.name()
+            PropertyInfo::of(&job.model.program, property).name()
         )
     }
 
@@ -42,12 +42,26 @@ impl Invocation {
     /// The command that opens the job in the Explorer.
     #[must_use]
     pub fn explore(&self, job: &Job) -> String {
-        let named = job.asked.iter().filter(|_| job.asked_by_name);
+        self.repeat("explore", job)
+    }
+
+    /// The subcommand with the job's model, settings and properties.
+    pub(super) fn repeat(&self, subcommand: &str, job: &Job) -> String {
+        let named = job
+            .asked
+            .iter()
+            .copied()
+            .filter(|_| job.asked_by_name || job.selected().is_some());
         let properties: String = named
-            .map(|property| format!("--property {} ", property.name()))
+            .map(|property| {
+                format!(
+                    "--property {} ",
+                    PropertyInfo::of(&job.model.program, property).name()
+                )
+            })
             .collect();
         format!(
-            "{} explore {}{properties}",
+            "{} {subcommand} {}{properties}",
             self.program,
             job_arguments(job)
         )

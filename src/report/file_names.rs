@@ -2,29 +2,32 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_semantics::property::Property;
-
-use crate::check::Run;
+use crate::check::{Configuration, Row, Run};
 
 const MAX_NAME_LENGTH: usize = 40;
 
-/// One stem per row of each run: the property, prefixed with model and variant if there are several runs.
+/// The stem of `report.json` and the ids in `page.html`, which a user property must not take.
+const RESERVED: [&str; 4] = ["report", "moves", "others", "words"];
+
+/// One stem per row of each run: the property, prefixed with model and variant if there are several
+/// configurations.
 pub(super) fn stems(runs: &[Run]) -> Vec<Vec<String>> {
-    let mut taken = BTreeSet::new();
+    let several = Configuration::all(runs).count() > 1;
+    let mut taken = BTreeSet::from(RESERVED.map(str::to_owned));
     let mut of_run = |run: &Run| {
-        let stem = |property: Property| unique(&mut taken, &stem(run, property, runs.len() > 1));
-        run.rows.iter().map(|row| row.property).map(stem).collect()
+        let stem = |row| unique(&mut taken, &stem(run, row, several));
+        run.rows.iter().map(stem).collect()
     };
     runs.iter().map(&mut of_run).collect()
 }
 
-fn stem(run: &Run, property: Property, several: bool) -> String {
+fn stem(run: &Run, row: &Row, several: bool) -> String {
     let mut parts = Vec::new();
     if several {
         parts.push(path_safe(&run.job.name));
         parts.extend(run.job.variant.as_deref().map(path_safe));
     }
-    parts.push(property.name().to_string());
+    parts.push(run.name(row).to_string());
     parts.join("-")
 }
 
@@ -33,13 +36,14 @@ fn path_safe(name: &str) -> String {
     name.chars().take(MAX_NAME_LENGTH).map(kept).collect()
 }
 
+/// Ignores case, as some file systems do.
 fn unique(taken: &mut BTreeSet<String>, word: &str) -> String {
     let numbered = (2..).map(|number: u32| format!("{word}-{number}"));
     let mut free = std::iter::once(word.to_string())
         .chain(numbered)
-        .filter(|word| !taken.contains(word));
+        .filter(|word| !taken.contains(&word.to_lowercase()));
     let free = free.next().unwrap_or_default();
-    taken.insert(free.clone());
+    taken.insert(free.to_lowercase());
     free
 }
 
@@ -56,7 +60,7 @@ mod tests {
     #[test]
     fn no_two_files_have_one_name() {
         let mut taken = BTreeSet::new();
-        let names = ["a", "a", "b", "a"].map(|word| unique(&mut taken, word));
-        assert_eq!(names, ["a", "a-2", "b", "a-3"]);
+        let names = ["a", "a", "b", "A"].map(|word| unique(&mut taken, word));
+        assert_eq!(names, ["a", "a-2", "b", "A-3"]);
     }
 }

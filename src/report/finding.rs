@@ -2,24 +2,25 @@
 
 use fencepost_language::document::wording::counted;
 use fencepost_search::{Counterexample, Verdict};
-use fencepost_trace::{Trace, explanation, timeline};
+use fencepost_trace::{Trace, timeline};
 
 use super::advice;
 use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::check::{Row, Run, Status};
 use crate::explore;
+use crate::report::explanation::explain;
 
 /// The timeline and explanation, without commands.
 pub(super) fn story(run: &Run, row: &Row) -> Option<String> {
     let trace = replayed(run, row)?;
     let drawing = timeline::draw(&trace, row.property, timeline::Style::default());
-    let words = wrapped(&explanation::explain(&trace, row.property), "", "");
+    let words = wrapped(&explain(&run.job.model, &trace, row.property), "", "");
     Some(format!("{drawing}\n{words}\n"))
 }
 
 pub(super) fn explanation(run: &Run, row: &Row) -> Option<String> {
-    replayed(run, row).map(|trace| explanation::explain(&trace, row.property))
+    replayed(run, row).map(|trace| explain(&run.job.model, &trace, row.property))
 }
 
 fn replayed(run: &Run, row: &Row) -> Option<Trace> {
@@ -27,7 +28,7 @@ fn replayed(run: &Run, row: &Row) -> Option<Trace> {
     Some(run.trace(found))
 }
 
-/// Notes get a timeline only if they were selected by name.
+/// Notes and goals get a timeline only if they were selected by name.
 pub(super) fn finding(
     run: &Run,
     row: &Row,
@@ -41,19 +42,19 @@ pub(super) fn finding(
 }
 
 fn is_drawn(run: &Run, row: &Row) -> bool {
-    row.standing != Status::Note || run.job.asked_by_name
+    !matches!(row.standing, Status::Note | Status::Good) || run.job.asked_by_name
 }
 
 fn note(run: &Run, row: &Row, found: &Counterexample, options: &ReportOptions) -> String {
     let trace = run.trace(found);
-    let story = explanation::explain(&trace, row.property);
+    let story = explain(&run.job.model, &trace, row.property);
     let command = options.invocation.check(&run.job, row.property);
     let heading = heading(
         row,
         &format!(
             "{} is {}, with {}",
-            row.property.name(),
-            row.verdict.word(),
+            run.name(row),
+            run.word(row),
             cost(&trace)
         ),
         options,
@@ -79,7 +80,7 @@ pub(super) fn counterexample(
     };
     let heading = heading(row, &title(run, row, &trace), options);
     let drawing = timeline::draw(&trace, row.property, style);
-    let story = wrapped(&explanation::explain(&trace, row.property), "", "");
+    let story = wrapped(&explain(&run.job.model, &trace, row.property), "", "");
     let again = options.invocation.check(&run.job, row.property);
     let browse = options.invocation.explore(&run.job);
     let stateright = explore::stateright_address(options.invocation.explorer, found);
@@ -93,7 +94,7 @@ pub(super) fn counterexample(
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
 pub(super) fn title(run: &Run, row: &Row, trace: &Trace) -> String {
-    let name = row.property.name();
+    let name = run.name(row);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),
         // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
@@ -121,6 +122,7 @@ fn heading(row: &Row, title: &str, options: &ReportOptions) -> String {
     let heading = ruled(title);
     match row.standing {
         Status::Finding | Status::Note => paint.note(&heading),
+        Status::Good => paint.good(&heading),
         _ => paint.bad(&heading),
     }
 }

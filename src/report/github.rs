@@ -6,8 +6,11 @@ use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 
 use super::verdict::sentence;
-use super::{Invocation, finding};
-use crate::check::{Row, Run, Status};
+use super::{Invocation, explanation, finding};
+use crate::check::{Configuration, Row, Run, Status};
+
+/// The runner truncates a message to this many UTF-16 code units.
+const MAX_MESSAGE: usize = 4096;
 
 /// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format.
 ///
@@ -17,14 +20,17 @@ pub fn report(runs: &[Run], base: &Path, invocation: &Invocation) -> String {
     let rows = runs
         .iter()
         .flat_map(|run| run.rows.iter().map(move |row| (run, row)));
-    let errors = runs.iter().filter_map(|run| runtime_error(run, base));
+    let errors = runs
+        .iter()
+        .filter_map(|run| runtime_error(run, base, invocation));
     let rows = rows.filter_map(|(run, row)| annotation(run, row, base, invocation));
-    let empty = runs.iter().filter_map(|run| empty_check(run, base));
+    let empty = Configuration::all(runs).filter_map(|it| empty_check(it, base));
     errors.chain(empty).chain(rows).collect()
 }
 
-fn empty_check(run: &Run, base: &Path) -> Option<String> {
-    let message = run.empty_check()?;
+fn empty_check(configuration: Configuration, base: &Path) -> Option<String> {
+    let message = configuration.empty_check()?;
+    let run = &configuration.runs[0];
     Some(format!(
         "::error file={},line={},col={},title={}::{}\n",
         value(&path_from(base, path_of(&run.job.origin))),
@@ -35,7 +41,7 @@ fn empty_check(run: &Run, base: &Path) -> Option<String> {
     ))
 }
 
-fn runtime_error(run: &Run, base: &Path) -> Option<String> {
+fn runtime_error(run: &Run, base: &Path, invocation: &Invocation) -> Option<String> {
     let runtime_error = run.mistake.as_ref()?;
     let place = runtime_error.error.line_and_column();
     let (line, column) = place.unwrap_or((run.job.line, run.job.column));
@@ -46,7 +52,10 @@ fn runtime_error(run: &Run, base: &Path) -> Option<String> {
         "::error file={},line={line},col={column},title={}::{}\n",
         value(&path_from(base, path_of(origin))),
         value(&format!("{}{variant}: model error", run.job.name)),
-        data(&runtime_error.render(false))
+        data(&with_command(
+            &runtime_error.render(false),
+            &invocation.repeat("check", &run.job)
+        ))
     ))
 }
 
@@ -57,8 +66,8 @@ fn annotation(run: &Run, row: &Row, base: &Path, invocation: &Invocation) -> Opt
         Status::Note if run.is_warning(row) => "warning",
         Status::Good | Status::Finding | Status::Note => return None,
     };
-    let (line, column) = place(run, row);
-    let file = path_from(base, path_of(&run.job.origin));
+    let (origin, line, column) = place(run, row);
+    let file = path_from(base, path_of(origin));
     let title = title_of(run, row);
     let message = message(run, row, invocation);
     Some(format!(
@@ -69,11 +78,15 @@ fn annotation(run: &Run, row: &Row, base: &Path, invocation: &Invocation) -> Opt
     ))
 }
 
-fn place(run: &Run, row: &Row) -> (usize, usize) {
-    match row.standing {
-        Status::Unexpected(expected) => (expected.line, expected.column),
-        _ => (run.job.line, run.job.column),
-    }
+/// The unmet expectation, or else the violated condition, or else the variant.
+fn place<'a>(run: &'a Run, row: &Row) -> (&'a str, usize, usize) {
+    let job = &run.job;
+    let place = match (row.standing, row.verdict.counterexample()) {
+        (Status::Unexpected(expected), _) => Some((&*job.origin, expected.line, expected.column)),
+        (Status::Violated, Some(found)) => explanation::condition(&job.model, &run.trace(found)),
+        _ => None,
+    };
+    place.unwrap_or((&job.origin, job.line, job.column))
 }
 
 /// "study-guide, fenced: lost-update is violated"
@@ -83,19 +96,31 @@ fn title_of(run: &Run, row: &Row) -> String {
         "{}{}: {} is {}",
         run.job.name,
         variant.unwrap_or_default(),
-        row.property.name(),
-        row.verdict.word()
+        run.name(row),
+        run.word(row)
     )
 }
 
 fn message(run: &Run, row: &Row, invocation: &Invocation) -> String {
-    let explanation = finding::explanation(run, row);
-    let again = format!(
-        "Show it again:  {}",
-        invocation.check(&run.job, row.property)
-    );
-    let parts = [Some(sentence(run, row) + "."), explanation, Some(again)];
-    parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    let explanation = finding::explanation(run, row).map(|text| format!("\n\n{text}"));
+    let text = format!("{}.{}", sentence(run, row), explanation.unwrap_or_default());
+    with_command(&text, &invocation.check(&run.job, row.property))
+}
+
+/// Appends the command, and shortens the text so that both fit. The command is never cut.
+fn with_command(text: &str, command: &str) -> String {
+    const ELLIPSIS: &str = " […]";
+    let length = |text: &str| text.encode_utf16().count();
+    let ending = format!("\n\nShow it again:  {command}");
+    if length(text) + length(&ending) <= MAX_MESSAGE {
+        return format!("{text}{ending}");
+    }
+    let mut used = length(ELLIPSIS) + length(&ending);
+    let kept = text.chars().take_while(|c| {
+        used += c.len_utf16();
+        used <= MAX_MESSAGE
+    });
+    kept.collect::<String>() + ELLIPSIS + &ending
 }
 
 fn path_from(base: &Path, path: &str) -> String {
@@ -135,6 +160,20 @@ mod tests {
             "100%25%0A::error::x\u{fffd}[2J"
         );
         assert_eq!(value("a,b: %0A\n::error"), "a%2Cb%3A %250A%0A%3A%3Aerror");
+    }
+
+    #[test]
+    fn long_messages_are_shortened_and_keep_their_command() {
+        for text in ["x".repeat(5000), "🔒".repeat(3000)] {
+            let message = with_command(&text, "fencepost check a.toml");
+            assert!((4095..=4096).contains(&message.encode_utf16().count()));
+            assert!(message.ends_with(" […]\n\nShow it again:  fencepost check a.toml"));
+        }
+        let fitting = "x".repeat(4077);
+        assert_eq!(
+            with_command(&fitting, "c"),
+            fitting + "\n\nShow it again:  c"
+        );
     }
 
     #[test]

@@ -1,6 +1,5 @@
 //! The text report of `check`: verdicts, search statistics, assumptions, counterexamples and summary.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use super::assumptions::Assumptions;
@@ -9,38 +8,35 @@ pub use super::options::ReportOptions;
 pub use crate::compat::renamed::human::*;
 use fencepost_language::document::wording::{counted, grouped, listed};
 use fencepost_loader::Model;
-use fencepost_search::{Cause, Failure, Verdict};
+use fencepost_search::{Cause, Counterexample, Failure, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital, describe_event};
 
-use super::colour::Paint;
-use super::options::wrapped;
-use super::{coverage, remedies, verdict, warning};
-use crate::check::{Conclusion, PassCriterion, Row, Run, RuntimeError, Status};
+use super::options::{WIDTH, wrapped};
+use super::verdict::{VERDICTS, names_by};
+use super::{coverage, remedies, variant_table, verdict, warning};
+use crate::check::{Conclusion, Configuration, Job, PassCriterion, Row, Run, RuntimeError, Status};
 use crate::explore;
 
 /// Renders one run. A run checked against expectations shows only unexpected counterexamples.
 #[must_use]
 pub fn run(run: &Run, options: &ReportOptions) -> String {
-    if let Some(error) = &run.mistake {
-        return model_error(run, error, options);
+    configuration(Configuration::new(std::slice::from_ref(run)), options, true)
+}
+
+fn configuration(configuration: Configuration, options: &ReportOptions, verbose: bool) -> String {
+    if let Some(error) = configuration.error() {
+        return model_error(&configuration.runs[0], error, options);
     }
-    let (mut text, indent) = match run.job.judge {
-        PassCriterion::Expectations(_) => (variant_report(run, options), "    "),
-        PassCriterion::Properties { .. } => (detailed_report(run, options), ""),
+    let (mut text, indent) = match configuration.job().checks_expectations() {
+        true => (variant_report(configuration, options, verbose), "    "),
+        false => (detailed_report(configuration, options, verbose), ""),
     };
-    if let Some(message) = run.empty_check() {
+    if let Some(message) = configuration.empty_check() {
         let message = wrapped(&format!("error: {message}"), indent, indent);
-        let _ = writeln!(
-            text,
-            "\n{}",
-            Paint {
-                color: options.color
-            }
-            .bad(&message)
-        );
+        let _ = writeln!(text, "\n{}", options.paint().bad(&message));
     }
     text
 }
@@ -48,12 +44,99 @@ pub fn run(run: &Run, options: &ReportOptions) -> String {
 /// Renders all runs and the summary.
 #[must_use]
 pub fn report(runs: &[Run], options: &ReportOptions) -> String {
-    let mut text = String::new();
-    for (position, run) in runs.iter().enumerate() {
-        let before = position.checked_sub(1).map(|before| &runs[before]);
-        text.push_str(&next_run(run, before, options));
+    models(runs, options, false) + &summary(runs, options)
+}
+
+/// Renders the runs model by model, without the summary.
+#[must_use]
+pub fn models(runs: &[Run], options: &ReportOptions, verbose: bool) -> String {
+    let all: Vec<_> = Configuration::all(runs).collect();
+    let models = all.chunk_by(|one, next| {
+        one.job().origin == next.job().origin
+            && one.job().checks_expectations()
+            && next.job().checks_expectations()
+    });
+    let reports = models.map(|model| match model[0].job().checks_expectations() {
+        true => variants(model, options, verbose),
+        false => configuration(model[0], options, verbose),
+    });
+    reports.collect::<Vec<_>>().join("\n")
+}
+
+/// The result, the table, and details of the variants that need attention.
+fn variants(variants: &[Configuration], options: &ReportOptions, verbose: bool) -> String {
+    let job = variants[0].job();
+    let worst = variants
+        .iter()
+        .map(|it| it.conclusion())
+        .fold(Conclusion::Holds, Ord::max);
+    let count = variants
+        .iter()
+        .filter(|it| it.conclusion() == worst)
+        .count();
+    let result = format!(
+        "{}: {} in {count} of {}",
+        job.name,
+        result_word(job, worst),
+        counted(variants.len(), "variant")
+    );
+    let mut text = options
+        .paint()
+        .by_result(worst, &wrapped(&printable(&result), "", "  "))
+        + "\n";
+    if !job.summary.is_empty() {
+        let _ = writeln!(text, "{}", wrapped(&printable(&job.summary), "", ""));
     }
-    text + &summary(runs, options)
+    let _ = writeln!(
+        text,
+        "\n{}",
+        variant_table::render(variants, options.paint())
+    );
+    for variant in variants {
+        let has_warning = variant.rows().any(|(run, row)| run.is_warning(row));
+        if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
+            text += &configuration(*variant, options, verbose);
+        }
+    }
+    text
+}
+
+fn result_word(job: &Job, conclusion: Conclusion) -> &'static str {
+    match (conclusion, job.checks_expectations()) {
+        (Conclusion::Holds, true) => "as expected",
+        (Conclusion::Holds, false) => "passed",
+        (Conclusion::Fails, true) => "NOT AS EXPECTED",
+        (Conclusion::Fails, false) => "FAILED",
+        (Conclusion::Unknown, _) => "UNKNOWN",
+        (Conclusion::Mistaken, _) => "MODEL ERROR",
+    }
+}
+
+/// "FAILED (violated: lost-update)". A pass lists what qualifies it.
+pub(super) fn result(configuration: Configuration) -> String {
+    let conclusion = configuration.conclusion();
+    let has_passed = conclusion == Conclusion::Holds;
+    let mut text = result_word(configuration.job(), conclusion).to_owned();
+    if configuration.empty_check().is_some() {
+        return text + " (empty check)";
+    }
+    if has_passed && !configuration.bounds().is_empty() {
+        text += " within bounds";
+    }
+    let reasons = names_by(configuration, |run, row| {
+        match (row.standing, &row.verdict) {
+            (Status::Finding | Status::Note, Verdict::Violated(_)) => {
+                has_passed.then_some("tolerated violations")
+            }
+            (_, Verdict::Violated(_) | Verdict::Unknown(_)) => Some(run.word(row)),
+            (status, _) if status.is_failure() => Some(run.word(row)),
+            _ => run.vacuity(row).map(|_| "vacuous"),
+        }
+    });
+    if !reasons.is_empty() {
+        let _ = write!(text, " ({})", reasons.join("; "));
+    }
+    text
 }
 
 /// Renders a run for streaming, with a heading if its model differs from that of `before`.
@@ -79,9 +162,7 @@ pub fn model_heading(run: &Run, options: &ReportOptions) -> String {
     if matches!(run.job.judge, PassCriterion::Properties { .. }) {
         return String::new();
     }
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let summary = Some(&run.job.summary).filter(|summary| !summary.is_empty());
     let summary = summary.map(|summary| format!(": {summary}"));
     let heading = format!("{}{}", run.job.name, summary.unwrap_or_default());
@@ -92,18 +173,15 @@ pub fn model_heading(run: &Run, options: &ReportOptions) -> String {
 /// The closing summary of a check.
 #[must_use]
 pub fn summary(runs: &[Run], options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
-    let variants: Vec<_> = runs
-        .iter()
-        .filter(|run| matches!(run.job.judge, PassCriterion::Expectations(_)))
+    let paint = options.paint();
+    let variants: Vec<_> = Configuration::all(runs)
+        .filter(|it| it.job().checks_expectations())
         .collect();
     if variants.is_empty() {
         return failure_summary(runs);
     }
     let (model_error, variants): (Vec<_>, Vec<_>) =
-        variants.into_iter().partition(|run| run.mistake.is_some());
+        variants.into_iter().partition(|it| it.error().is_some());
     if !model_error.is_empty() {
         let subject = match model_error.len() {
             1 => "One variant ends".to_string(),
@@ -119,9 +197,9 @@ pub fn summary(runs: &[Run], options: &ReportOptions) -> String {
 }
 
 fn failure_summary(runs: &[Run]) -> String {
-    let rows = runs.iter().flat_map(|run| &run.rows);
-    let violated = rows.filter(|row| row.standing == Status::Violated);
-    let names: Vec<&str> = violated.map(|row| row.property.name()).collect();
+    let rows = Configuration::all(runs).flat_map(Configuration::rows);
+    let violated = rows.filter(|(_, row)| row.standing == Status::Violated);
+    let names: Vec<&str> = violated.map(|(run, row)| run.name(row)).collect();
     if names.is_empty() {
         return String::new();
     }
@@ -129,18 +207,15 @@ fn failure_summary(runs: &[Run]) -> String {
     format!("\n{}\n", wrapped(&sentence, "", ""))
 }
 
-fn expectation_summary(variants: &[&Run], options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
-    let rows = || variants.iter().flat_map(|run| &run.rows);
-    let warnings = variants
-        .iter()
-        .flat_map(|run| run.rows.iter().filter(|row| run.is_warning(row)))
-        .count();
+fn expectation_summary(variants: &[Configuration], options: &ReportOptions) -> String {
+    let paint = options.paint();
+    let rows = || variants.iter().flat_map(|it| it.rows());
+    let warnings = rows().filter(|(run, row)| run.is_warning(row)).count();
     let verdicts = rows().count() - warnings;
-    let unexpected = rows().filter(|row| is_unexpected(row.standing)).count();
-    let unknown = rows().filter(|row| row.standing == Status::Unknown).count();
+    let unexpected = rows().filter(|(_, row)| row.standing.is_failure()).count();
+    let unknown = rows()
+        .filter(|(_, row)| row.standing == Status::Unknown)
+        .count();
     let of = format!(
         "{} in {}",
         counted(verdicts, "verdict"),
@@ -148,7 +223,7 @@ fn expectation_summary(variants: &[&Run], options: &ReportOptions) -> String {
     );
     let empty = variants
         .iter()
-        .filter(|run| run.empty_check().is_some())
+        .filter(|it| it.empty_check().is_some())
         .count();
     match (unexpected, unknown) {
         (0, _) if empty > 0 => {
@@ -193,16 +268,24 @@ fn are(number: usize) -> &'static str {
 /// The links that `explore` prints once it is serving.
 #[must_use]
 pub fn exploring(run: &Run, options: &ReportOptions) -> String {
+    let paths = run
+        .rows
+        .iter()
+        .filter_map(|row| Some((run.name(row), row.verdict.counterexample()?)));
+    links(&paths.collect::<Vec<_>>(), options)
+}
+
+/// Links to both Explorer pages, and to the path of each of these properties.
+#[must_use]
+pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
     let mut text = format!(
         "Open {} in a browser. Ctrl-C ends it.\n",
         explore::start(addr)
     );
-    let links = |text: &mut String, link: fn(_, &_) -> String| {
-        for row in &run.rows {
-            if let Some(found) = row.verdict.counterexample() {
-                let _ = writeln!(text, "  {:<16}  {}", row.property.name(), link(addr, found));
-            }
+    let links = |text: &mut String, link: fn(_, &Counterexample) -> String| {
+        for (name, found) in paths {
+            let _ = writeln!(text, "  {name:<16}  {}", link(addr, found));
         }
     };
     links(&mut text, explore::address);
@@ -229,16 +312,14 @@ pub fn failure(failure: &Failure, model: &Model) -> String {
 }
 
 fn model_error(run: &Run, error: &RuntimeError, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let heading = match run.job.judge {
         PassCriterion::Expectations(_) => {
             let variant = run.job.variant.as_deref().unwrap_or("as written");
             let variant = paint.strong(&printable(variant));
             format!("  {variant}: {}", paint.bad("MODEL ERROR"))
         }
-        PassCriterion::Properties { .. } => paint.strong(&title(run)),
+        PassCriterion::Properties { .. } => paint.bad(&format!("{}: MODEL ERROR", title(run))),
     };
     format!("{heading}\n\n{}\n", error.render(options.color))
 }
@@ -258,111 +339,87 @@ fn path(failure: &Failure, model: &Model) -> Vec<String> {
         .collect()
 }
 
-fn counterexample_hint(variants: &[&Run], options: &ReportOptions) -> String {
-    let shown = variants.iter().find_map(|run| {
-        let row = run
-            .rows
-            .iter()
-            .find(|row| matches!(row.verdict, Verdict::Violated(_)))?;
-        Some(options.invocation.check(&run.job, row.property))
-    });
+fn counterexample_hint(variants: &[Configuration], options: &ReportOptions) -> String {
+    let mut rows = variants.iter().flat_map(|it| it.rows());
+    let violated = rows.find(|(_, row)| matches!(row.verdict, Verdict::Violated(_)));
+    let shown = violated.map(|(run, row)| options.invocation.check(&run.job, row.property));
     shown.map_or(String::new(), |command| {
         format!("Show a counterexample:  {command}\n")
     })
 }
 
-fn is_unexpected(standing: Status) -> bool {
-    matches!(standing, Status::Unexpected(_) | Status::NoExpectation)
-}
-
-fn variant_report(run: &Run, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
-    let mut text = String::new();
-    let variant = run.job.variant.as_deref().unwrap_or("as written");
-    let conclusion = run.conclusion();
-    let mark = match conclusion {
-        Conclusion::Holds => paint.good("as expected"),
-        Conclusion::Unknown => paint.note("UNKNOWN"),
-        Conclusion::Fails | Conclusion::Mistaken => paint.bad("NOT AS EXPECTED"),
-    };
-    let variant = paint.strong(&printable(variant));
-    let _ = writeln!(text, "  {variant}: {mark} ({})", statistics(run));
-    for word in [
-        "proved",
-        "proved within bounds",
-        "violated",
-        "reached",
-        "unknown",
-    ] {
-        let rows = run.rows.iter().filter(|row| row.verdict.word() == word);
-        let mut by_reason: BTreeMap<Option<String>, Vec<&Row>> = BTreeMap::new();
-        for row in rows {
-            let reason = run.vacuity(row);
-            by_reason.entry(reason).or_default().push(row);
+fn variant_report(configuration: Configuration, options: &ReportOptions, verbose: bool) -> String {
+    let (job, conclusion) = (configuration.job(), configuration.conclusion());
+    let variant = options
+        .paint()
+        .strong(&printable(job.variant.as_deref().unwrap_or("as written")));
+    let mark = options
+        .paint()
+        .by_result(conclusion, result_word(job, conclusion));
+    let mut text = format!("  {variant}: {mark} ({})\n", statistics(configuration));
+    let mut lines = Vec::new();
+    if verbose {
+        for (word, _) in VERDICTS {
+            lines.extend(names_by(configuration, |run, row| {
+                (run.word(row) == word)
+                    .then(|| verdict::qualified(run, row).unwrap_or_else(|| word.to_owned()))
+            }));
         }
-        for (reason, rows) in by_reason {
-            let worded = reason.map(|reason| format!("{word}, but {reason}"));
-            text.push_str(&named(worded.as_deref().unwrap_or(word), &rows));
-        }
+        lines.push(format!(
+            "assumptions: {}",
+            Assumptions::of_configuration(configuration)
+        ));
+        lines.extend(coverage::lines(&configuration.runs[0]));
     }
-    let assumptions = format!("assumptions: {}", Assumptions::of(&run.job.model.program));
-    let _ = writeln!(text, "{}", wrapped(&assumptions, "    ", "      "));
-    if let Some(limit) = run.outcome.cut_off {
-        let _ = writeln!(text, "    cut off by {limit}");
+    if let Some(limit) = configuration.cut_off() {
+        lines.push(format!("cut off by {limit}"));
+    } else if configuration
+        .rows()
+        .any(|(_, row)| row.standing == Status::Unknown)
+    {
+        lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
     }
-    let unknown = run
-        .rows
-        .iter()
-        .filter(|row| matches!(row.verdict, Verdict::Unknown(_)));
-    let reasons: std::collections::BTreeSet<_> = unknown
-        .filter_map(|row| run.outcome.undecided(row.property))
-        .collect();
-    for reason in reasons {
-        let _ = writeln!(
-            text,
-            "{}",
-            wrapped(&format!("unknown because {reason}"), "    ", "      ")
-        );
-    }
-    if run.outcome.cut_off.is_none() && run.rows.iter().any(|row| row.standing == Status::Unknown) {
-        text.push_str("    to accept this, expect \"unknown\" in the variant\n");
-    }
-    for row in &run.rows {
-        text.push_str(&unexpected_verdict(run, row, options));
-    }
-    text + &warning::section(run, options) + &missing_expectations(run, options)
+    text.extend(
+        lines
+            .iter()
+            .map(|line| wrapped(line, "    ", "      ") + "\n"),
+    );
+    text.extend(
+        configuration
+            .rows()
+            .map(|(run, row)| unexpected_verdict(run, row, options)),
+    );
+    text + &warning::section(&configuration.runs[0], options)
+        + &missing_expectations(configuration, options)
 }
 
 /// A ready-to-paste `expect` table, if the variant's is incomplete.
-fn missing_expectations(run: &Run, options: &ReportOptions) -> String {
-    let is_missing = |row: &&Row| row.standing == Status::NoExpectation;
-    let missing = run.rows.iter().filter(is_missing).count();
+fn missing_expectations(configuration: Configuration, options: &ReportOptions) -> String {
+    let missing = configuration
+        .rows()
+        .filter(|(_, row)| row.standing == Status::NoExpectation)
+        .count();
     if missing == 0 {
         return String::new();
     }
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let sentence = format!(
         "{}:{}: the variant has no expectation for {missing} {}. If the verdicts are right, \
          add this to the variant:",
-        printable(&run.job.origin),
-        run.job.line,
+        printable(&configuration.job().origin),
+        configuration.job().line,
         if missing == 1 {
             "property"
         } else {
             "properties"
         },
     );
-    let known = run
-        .rows
-        .iter()
-        .filter(|row| !matches!(row.verdict, Verdict::Unknown(_)) && !run.is_warning(row));
-    let lines = known.map(|row| {
-        let name = row.property.name();
-        format!("{name:<18} = \"{}\"\n", row.verdict.word())
+    let known = configuration
+        .rows()
+        .filter(|(run, row)| !matches!(row.verdict, Verdict::Unknown(_)) && !run.is_warning(row));
+    let lines = known.map(|(run, row)| {
+        let name = run.name(row);
+        format!("{name:<18} = \"{}\"\n", run.word(row))
     });
     format!(
         "\n    {}\n\n[variant.expect]\n{}\n",
@@ -371,20 +428,9 @@ fn missing_expectations(run: &Run, options: &ReportOptions) -> String {
     )
 }
 
-fn named(word: &str, rows: &[&Row]) -> String {
-    if rows.is_empty() {
-        return String::new();
-    }
-    let names: Vec<_> = rows.iter().map(|row| row.property.name()).collect();
-    let line = format!("{word}: {}", names.join(", "));
-    format!("{}\n", wrapped(&line, "    ", "      "))
-}
-
 fn unexpected_verdict(run: &Run, row: &Row, options: &ReportOptions) -> String {
     let origin = printable(&run.job.origin);
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let mut text = match row.standing {
         Status::Unexpected(expected) => {
             let sentence = format!(
@@ -394,8 +440,8 @@ fn unexpected_verdict(run: &Run, row: &Row, options: &ReportOptions) -> String {
             );
             format!("    {}\n", paint.bad(&wrapped(&sentence, "", "    ")))
         }
-        // `missing_expectations` reports these together.
-        Status::NoExpectation => String::new(),
+        // `missing_expectations` and the table report these.
+        Status::NoExpectation | Status::Violated => String::new(),
         _ => return String::new(),
     };
     if let Some(found) = row.verdict.counterexample() {
@@ -404,23 +450,45 @@ fn unexpected_verdict(run: &Run, row: &Row, options: &ReportOptions) -> String {
     text
 }
 
-fn detailed_report(run: &Run, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
-    let mut text = String::new();
-    let _ = writeln!(text, "{}", paint.strong(&title(run)));
-    let _ = writeln!(text, "{}\n", wrapped(&run.job.model.line(), "", ""));
-    for row in &run.rows {
-        text.push_str(&verdict_line(run, row, options));
-    }
-    text.push_str(&not_asked(run));
-    text.push_str(&warning::section(run, options));
-    let _ = writeln!(text, "\n{}", wrapped(&search_summary(run), "", ""));
-    let assumptions = format!("Assumptions: {}.", Assumptions::of(&run.job.model.program));
+fn detailed_report(configuration: Configuration, options: &ReportOptions, verbose: bool) -> String {
+    let first = &configuration.runs[0];
+    let result = wrapped(
+        &format!("{}: {}", title(first), result(configuration)),
+        "",
+        "  ",
+    );
+    let mut text = options
+        .paint()
+        .by_result(configuration.conclusion(), &result)
+        + "\n\n";
+    text.extend(
+        configuration
+            .rows()
+            .map(|(run, row)| verdict_line(run, row, options)),
+    );
+    // An empty check has nothing else to show, and these details give its cause.
+    let verbose = verbose || configuration.empty_check().is_some();
+    text += &not_asked(first, verbose);
+    text += &warning::section(first, options);
+    let _ = writeln!(
+        text,
+        "\n{}",
+        wrapped(&search_summary(configuration), "", "")
+    );
+    let _ = writeln!(
+        text,
+        "{}",
+        wrapped(&format!("Model: {}.", first.job.model.line()), "", "  ")
+    );
+    let assumptions = format!(
+        "Assumptions: {}.",
+        Assumptions::of_configuration(configuration)
+    );
     let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
-    text.push_str(&never_taken(run));
-    for (_, row) in run.rows_by_weight() {
+    text += &never_taken(first, verbose);
+    let mut rows: Vec<_> = configuration.rows().collect();
+    rows.sort_by_key(|(_, row)| matches!(row.standing, Status::Note | Status::Good));
+    for (run, row) in rows {
         if let Some(found) = row.verdict.counterexample() {
             text.push_str(&finding(run, row, found, options));
         }
@@ -429,55 +497,75 @@ fn detailed_report(run: &Run, options: &ReportOptions) -> String {
 }
 
 fn verdict_line(run: &Run, row: &Row, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
+    let paint = options.paint();
+    let style = |word: &str| match row.standing {
+        Status::Good => paint.good(word),
+        status if status.is_failure() => paint.bad(word),
+        _ => paint.note(word),
     };
-    let name = format!("{:<18}", row.property.name());
-    let padded = format!("{:<21}", row.verdict.word());
-    let word = match row.standing {
-        Status::Good => paint.good(&padded),
-        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => paint.bad(&padded),
-        Status::Finding | Status::Note | Status::Unknown => paint.note(&padded),
-    };
-    verdict_columns(&name, &word, &meaning(run, row))
+    verdict_columns(run.name(row), run.word(row), style, &meaning(run, row))
 }
 
-/// `name` must be padded to 18 columns and `word` to 21.
-pub(super) fn verdict_columns(name: &str, word: &str, meaning: &str) -> String {
-    let indent = " ".repeat(43);
-    let meaning = wrapped(meaning, &indent, &indent);
-    let line = format!("  {name}  {word}{}", meaning.trim_start());
+/// One row of the verdict table. A long name or verdict pushes the rest onto the next line.
+pub(super) fn verdict_columns(
+    name: &str,
+    word: &str,
+    style: impl Fn(&str) -> String,
+    meaning: &str,
+) -> String {
+    const VERDICT: usize = 22;
+    const MEANING: usize = 43;
+    let gap = |from: usize, to: usize| match from < to {
+        true => " ".repeat(to - from),
+        false => format!("\n{}", " ".repeat(to)),
+    };
+    let indent = " ".repeat(MEANING);
+    let meaning = wrapped(&printable(meaning), &indent, &indent);
+    let line = format!(
+        "  {name}{}{}{}{}",
+        gap(2 + name.len(), VERDICT),
+        style(word),
+        gap(VERDICT + word.len(), MEANING),
+        meaning.trim_start()
+    );
     format!("{}\n", line.trim_end())
 }
 
-fn not_asked(run: &Run) -> String {
-    let model = &run.job.model;
-    let inapplicable = Property::ALL.into_iter().filter(|_| !run.job.asked_by_name);
-    let inapplicable =
-        inapplicable.filter_map(|property| Some((property, model.not_asked(property)?)));
-    let lines = inapplicable.map(|(property, reason)| {
-        let name = format!("{:<18}", property.name());
-        verdict_columns(&name, &format!("{:<21}", "not asked"), &reason)
-    });
-    lines.collect()
+fn not_asked(run: &Run, verbose: bool) -> String {
+    let properties = Property::ALL.into_iter().filter(|_| !run.job.asked_by_name);
+    let reasons = properties.filter_map(|it| Some((it.name(), run.job.model.not_asked(it)?)));
+    if verbose {
+        return reasons
+            .map(|(name, reason)| verdict_columns(name, "not asked", str::to_owned, &reason))
+            .collect();
+    }
+    let names: Vec<_> = reasons.map(|(name, _)| name).collect();
+    let line = format!("  not asked: {}", names.join(", "));
+    match names.len() {
+        0 => String::new(),
+        _ if line.len() <= WIDTH => line + "\n",
+        count => format!(
+            "  not asked: {count} built-in properties that do not apply (--verbose lists them)\n"
+        ),
+    }
 }
 
 pub(super) fn meaning(run: &Run, row: &Row) -> String {
     match &row.verdict {
         Verdict::Proved | Verdict::ProvedWithin(_) => {
-            let promise = row.property.promise();
+            let meaning = run.info(row).meaning(false);
             match run.vacuity(row) {
-                Some(vacuity) => format!("{promise}: {vacuity}"),
-                None => promise.to_string(),
+                Some(vacuity) => format!("{meaning}: {vacuity}"),
+                None => meaning,
             }
         }
         Verdict::Violated(_) if row.standing == Status::Finding => {
             format!(
                 "{} (beyond what this rule promises)",
-                row.property.violation()
+                run.info(row).violation()
             )
         }
-        Verdict::Violated(_) | Verdict::Reached(_) => row.property.violation().to_string(),
+        Verdict::Violated(_) | Verdict::Reached(_) => run.info(row).meaning(true),
         Verdict::Unknown(_) => run
             .outcome
             .undecided(row.property)
@@ -486,10 +574,16 @@ pub(super) fn meaning(run: &Run, row: &Row) -> String {
     }
 }
 
-fn never_taken(run: &Run) -> String {
+fn never_taken(run: &Run, verbose: bool) -> String {
     let lines = coverage::lines(run);
     if lines.is_empty() {
         return String::new();
+    }
+    if !verbose {
+        return format!(
+            "Never taken in any schedule: code on {} (--verbose shows where).\n",
+            counted(lines.len(), "line")
+        );
     }
     let lines = lines.iter().map(|line| wrapped(line, "  ", "    ") + "\n");
     format!(
@@ -498,31 +592,34 @@ fn never_taken(run: &Run) -> String {
     )
 }
 
-fn search_summary(run: &Run) -> String {
+fn search_summary(configuration: Configuration) -> String {
     let reduced = "Symmetry reduction: on; ";
-    let reduced = if run.outcome.reduced { reduced } else { "" };
-    let statistics = capital(&format!("{reduced}{}", statistics(run)));
-    format!("{}. {statistics}.", covered(run))
+    let reduced = if configuration.runs.iter().any(|run| run.outcome.reduced) {
+        reduced
+    } else {
+        ""
+    };
+    let statistics = capital(&format!("{reduced}{}", statistics(configuration)));
+    format!("{}. {statistics}.", covered(configuration))
 }
 
 /// The scope of the search and hence of its verdicts, without a full stop.
-pub(super) fn covered(run: &Run) -> String {
-    if let Some(error) = &run.mistake {
+pub(super) fn covered(configuration: Configuration) -> String {
+    if let Some(error) = configuration.error() {
         return format!("Model error: {}", error.error.title());
     }
-    let bounds = run.outcome.bounds(&run.job.model);
-    match run.outcome.cut_off {
+    let bounds = configuration.bounds();
+    match configuration.cut_off() {
         Some(limit) => format!(
             "CUT OFF by {limit}: some states were not visited, so properties without a \
              counterexample are unknown"
         ),
 
-        None if run.rows.is_empty() => "No property was checked".to_string(),
+        None if configuration.rows().next().is_none() => "No property was checked".to_string(),
 
-        None if run
-            .rows
-            .iter()
-            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
+        None if configuration
+            .rows()
+            .any(|(_, row)| matches!(row.verdict, Verdict::Unknown(_))) =>
         {
             let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
             format!(
@@ -543,21 +640,24 @@ pub(super) fn covered(run: &Run) -> String {
 }
 
 /// Counts are approximate after a cut-off, because they depend on thread timing.
-fn statistics(run: &Run) -> String {
-    let outcome = &run.outcome;
-    let about = if outcome.cut_off.is_some() {
+fn statistics(configuration: Configuration) -> String {
+    let searches = match configuration.runs.len() {
+        1 => String::new(),
+        count => format!("{count} searches, "),
+    };
+    let about = if configuration.cut_off().is_some() {
         "about "
     } else {
         ""
     };
-    let depth = match outcome.depth {
-        0 if outcome.states > 1 => String::new(),
+    let depth = match configuration.depth() {
+        0 if configuration.states() > 1 => String::new(),
         depth => format!(", depth {}", grouped(depth)),
     };
     format!(
-        "{about}{}, {}{depth}, {:.2} s",
-        counted(grouped(outcome.states), "state"),
-        counted(grouped(outcome.transitions), "transition"),
-        outcome.time.as_secs_f64()
+        "{searches}{about}{}, {}{depth}, {:.2} s",
+        counted(grouped(configuration.states()), "state"),
+        counted(grouped(configuration.transitions()), "transition"),
+        configuration.seconds()
     )
 }

@@ -1,12 +1,14 @@
 //! The JSON report of `check`, specified in `docs/json.md`. Field names are part of the format.
 
-use fencepost_semantics::property::Level;
+use std::collections::BTreeMap;
+
+use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepView};
 use serde::Serialize;
 
 use super::assumptions::Assumptions;
 use super::{Case, Invocation, coverage, warning};
-use crate::check::{Conclusion, PassCriterion, Row, Run, RuntimeError, Status};
+use crate::check::{Conclusion, Configuration, PassCriterion, Row, Run, RuntimeError, Status};
 use crate::explore;
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
@@ -25,7 +27,9 @@ pub fn report(
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),
         exit_code: conclusion.exit_code(),
-        runs: runs.iter().map(|run| run_view(run, invocation)).collect(),
+        runs: Configuration::all(runs)
+            .map(|it| run_view(it, invocation))
+            .collect(),
     };
     serde_json::to_string_pretty(&report).map(|text| text + "\n")
 }
@@ -78,8 +82,8 @@ struct PropertyView<'a> {
     standing: &'static str,
     expected: Option<&'static str>,
     expected_line: Option<usize>,
-    promise: &'static str,
-    violation: &'static str,
+    promise: String,
+    violation: String,
     /// Why the proof is vacuous.
     hollow: Option<String>,
     /// Set if the property is newer than the file format and would otherwise fail the check.
@@ -93,6 +97,9 @@ struct PropertyView<'a> {
 #[derive(Serialize)]
 struct CounterexampleView<'a> {
     explanation: String,
+    /// What the condition of a user property read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    values: Option<BTreeMap<String, String>>,
     faults: String,
     loop_from: Option<usize>,
     choices: &'a [usize],
@@ -102,8 +109,8 @@ struct CounterexampleView<'a> {
     explorer: String,
 }
 
-fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
-    let outcome = &run.outcome;
+fn run_view<'a>(configuration: Configuration<'a>, invocation: &Invocation) -> RunView<'a> {
+    let run = &configuration.runs[0];
     RunView {
         model: &run.job.name,
         origin: &run.job.origin,
@@ -115,25 +122,24 @@ fn run_view<'a>(run: &'a Run, invocation: &Invocation) -> RunView<'a> {
             .map(fencepost_language::document::Override::argument)
             .collect(),
         world: run.job.model.line(),
-        bounds: run.outcome.bounds(&run.job.model),
-        assumptions: Assumptions::of(&run.job.model.program),
+        bounds: configuration.bounds(),
+        assumptions: Assumptions::of_configuration(configuration),
         judged_by: match run.job.judge {
             PassCriterion::Expectations(_) => "expectations",
             PassCriterion::Properties { .. } => "properties",
         },
-        states: outcome.states,
-        transitions: outcome.transitions,
-        depth: outcome.depth,
-        seconds: outcome.time.as_secs_f64(),
-        complete: outcome.cut_off.is_none() && run.mistake.is_none(),
-        cut_off: outcome.cut_off.map(|limit| limit.to_string()),
-        mistake: run.mistake.as_ref().map(error_view),
-        empty_check: run.empty_check(),
+        states: configuration.states(),
+        transitions: configuration.transitions(),
+        depth: configuration.depth(),
+        seconds: configuration.seconds(),
+        complete: configuration.cut_off().is_none() && configuration.error().is_none(),
+        cut_off: configuration.cut_off().map(|limit| limit.to_string()),
+        mistake: configuration.error().map(error_view),
+        empty_check: configuration.empty_check(),
         never_taken: coverage::lines(run),
-        properties: run
-            .rows
-            .iter()
-            .map(|row| property_view(run, row, invocation))
+        properties: configuration
+            .rows()
+            .map(|(run, row)| property_view(run, row, invocation))
             .collect(),
     }
 }
@@ -150,31 +156,35 @@ fn error_view(mistake: &RuntimeError) -> ErrorView<'_> {
 }
 
 fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> PropertyView<'a> {
-    let property = row.property;
+    let (property, info) = (row.property, run.info(row));
     let expected = match &run.job.judge {
         PassCriterion::Expectations(expected) => expected.get(&property),
         PassCriterion::Properties { .. } => None,
     };
     PropertyView {
-        name: property.name(),
-        level: match property.level() {
-            Level::Grants => "grants",
-            Level::Beliefs => "beliefs",
-            Level::Effects => "effects",
-            Level::Progress => "progress",
+        name: info.name(),
+        level: match info.id {
+            PropertyId::BuiltIn(property) => match property.level() {
+                Level::Grants => "grants",
+                Level::Beliefs => "beliefs",
+                Level::Effects => "effects",
+                Level::Progress => "progress",
+            },
+            PropertyId::Starvation => "progress",
+            _ => "user",
         },
-        verdict: row.verdict.word(),
+        verdict: run.word(row),
         standing: standing(row.standing),
         expected: expected
-            .map(|expected| expected.verdict.word())
+            .map(|expected| run.info(row).word(expected.verdict.word()))
             .or_else(|| {
                 (matches!(run.job.judge, PassCriterion::Expectations(_))
                     && run.job.model.expected_unknown.contains(property))
                 .then_some("unknown")
             }),
         expected_line: expected.map(|expected| expected.line),
-        promise: property.promise(),
-        violation: property.violation(),
+        promise: info.promise(),
+        violation: info.violation(),
         hollow: run.vacuity(row),
         warning: warning::of_row(run, row),
         undecided: run
@@ -200,6 +210,10 @@ fn standing(standing: Status) -> &'static str {
 fn counterexample_view<'a>(case: &Case<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
     CounterexampleView {
         explanation: case.explanation(),
+        values: case
+            .trace
+            .evidence()
+            .map(|it| it.values.into_iter().collect()),
         faults: case.trace.faults().to_string(),
         loop_from: case.found.loop_from,
         choices: &case.found.choices,

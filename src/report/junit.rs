@@ -7,7 +7,7 @@ use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStat
 
 use super::verdict::sentence;
 use super::{Invocation, finding, wrapped};
-use crate::check::{Row, Run, RuntimeError, Status};
+use crate::check::{Configuration, Row, Run, RuntimeError, Status};
 
 /// Renders the report, with a trailing newline.
 ///
@@ -39,15 +39,16 @@ fn suite(runs: &[Run], invocation: &Invocation) -> TestSuite {
                 .as_ref()
                 .map(|runtime_error| model_error(run, runtime_error)),
         );
-        suite.add_test_cases(empty_check(run));
     }
+    suite.add_test_cases(Configuration::all(runs).filter_map(empty_check));
     suite
 }
 
-fn empty_check(run: &Run) -> Option<TestCase> {
+fn empty_check(configuration: Configuration) -> Option<TestCase> {
+    let run = &configuration.runs[0];
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
     status.set_type("empty check");
-    status.set_message(run.empty_check()?);
+    status.set_message(configuration.empty_check()?);
     let mut case = TestCase::new("model", status);
     case.set_classname(clean(&configuration_name(run)));
     Some(case)
@@ -63,9 +64,9 @@ fn model_error(run: &Run, runtime_error: &RuntimeError) -> TestCase {
     case
 }
 
-/// One search covers all properties, so its time is split evenly among them.
+/// The time of a search is split evenly among its properties.
 fn case(run: &Run, row: &Row, invocation: &Invocation) -> TestCase {
-    let mut case = TestCase::new(row.property.name(), status(run, row, invocation));
+    let mut case = TestCase::new(run.name(row), status(run, row, invocation));
     case.set_classname(clean(&configuration_name(run)));
     let share = u32::try_from(run.rows.len()).unwrap_or(u32::MAX).max(1);
     case.set_time(
@@ -103,7 +104,7 @@ fn status(run: &Run, row: &Row, invocation: &Invocation) -> TestCaseStatus {
         Status::Unknown => NonSuccessKind::Error,
     };
     let mut status = TestCaseStatus::non_success(kind);
-    status.set_type(row.verdict.word());
+    status.set_type(run.word(row));
     status.set_message(clean(&sentence(run, row)));
     status.set_description(clean(&details(run, row, invocation)));
     status

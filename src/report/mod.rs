@@ -7,6 +7,7 @@ pub mod catalogue;
 pub(crate) mod colour;
 mod command;
 mod coverage;
+pub(crate) mod explanation;
 mod file_names;
 pub mod files;
 mod finding;
@@ -20,6 +21,7 @@ mod remedies;
 pub mod sanitise;
 pub mod schedule;
 pub(crate) mod trace_format;
+mod variant_table;
 mod verdict;
 mod warning;
 

@@ -1,6 +1,6 @@
 //! Options and layout helpers for text reports: width, wrapping and headings.
 
-use super::Invocation;
+use super::{Invocation, Paint};
 
 /// The width of text reports, in columns.
 pub const WIDTH: usize = 80;
@@ -15,6 +15,10 @@ pub struct ReportOptions {
 }
 
 impl ReportOptions {
+    pub(super) fn paint(&self) -> Paint {
+        Paint { color: self.color }
+    }
+
     /// Without colour.
     #[must_use]
     pub fn plain(invocation: Invocation) -> ReportOptions {

@@ -2,28 +2,33 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
 use super::options::wrapped;
-use crate::check::{Remedy, Run, VariantVerdicts};
+use crate::check::{Configuration, Fix, Verdicts};
 
-/// Empty unless the runs are two or more variants of one model.
-pub(super) fn section(runs: &[&Run]) -> String {
-    let of_one_model = runs.iter().all(|run| run.job.origin == runs[0].job.origin);
-    if runs.len() < 2 || !of_one_model {
+/// Empty unless the configurations are two or more variants of one model.
+pub(super) fn section(configurations: &[Configuration]) -> String {
+    let of_one_model = configurations
+        .iter()
+        .all(|configuration| configuration.job().origin == configurations[0].job().origin);
+    if configurations.len() < 2 || !of_one_model {
         return String::new();
     }
-    let known: Vec<_> = runs.iter().map(|run| VariantVerdicts::found(run)).collect();
+    let known: Vec<_> = configurations
+        .iter()
+        .map(|configuration| Verdicts::found(*configuration))
+        .collect();
     let mut fixed = String::new();
-    let mut unfixed: BTreeMap<Property, usize> = BTreeMap::new();
-    for (run, of) in runs.iter().zip(&known) {
+    let mut unfixed: BTreeMap<PropertyId, usize> = BTreeMap::new();
+    for (configuration, of) in configurations.iter().zip(&known) {
         let mut by_fixes = by_fixes(of, &known);
         for property in by_fixes.remove(&Vec::new()).unwrap_or_default() {
             *unfixed.entry(property).or_default() += 1;
         }
         if !by_fixes.is_empty() {
-            let variant = run.job.variant.as_deref().unwrap_or_default();
+            let variant = configuration.job().variant.as_deref().unwrap_or_default();
             fixed.push_str(&format!("  {}\n", printable(variant)));
             fixed.extend(by_fixes.iter().map(|(fixes, of)| line(of, fixes)));
         }
@@ -35,31 +40,28 @@ pub(super) fn section(runs: &[&Run]) -> String {
     fixed + &unfixed_line(&unfixed)
 }
 
-fn by_fixes(
-    of: &VariantVerdicts,
-    others: &[VariantVerdicts],
-) -> BTreeMap<Vec<Remedy>, Vec<Property>> {
+fn by_fixes(of: &Verdicts, others: &[Verdicts]) -> BTreeMap<Vec<Fix>, Vec<PropertyId>> {
     let mut by_fixes: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for property in of.violated.iter() {
-        let fixes = of.remedies(property, others);
+    for property in of.violated() {
+        let fixes = of.fixes(property, others);
         by_fixes.entry(fixes).or_default().push(property);
     }
     by_fixes
 }
 
 /// `lost-update: fence = "reads" or "owner"`
-fn line(properties: &[Property], fixes: &[Remedy]) -> String {
+fn line(properties: &[PropertyId], fixes: &[Fix]) -> String {
     let text = format!("{}: {}{}", names(properties), in_words(fixes), price(fixes));
     wrapped(&printable(&text), "    ", "      ") + "\n"
 }
 
-fn names(properties: &[Property]) -> String {
+fn names(properties: &[PropertyId]) -> String {
     let names: Vec<_> = properties.iter().map(|it| it.name()).collect();
     names.join(", ")
 }
 
 /// `, but then work-done is violated`
-pub(super) fn price(fixes: &[Remedy]) -> String {
+pub(super) fn price(fixes: &[Fix]) -> String {
     match fixes.first().map(|fix| &fix.price[..]) {
         None | Some([]) => String::new(),
         Some([only]) => format!(", but then {} is violated", only.name()),
@@ -68,7 +70,7 @@ pub(super) fn price(fixes: &[Remedy]) -> String {
 }
 
 /// Groups values by key: `fence = "reads" or "owner", or drift = 1`.
-pub(super) fn in_words(fixes: &[Remedy]) -> String {
+pub(super) fn in_words(fixes: &[Fix]) -> String {
     let changes = fixes.iter().map(|fix| &fix.change);
     let keys = changes.clone().map(|change| change.key.as_str());
     let keys: BTreeSet<&str> = keys.collect();
@@ -84,11 +86,11 @@ pub(super) fn in_words(fixes: &[Remedy]) -> String {
     fixes.join(", or ")
 }
 
-fn unfixed_line(unfixed: &BTreeMap<Property, usize>) -> String {
+fn unfixed_line(unfixed: &BTreeMap<PropertyId, usize>) -> String {
     if unfixed.is_empty() {
         return String::new();
     }
-    let name = |(property, count): (&Property, &usize)| match count {
+    let name = |(property, count): (&PropertyId, &usize)| match count {
         1 => property.name().to_string(),
         count => format!("{} (in {count} variants)", property.name()),
     };

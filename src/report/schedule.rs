@@ -5,13 +5,14 @@ use std::fmt::Write as _;
 
 use fencepost_language::document::{Override, SpecError};
 use fencepost_semantics::property::Property;
-use fencepost_trace::{explanation, timeline};
+use fencepost_trace::timeline;
 
 use super::Invocation;
 use super::advice::advice;
 use super::colour::Paint;
 use super::human::verdict_columns;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::report::explanation::explain;
 use crate::schedule::{Execution, ScheduleFile};
 
 /// The `check` command for the configuration in which the schedule ran.
@@ -37,13 +38,18 @@ pub fn run(
     execution: &Execution,
     options: &ReportOptions,
 ) -> String {
+    // `Execution::of` has reported any error.
+    let others = execution.user_properties().unwrap_or_default();
+    let all = || [execution].into_iter().chain(&others);
     format!(
         "{}\n{}\nThe value at the end is {}.\n\n{}{}\n{}\n\n  {search}\n",
         heading(name, file, execution, options),
         drawing(execution, options),
         execution.value(),
-        verdicts(execution, options),
-        explanations(execution, options),
+        all().map(|it| verdicts(it, options)).collect::<String>(),
+        all()
+            .map(|it| explanations(it, options))
+            .collect::<String>(),
         wrapped(CAVEAT, "", ""),
     )
 }
@@ -100,28 +106,27 @@ fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -
     let paint = Paint {
         color: options.color,
     };
-    let name = format!("{:<18}", property.name());
+    let info = execution.info(property);
     let Some(tick) = execution.violated_at(property).first().copied() else {
-        return verdict_columns(&name, &paint.good("not violated"), "");
+        let word = if info.is_goal() {
+            "not reached"
+        } else {
+            "not violated"
+        };
+        return verdict_columns(info.name(), word, |it| paint.good(it), "");
     };
-    let word = if property.is_note() {
-        "reached"
-    } else {
-        "violated"
-    };
-    let word = format!("{:<19}  ", format!("{word}, tick {tick}"));
+    let word = format!("{}, tick {tick}", info.word("violated"));
     let decides = execution.deciding_violations().contains(property);
-    let beyond = if decides || execution.model.notes(property) {
+    let beyond = if decides || info.is_goal() || execution.model.notes(property) {
         ""
     } else {
         " (beyond what this rule promises)"
     };
-    let word = if decides {
-        paint.bad(&word)
-    } else {
-        paint.note(&word)
+    let style = |word: &str| match decides {
+        true => paint.bad(word),
+        false => paint.note(word),
     };
-    verdict_columns(&name, &word, &format!("{}{beyond}", property.violation()))
+    verdict_columns(info.name(), &word, style, &(info.meaning(true) + beyond))
 }
 
 /// One explanation per tick in which a property is first violated.
@@ -146,7 +151,10 @@ fn story(execution: &Execution, properties: &[Property], options: &ReportOptions
     let decides = properties
         .iter()
         .any(|property| deciding.contains(*property));
-    let names: Vec<_> = properties.iter().map(|property| property.name()).collect();
+    let names: Vec<_> = properties
+        .iter()
+        .map(|it| execution.info(*it).name())
+        .collect();
     let title = ruled(&names.join(", "));
     let title = if decides {
         paint.bad(&title)
@@ -155,7 +163,7 @@ fn story(execution: &Execution, properties: &[Property], options: &ReportOptions
     };
     let first = properties.first().copied();
     let story = first.map_or(String::new(), |first| {
-        explanation::explain(&execution.trace, first)
+        explain(&execution.model, &execution.trace, first)
     });
     let advice = first
         .and_then(|first| advice(first, execution.model.fencing()?))

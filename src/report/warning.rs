@@ -17,8 +17,8 @@ pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
     {
         return Some(format!(
             "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",
-            row.property.name(),
-            row.verdict.word()
+            run.name(row),
+            run.word(row)
         ));
     }
     let remedy = match expectation(run, row) {
@@ -30,8 +30,8 @@ pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
     };
     Some(format!(
         "{} is {}, which does not fail a file of format {}; to enforce it, {remedy}",
-        row.property.name(),
-        row.verdict.word(),
+        run.name(row),
+        run.word(row),
         run.job.model.format.number
     ))
 }
@@ -73,7 +73,7 @@ pub(super) fn section(run: &Run, options: &ReportOptions) -> String {
 fn expectation(run: &Run, row: &Row) -> Option<String> {
     let can_expect = matches!(&run.job.judge, PassCriterion::Expectations(all) if !all.contains_key(&row.property))
         && !matches!(row.verdict, Verdict::Unknown(_));
-    can_expect.then(|| format!("{} = \"{}\"", row.property.name(), row.verdict.word()))
+    can_expect.then(|| format!("{} = \"{}\"", run.name(row), run.word(row)))
 }
 
 /// Without the key, one pasted line would date the file as format 2 and make the others mandatory.

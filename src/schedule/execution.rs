@@ -2,8 +2,8 @@
 
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
-use fencepost_semantics::interpreter::{Observation, Product};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::interpreter::{Event, Observation, Product};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
 use fencepost_trace::{LeaseInterval, Step, Trace};
 
 use super::{Obstacle, Plan, execute};
@@ -25,7 +25,45 @@ impl Execution {
     /// # Errors
     /// If the model does not allow the plan, or the run does not terminate.
     pub fn of(model: Model, plan: &Plan) -> Result<Execution, Obstacle> {
-        Execution::watched(model, plan, Property::ALL)
+        let execution = Execution::watched(model, plan, Property::ALL)?;
+        execution.user_properties()?;
+        Ok(execution)
+    }
+
+    /// The same path once for each user property, except liveness properties, which no finite path violates.
+    pub(crate) fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
+        let program = &self.model.program;
+        let events: Vec<_> = self
+            .trace
+            .steps
+            .iter()
+            .map(|step| step.event.clone())
+            .collect();
+        let safety = PropertyId::stated_in(program)
+            .into_iter()
+            .filter(|id| !id.is_liveness(program));
+        safety
+            .filter_map(|id| self.model.select(id))
+            .map(|model| {
+                let asked = carrier::asked(&model.program);
+                Execution::replay(model, asked, &events)
+            })
+            .collect()
+    }
+
+    /// Whether the run violates neither a deciding built-in property nor a user property.
+    #[must_use]
+    pub fn passed(&self) -> bool {
+        self.user_properties().is_ok_and(|others| {
+            others
+                .iter()
+                .chain([self])
+                .all(|it| it.deciding_violations().is_empty())
+        })
+    }
+
+    pub(crate) fn info(&self, property: Property) -> PropertyInfo<'_> {
+        PropertyInfo::of(&self.model.program, property)
     }
 
     /// Executes the plan, monitoring the applicable safety properties among `properties`.
@@ -43,9 +81,13 @@ impl Execution {
             .filter(|property| !property.is_about_loops())
             .filter(|property| model.not_asked(*property).is_none())
             .collect();
+        Execution::replay(model, asked, &events)
+    }
+
+    fn replay(model: Model, asked: PropertySet, events: &[Event]) -> Result<Execution, Obstacle> {
         let product = Product::new(&model.program, asked);
-        let trace = Trace::replay(&product, &events, None)
-            .map_err(|error| Obstacle::of_model(&model, &events, &error))?;
+        let trace = Trace::replay(&product, events, None)
+            .map_err(|error| Obstacle::of_model(&model, events, &error))?;
         Ok(Execution {
             model,
             asked,
@@ -53,10 +95,12 @@ impl Execution {
         })
     }
 
-    /// The violated properties that the model's fencing rule guarantees.
+    /// The violated properties that the model's fencing rule guarantees. [`Execution::passed`] also covers user
+    /// properties.
     #[must_use]
     pub fn deciding_violations(&self) -> PropertySet {
-        let decides = |property: &Property| self.model.decides(*property);
+        let decides =
+            |property: &Property| self.model.decides(*property) && !self.info(*property).is_goal();
         self.violations().iter().filter(decides).collect()
     }
 
@@ -64,16 +108,26 @@ impl Execution {
     #[must_use]
     pub fn violations(&self) -> PropertySet {
         let steps = self.trace.steps.iter();
-        steps.flat_map(|step| step.violated.iter()).collect()
+        steps.fold(self.trace.initial.node.violated, |all, step| {
+            all.union(step.violated)
+        })
     }
 
     /// The ticks in which the run violated the property, in order.
     #[must_use]
     pub fn violated_at(&self, property: Property) -> Vec<u64> {
         let steps = self.trace.steps.iter();
-        steps
-            .filter(|step| step.violated.contains(property))
-            .map(Step::seen_at)
+        let initially = self
+            .trace
+            .initial
+            .node
+            .violated
+            .contains(property)
+            .then_some(0);
+        let later = steps.filter(|step| step.violated.contains(property));
+        initially
+            .into_iter()
+            .chain(later.map(Step::seen_at))
             .collect()
     }
 

@@ -54,18 +54,11 @@ pub fn boundaries(grid: &Grid) -> Vec<Boundary> {
 /// Fits a boundary to the violations of one property.
 #[must_use]
 pub fn boundary(grid: &Grid, property: Property) -> Boundary {
-    let found = grid
-        .cells()
-        .iter()
-        .filter_map(|cell| cell.is_violated(property));
-    let (violated, known) = found.fold((0, 0), |(violated, known), is_violated| {
-        (violated + usize::from(is_violated), known + 1)
-    });
-    let shape = match violated {
-        0 => Shape::Nowhere,
-        all if all == known => Shape::Everywhere,
-        _ => formula(grid, property).map_or(Shape::Irregular, Shape::Where),
-    };
+    let Region {
+        violated,
+        known,
+        shape,
+    } = Region::of(grid, &|cell| grid.cells()[cell].is_violated(property));
     Boundary {
         property,
         violated,
@@ -74,8 +67,37 @@ pub fn boundary(grid: &Grid, property: Property) -> Boundary {
     }
 }
 
-fn formula(grid: &Grid, property: Property) -> Option<String> {
-    let profiles = profiles(grid, property);
+/// Whether a property fails in the cell with this index; `None` if that is unknown.
+type Fails<'a> = &'a dyn Fn(usize) -> Option<bool>;
+
+/// A [`Boundary`] for any property.
+pub(super) struct Region {
+    pub violated: usize,
+    pub known: usize,
+    pub shape: Shape,
+}
+
+impl Region {
+    pub(super) fn of(grid: &Grid, fails: Fails) -> Region {
+        let found = (0..grid.cells().len()).filter_map(fails);
+        let (violated, known) = found.fold((0, 0), |(violated, known), is_violated| {
+            (violated + usize::from(is_violated), known + 1)
+        });
+        let shape = match violated {
+            0 => Shape::Nowhere,
+            all if all == known => Shape::Everywhere,
+            _ => formula(grid, fails).map_or(Shape::Irregular, Shape::Where),
+        };
+        Region {
+            violated,
+            known,
+            shape,
+        }
+    }
+}
+
+fn formula(grid: &Grid, fails: Fails) -> Option<String> {
+    let profiles = profiles(grid, fails);
     TEMPLATES.into_iter().find_map(|form| {
         profiles.iter().find_map(|profile| {
             let threshold = form(profile)?;
@@ -133,22 +155,17 @@ struct Constraint {
 /// Stands for infinity: above every model value, yet safe from overflow.
 const INFINITY: i64 = 1 << 40;
 
-fn profiles(grid: &Grid, property: Property) -> Vec<Profile> {
+fn profiles(grid: &Grid, fails: Fails) -> Vec<Profile> {
     let profile = |subject: usize| {
         [Direction::Up, Direction::Down]
             .into_iter()
-            .filter_map(move |direction| profile(grid, property, subject, direction))
+            .filter_map(move |direction| profile(grid, fails, subject, direction))
     };
     (0..grid.axes().len()).flat_map(profile).collect()
 }
 
 /// `None` if, for some value of the other axis, violations do not all lie on one side.
-fn profile(
-    grid: &Grid,
-    property: Property,
-    subject: usize,
-    direction: Direction,
-) -> Option<Profile> {
+fn profile(grid: &Grid, fails: Fails, subject: usize, direction: Direction) -> Option<Profile> {
     let other = grid
         .axes()
         .iter()
@@ -164,7 +181,7 @@ fn profile(
             } else {
                 (line, position)
             };
-            let is_violated = grid.cell(column, row)?.is_violated(property)?;
+            let is_violated = fails(row * grid.columns() + column)?;
             Some((i64::from(*value), is_violated))
         });
         constraint(at, cells, direction)
@@ -376,7 +393,7 @@ mod tests {
                     None => Cell::default(),
                 }
             });
-        Grid::new(&plan, cells.collect())
+        Grid::new(&plan, cells.map(|cell| (cell, Vec::new())).collect())
     }
 
     fn shape(axes: &[&str], is_violated: impl Fn(&[i64]) -> bool) -> Shape {

@@ -4,7 +4,7 @@ use fencepost_language::document::SpecError;
 use fencepost_semantics::property::PropertySet;
 
 use super::plan::combinations;
-use super::{Formula, Grid, Plan};
+use super::{Formula, Grid, Plan, series};
 
 /// A formula's value in every cell, evaluated before the search starts.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ pub struct Prediction {
 pub struct Comparison {
     /// The formula as it was written.
     pub formula: String,
-    /// It predicts that one of these properties is violated.
+    /// It predicts that one of these properties, or a named user property, is violated.
     pub properties: PropertySet,
     /// The cells that were compared and differ, in the order of cells.
     pub differences: Vec<Difference>,
@@ -70,8 +70,8 @@ impl Prediction {
             differences: Vec::new(),
             unknown: 0,
         };
-        for ((values, cell), predicted) in grid.valued_cells().zip(&self.truths) {
-            match cell.violates_any(properties) {
+        for ((cell, (values, _)), predicted) in grid.valued_cells().enumerate().zip(&self.truths) {
+            match series::any(grid.predicted().map(|it| it.fails(cell))) {
                 None => comparison.unknown += 1,
                 Some(found) if found != *predicted => comparison.differences.push(Difference {
                     values,

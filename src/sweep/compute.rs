@@ -10,10 +10,10 @@ use std::thread;
 use std::time::Instant;
 
 use fencepost_loader::Model;
-use fencepost_search::{Engine, Failure, Limit, Limits};
-use fencepost_semantics::property::PropertySet;
+use fencepost_search::{Engine, Failure, Limit, Limits, Outcome};
+use fencepost_semantics::property::{PropertySet, carrier};
 
-use super::grid::{Cell, Grid};
+use super::grid::{Cell, CellResult, Grid};
 use super::plan::Plan;
 
 /// The engine, limits and progress callback of a sweep.
@@ -68,7 +68,7 @@ impl Plan {
             ..Cell::default()
         };
         let cells = pool.done.into_iter();
-        let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok(never_begun)));
+        let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok((never_begun, Vec::new()))));
         let mut cells = cells.collect::<Result<Vec<_>, _>>()?;
         count_in_order(&mut cells, &options.limits);
         Ok(Grid::new(self, cells))
@@ -83,14 +83,15 @@ impl SweepOptions<'_> {
 }
 
 /// Applies the state limit in cell order, for determinism. The first cell's own search has applied it already.
-fn count_in_order(cells: &mut [Cell], limits: &Limits) {
+fn count_in_order(cells: &mut [CellResult], limits: &Limits) {
     let mut found = 0_usize;
-    for cell in cells {
+    for (cell, selected) in cells {
         let before = found;
         found += cell.states;
         if before > 0
             && let Some(limit) = limits.too_many(found)
         {
+            selected.clear();
             *cell = Cell {
                 cut_off: Some(limit),
                 ..Cell::default()
@@ -107,7 +108,7 @@ struct Pool<'a> {
     next: AtomicUsize,
     /// States counted by finished searches.
     found: AtomicUsize,
-    done: Vec<OnceLock<Result<Cell, CellFailure>>>,
+    done: Vec<OnceLock<Result<CellResult, CellFailure>>>,
 }
 
 impl Pool<'_> {
@@ -120,7 +121,7 @@ impl Pool<'_> {
             };
             let cell = self.explore(number, &model);
             let failed = cell.is_err();
-            let states = cell.as_ref().map_or(0, |cell| cell.states);
+            let states = cell.as_ref().map_or(0, |(cell, _)| cell.states);
             self.found.fetch_add(states, Ordering::Relaxed);
             // Each index is claimed once, so the slot is empty.
             let _ = place.set(cell);
@@ -141,14 +142,23 @@ impl Pool<'_> {
         Some(*self.stopped.get_or_init(|| limit))
     }
 
-    fn explore(&self, number: usize, model: &Model) -> Result<Cell, CellFailure> {
+    fn explore(&self, number: usize, model: &Model) -> Result<CellResult, CellFailure> {
         let asked = self.plan.asked;
-        let outcome = fencepost_search::explore(self.options.engine, model, asked, &self.limits)
-            .map_err(|failure| CellFailure {
-                failure,
-                model: Box::new(model.clone()),
-                cell: self.plan.name_of(number),
-            })?;
+        let mut limits = self.limits.clone();
+        let mut search = |model: &Model, asked| {
+            let outcome = fencepost_search::explore(self.options.engine, model, asked, &limits)
+                .map_err(|failure| CellFailure {
+                    failure,
+                    model: Box::new(model.clone()),
+                    cell: self.plan.name_of(number),
+                })?;
+            limits.spent.states += outcome.states;
+            Ok(outcome)
+        };
+        let outcome = match asked.is_empty() && !self.plan.selected.is_empty() {
+            true => Outcome::default(),
+            false => search(model, asked)?,
+        };
         let violated: PropertySet = outcome.violations.keys().copied().collect();
         let proved = asked.iter().filter(|property| {
             !violated.contains(*property) && outcome.undecided(*property).is_none()
@@ -157,12 +167,25 @@ impl Pool<'_> {
             None => proved.collect(),
             Some(_) => PropertySet::EMPTY,
         };
-        Ok(Cell {
+        let mut cell = Cell {
             violated,
             proved,
             is_bounded: !outcome.bounds(model).is_empty(),
             states: outcome.states,
             cut_off: outcome.cut_off,
-        })
+        };
+        let mut words = Vec::new();
+        for model in self.plan.selected.iter().map_while(|id| model.select(*id)) {
+            let asked = carrier::asked(&model.program);
+            let outcome = search(&model, asked)?;
+            words.extend(
+                asked
+                    .iter()
+                    .map(|it| outcome.verdict(it, &outcome.bounds(&model)).word()),
+            );
+            cell.states += outcome.states;
+            cell.cut_off = cell.cut_off.or(outcome.cut_off);
+        }
+        Ok((cell, words))
     }
 }

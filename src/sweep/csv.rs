@@ -1,6 +1,6 @@
 //! CSV output of a sweep, one row per cell. `docs/sweep.md` describes the columns.
 
-use super::{Axis, Grid};
+use super::{Axis, Grid, series};
 
 /// Renders the grid as CSV with a header row.
 ///
@@ -10,18 +10,13 @@ pub fn csv(grid: &Grid) -> Result<String, ::csv::Error> {
     let mut table = ::csv::Writer::from_writer(Vec::new());
     let mut heading: Vec<&str> = grid.axes().iter().map(Axis::key).collect();
     heading.push("kind");
-    for property in grid.asked().iter() {
-        heading.push(property.name());
-    }
+    heading.extend(series::names(grid.series.iter()));
     heading.push("states");
     table.write_record(heading)?;
-    for (values, cell) in grid.valued_cells() {
+    for (index, (values, cell)) in grid.valued_cells().enumerate() {
         let values = values.iter().map(ToString::to_string);
-        let verdicts = grid
-            .asked()
-            .iter()
-            .map(|property| cell.word(property).to_string());
-        let kind = grid.kind_of(cell).name().to_string();
+        let verdicts = grid.series.iter().map(|it| it.words[index].to_string());
+        let kind = grid.kind_at(index).name().to_string();
         table.write_record(
             values
                 .chain([kind])

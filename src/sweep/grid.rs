@@ -3,12 +3,16 @@
 use fencepost_language::document::wording::grouped;
 use fencepost_loader::Fencing;
 use fencepost_search::Limit;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
 
 use super::plan::{Plan, Subject, combinations};
+use super::series::{self, Series, UNKNOWN};
 use super::{Axis, fixed};
 
-/// The verdicts for one combination of axis values.
+/// A cell, and the verdict on each of [`Plan::selected`] unless the sweep stopped before it.
+pub(super) type CellResult = (Cell, Vec<&'static str>);
+
+/// The verdicts on the built-in properties for one combination of axis values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
     /// Violated properties and reached notes.
@@ -72,14 +76,7 @@ impl Cell {
     /// Whether one of these properties is violated; `None` if that is unknown.
     #[must_use]
     pub fn violates_any(&self, properties: PropertySet) -> Option<bool> {
-        let known: Vec<_> = properties.iter().map(|p| self.is_violated(p)).collect();
-        if known.contains(&Some(true)) {
-            Some(true)
-        } else if known.contains(&None) {
-            None
-        } else {
-            Some(false)
-        }
+        series::any(properties.iter().map(|it| self.is_violated(it)))
     }
 
     /// The verdict on a property, as reports spell it.
@@ -94,18 +91,17 @@ impl Cell {
         }
     }
 
-    fn kind(&self, asked: PropertySet) -> Kind {
-        let unknown = asked
-            .iter()
-            .any(|property| self.is_violated(property).is_none());
+    /// `failures` says for each checked property whether it fails.
+    fn kind(&self, failures: impl Iterator<Item = Option<bool>>) -> Kind {
+        let failures: Vec<_> = failures.collect();
         if self.violated.contains(Property::StaleOverwrite) {
             Kind::StaleOverwrite
-        } else if unknown {
+        } else if failures.contains(&None) {
             // There may be violations besides the known ones.
             Kind::Unknown
         } else if self.violated.contains(Property::LostUpdate) {
             Kind::LostUpdate
-        } else if self.violated.is_empty() {
+        } else if self.violated.is_empty() && !failures.contains(&Some(true)) {
             Kind::Clean
         } else {
             Kind::Other
@@ -124,10 +120,24 @@ pub struct Grid {
     asked: PropertySet,
     asked_by_name: bool,
     cells: Vec<Cell>,
+    /// One for each checked property.
+    pub(super) series: Vec<Series>,
 }
 
 impl Grid {
-    pub(super) fn new(plan: &Plan, cells: Vec<Cell>) -> Grid {
+    pub(super) fn new(plan: &Plan, results: Vec<CellResult>) -> Grid {
+        let info = |id| PropertyInfo::new(&plan.first.program, id);
+        let (cells, words): (Vec<_>, Vec<_>) = results.into_iter().unzip();
+        let built_in = plan
+            .asked
+            .iter()
+            .map(|it| Series::new(info(it.into()), cells.iter().map(|cell| cell.word(it))));
+        let selected = plan.selected.iter().enumerate().map(|(index, id)| {
+            Series::new(
+                info(*id),
+                words.iter().map(|it| *it.get(index).unwrap_or(&UNKNOWN)),
+            )
+        });
         Grid {
             subject: plan.subject.clone(),
             fencing: plan.first.fencing(),
@@ -135,6 +145,7 @@ impl Grid {
             axes: plan.axes.clone(),
             asked: plan.asked,
             asked_by_name: plan.asked_by_name,
+            series: built_in.chain(selected).collect(),
             cells,
         }
     }
@@ -169,13 +180,13 @@ impl Grid {
         self.up().map_or(1, |axis| axis.values().len())
     }
 
-    /// The properties checked in every cell.
+    /// The built-in properties checked in every cell.
     #[must_use]
     pub fn asked(&self) -> PropertySet {
         self.asked
     }
 
-    /// The properties to summarise: those selected by name, otherwise `stale-overwrite` and `lost-update`.
+    /// The built-in properties to summarise: those selected by name, otherwise `stale-overwrite` and `lost-update`.
     #[must_use]
     pub fn topics(&self) -> PropertySet {
         let corruption =
@@ -183,6 +194,20 @@ impl Grid {
         let all = self.asked.iter();
         all.filter(|property| self.asked_by_name || corruption(property))
             .collect()
+    }
+
+    /// The series that get a boundary: [`Grid::topics`] and every property with a search of its own.
+    pub(super) fn summarised(&self) -> impl Iterator<Item = &Series> {
+        self.series
+            .iter()
+            .filter(|it| it.id.built_in().is_none_or(|it| self.topics().contains(it)))
+    }
+
+    /// The series that a formula predicts.
+    pub(super) fn predicted(&self) -> impl Iterator<Item = &Series> {
+        self.series
+            .iter()
+            .filter(|it| self.asked_by_name || it.id == Property::StaleOverwrite.into())
     }
 
     /// All cells in row-major order, from the lower left.
@@ -208,29 +233,39 @@ impl Grid {
     /// The category of the cell in this column and row.
     #[must_use]
     pub fn kind(&self, column: usize, row: usize) -> Option<Kind> {
-        self.cell(column, row).map(|cell| self.kind_of(cell))
+        self.cell(column, row)
+            .map(|_| self.kind_at(row * self.columns() + column))
     }
 
-    /// The category of a cell of this grid.
+    /// The category of a cell of this grid. A [`Cell`] lacks the user properties, so they count as unknown here;
+    /// [`Grid::kind`] includes them.
     #[must_use]
     pub fn kind_of(&self, cell: &Cell) -> Kind {
-        cell.kind(self.asked)
+        cell.kind(
+            self.series
+                .iter()
+                .map(|it| cell.is_violated(it.id.built_in()?)),
+        )
+    }
+
+    pub(super) fn kind_at(&self, cell: usize) -> Kind {
+        self.cells[cell].kind(self.series.iter().map(|it| it.fails(cell)))
+    }
+
+    fn cells_of(&self, kind: Kind) -> impl Iterator<Item = usize> {
+        (0..self.cells.len()).filter(move |cell| self.kind_at(*cell) == kind)
     }
 
     /// How many cells are of this kind.
     #[must_use]
     pub fn count(&self, kind: Kind) -> usize {
-        self.cells
-            .iter()
-            .filter(|cell| self.kind_of(cell) == kind)
-            .count()
+        self.cells_of(kind).count()
     }
 
     /// Whether every verdict of every cell is known.
     #[must_use]
     pub fn is_complete(&self) -> bool {
-        let known = |cell: &Cell| self.asked.iter().all(|p| cell.is_violated(p).is_some());
-        self.cells.iter().all(known)
+        self.series.iter().all(|it| !it.words.contains(&UNKNOWN))
     }
 
     /// The limit that stopped the sweep, or the first that stopped a search of it.
@@ -253,6 +288,7 @@ impl Grid {
                 "lost update without a stale overwrite".to_string()
             }
             Kind::LostUpdate => "lost update".to_string(),
+            Kind::Other if self.asked.is_empty() => format!("fails: {}", self.other_names()),
             Kind::Other => format!("another violation: {}", self.other_names()),
             Kind::Unknown => "unknown: stopped before the verdict".to_string(),
         }
@@ -267,23 +303,15 @@ impl Grid {
     }
 
     fn names(&self) -> String {
-        let names: Vec<_> = self.asked.iter().map(Property::name).collect();
-        names.join(", ")
+        series::names(self.series.iter()).join(", ")
     }
 
     fn other_names(&self) -> String {
-        let other = |cell: &&Cell| self.kind_of(cell) == Kind::Other;
-        let violated = self
-            .cells
-            .iter()
-            .filter(other)
-            .flat_map(|cell| cell.violated.iter());
-        let names: Vec<_> = violated
-            .collect::<PropertySet>()
-            .iter()
-            .map(Property::name)
-            .collect();
-        names.join(", ")
+        let fails = |it: &&Series| {
+            self.cells_of(Kind::Other)
+                .any(|cell| it.fails(cell) == Some(true))
+        };
+        series::names(self.series.iter().filter(fails)).join(", ")
     }
 
     /// A one-line title: model, variant, fencing rule and overrides.

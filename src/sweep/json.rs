@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_semantics::property::Property;
 use serde::Serialize;
 
-use super::boundary::{Shape, boundaries};
+use super::boundary::{Region, Shape};
+use super::series::{self, Series};
 use super::{Axis, Comparison, Grid, SweepReport};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
@@ -125,7 +125,7 @@ impl<'a> ComparisonView<'a> {
             });
         ComparisonView {
             text: &comparison.formula,
-            properties: comparison.properties.iter().map(Property::name).collect(),
+            properties: series::names(grid.predicted()),
             compared: grid.cells().len() - comparison.unknown,
             differences: differences.collect(),
         }
@@ -133,7 +133,8 @@ impl<'a> ComparisonView<'a> {
 }
 
 fn boundary_views(grid: &Grid) -> Vec<BoundaryView> {
-    let view = |found: super::boundary::Boundary| {
+    let view = |series: &Series| {
+        let found = Region::of(grid, &|cell| series.fails(cell));
         let (shape, formula) = match found.shape {
             Shape::Nowhere => ("nowhere", None),
             Shape::Everywhere => ("everywhere", None),
@@ -141,27 +142,27 @@ fn boundary_views(grid: &Grid) -> Vec<BoundaryView> {
             Shape::Irregular => ("irregular", None),
         };
         BoundaryView {
-            property: found.property.name(),
+            property: series.id.name(),
             violated: found.violated,
             known: found.known,
             shape,
             formula,
         }
     };
-    boundaries(grid).into_iter().map(view).collect()
+    grid.summarised().map(view).collect()
 }
 
 fn cell_views(grid: &Grid) -> Vec<CellView<'_>> {
-    let view = |(values, cell): (Vec<u16>, &super::Cell)| {
-        let word = |property: Property| (property.name(), cell.word(property));
+    let view = |(index, (values, cell)): (usize, (Vec<u16>, &super::Cell))| {
+        let word = |it: &Series| (it.id.name(), it.words[index]);
         CellView {
             at: at(grid, &values),
-            kind: grid.kind_of(cell).name(),
-            verdicts: grid.asked().iter().map(word).collect(),
+            kind: grid.kind_at(index).name(),
+            verdicts: grid.series.iter().map(word).collect(),
             states: cell.states,
         }
     };
-    grid.valued_cells().map(view).collect()
+    grid.valued_cells().enumerate().map(view).collect()
 }
 
 fn at<'a>(grid: &'a Grid, values: &[u16]) -> BTreeMap<&'a str, u16> {

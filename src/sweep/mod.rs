@@ -17,6 +17,7 @@ pub mod picture;
 mod plan;
 mod report;
 mod sentences;
+mod series;
 mod target;
 mod text;
 mod ticks;

@@ -5,10 +5,11 @@ use std::time::Instant;
 use fencepost_language::document::{Override, Quantity, SpecError};
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::Limits;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet};
+use indexmap::IndexSet;
 
 use super::Axis;
-use crate::check::{PlanError, one_world};
+use crate::check::{PlanError, Request};
 
 /// The maximum number of cells in a sweep.
 pub const MOST_CELLS: usize = 100_000;
@@ -19,6 +20,8 @@ pub struct Plan {
     pub(super) subject: Subject,
     pub(super) axes: Vec<Axis>,
     pub(super) asked: PropertySet,
+    /// The properties that have a search of their own.
+    pub(super) selected: IndexSet<PropertyId>,
     pub(super) asked_by_name: bool,
     /// The values of each cell; the first axis runs fastest.
     pub(super) cells: Vec<Vec<u16>>,
@@ -68,6 +71,22 @@ impl Plan {
         by_name: &[Property],
         limits: &Limits,
     ) -> Result<Plan, PlanError> {
+        let by_name: Vec<_> = by_name.iter().copied().map(PropertyId::from).collect();
+        Plan::for_properties(file, variant, overrides, axes, &by_name, limits)
+    }
+
+    /// [`Plan::new`], where any property can be named.
+    ///
+    /// # Errors
+    /// As [`Plan::new`].
+    pub fn for_properties(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+        axes: Vec<Axis>,
+        by_name: &[PropertyId],
+        limits: &Limits,
+    ) -> Result<Plan, PlanError> {
         check_axis_count(&axes)?;
         check_no_overlap(&axes, overrides)?;
         check_cell_count(&axes)?;
@@ -77,6 +96,7 @@ impl Plan {
             overrides: overrides.to_vec(),
         };
         let mut asked = PropertySet::EMPTY;
+        let mut selected = IndexSet::new();
         let mut first = None;
         let cells = combinations(&axes);
         let limits = limits.begun();
@@ -84,9 +104,14 @@ impl Plan {
             if first.is_some() && limits.is_over(Instant::now()).is_some() {
                 break;
             }
-            let job = one_world(file, variant, &recipe.settings(&axes, values), by_name)?;
-            asked = job.asked.into_iter().collect();
-            first.get_or_insert(job.model);
+            let settings = recipe.settings(&axes, values);
+            for job in Request::new(file, &settings, by_name).configuration(variant)? {
+                selected.extend(job.selected());
+                if job.selected().is_none() {
+                    asked = job.asked.into_iter().collect();
+                }
+                first.get_or_insert(job.model);
+            }
         }
         let Some(first) = first else {
             return Err(SpecError::new("a sweep needs a cell").into());
@@ -108,6 +133,7 @@ impl Plan {
             },
             axes,
             asked,
+            selected,
             asked_by_name: !by_name.is_empty(),
             cells,
             first,
@@ -135,7 +161,7 @@ impl Plan {
         settings.collect::<Vec<_>>().join(", ")
     }
 
-    /// The properties that a formula predicts.
+    /// The built-in properties that a formula predicts.
     pub(super) fn topic(&self) -> PropertySet {
         if self.asked_by_name {
             self.asked

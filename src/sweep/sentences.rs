@@ -3,8 +3,10 @@
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::{Property, PropertySet};
+use indexmap::IndexSet;
 
-use super::boundary::{Boundary, Shape, boundaries};
+use super::boundary::{Region, Shape};
+use super::series::{self, Series};
 use super::{Comparison, Grid, Kind};
 use crate::report::advice;
 
@@ -16,19 +18,12 @@ pub(super) fn about(grid: &Grid) -> Vec<String> {
 }
 
 pub(super) fn verdicts(grid: &Grid) -> Vec<String> {
-    boundaries(grid)
-        .iter()
-        .map(|found| verdict(grid, found))
-        .collect()
+    grid.summarised().map(|it| verdict(grid, it)).collect()
 }
 
-fn verdict(grid: &Grid, found: &Boundary) -> String {
-    let name = found.property.name();
-    let word = if found.property.is_note() {
-        "reached"
-    } else {
-        "violated"
-    };
+fn verdict(grid: &Grid, series: &Series) -> String {
+    let found = Region::of(grid, &|cell| series.fails(cell));
+    let (name, word) = (series.id, series.failure);
     let cells = cells(found.known);
     let violated = grouped(found.violated);
     let unknown = grid.cells().len() - found.known;
@@ -82,7 +77,9 @@ fn others(grid: &Grid) -> Option<String> {
 
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {
     let formula = non_breaking(&comparison.formula);
-    let names = names(comparison.properties);
+    let names = series::names(grid.predicted()).join(" or ");
+    let failures: IndexSet<_> = grid.predicted().map(|it| it.failure).collect();
+    let failure = Vec::from_iter(failures).join(" or ");
     let compared = grid.cells().len() - comparison.unknown;
     let unknown = match comparison.unknown {
         0 => String::new(),
@@ -98,7 +95,7 @@ pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {
     if wrong == 0 {
         let cells = cells(compared);
         return vec![format!(
-            "The formula `{formula}` is right in all of the {cells} compared: {names} is violated \
+            "The formula `{formula}` is right in all of the {cells} compared: {names} is {failure} \
              exactly where it is true.{unknown}"
         )];
     }

@@ -138,7 +138,12 @@ fn expected() -> Vec<String> {
 
 #[test]
 fn what_no_schedule_takes_is_listed_for_a_person() {
-    let text = check(SHUT, &[]);
+    let folded = format!(
+        "Never taken in any schedule: code on {} lines (--verbose shows where).\n",
+        expected().len()
+    );
+    assert!(check(SHUT, &[]).contains(&folded));
+    let text = check(SHUT, &["--verbose"]);
     let (_, list) = text
         .split_once("Never taken in any schedule:\n")
         .unwrap_or_else(|| panic!("no list in: {text}"));
@@ -202,7 +207,8 @@ fn a_proof_that_rests_on_no_write_says_so() {
 #[test]
 fn a_proof_that_rests_on_no_write_says_so_among_what_is_expected() {
     let model = with_expectations();
-    let text = check(&model, &[]);
+    assert!(check(&model, &[]).contains(&format!("proved, but {HOLLOW}")));
+    let text = check(&model, &["--verbose"]);
     assert!(text.contains("shut: as expected"), "{text}");
     assert!(
         text.contains("    proved: grant-overlap, double-grant, belief-without-end\n"),
@@ -273,7 +279,7 @@ fn a_line_that_is_reached_once_is_not_listed_for_another_use() {
         )
         .replace("load:    store.read", "load:    look")
         .replace("again: store.write", "again: look");
-    let text = check(&model, &[]);
+    let text = check(&model, &["--verbose"]);
     assert!(text.contains("`save:    if store.write` always goes the same way"));
     assert!(!text.contains("`store.read` is never reached"), "{text}");
 }

@@ -23,5 +23,7 @@ mod stateright;
 mod stopped;
 mod study_guide;
 mod sweep;
+mod text_report;
 mod trace_files;
+mod user_properties;
 mod verbs;

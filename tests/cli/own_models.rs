@@ -549,13 +549,13 @@ fn what_cannot_be_exported_is_said_and_writes_nothing() {
             &["study-guide", "--property", "lost-updates"],
             &[
                 "lost-updates",
-                "possible values: grant-overlap",
+                "the properties are `grant-overlap`",
                 "unlocked-write",
             ],
         ),
         (
             &["study-guide", "--property", "stuck-lock"],
-            &["stuck-lock", "possible values"],
+            &["stuck-lock", "liveness property"],
         ),
         (
             &[

@@ -62,6 +62,41 @@ fn explore_text(model: &str, options: &[&str]) -> Server {
 }
 
 #[test]
+fn both_pages_show_user_properties() {
+    let mut server = explore_text(crate::user_properties::POOL, &[]);
+    let link = server.printed_link("exclusive");
+    let (addr, path) = (server.addr, path_of(&link));
+    let action = last_step(addr, path, "action");
+    assert!(
+        action.ends_with("[violates assertions] [violates exclusive] [reaches full]"),
+        "{action}"
+    );
+    let state = last_step(addr, path, "outcome");
+    assert!(
+        state.contains("pool.used = 2") && !state.contains("grant-overlap"),
+        "{state}"
+    );
+
+    let way = get(addr, &format!("/way{}", &path[1..]));
+    let last = way["account"]["steps"].as_array().unwrap().last().unwrap();
+    assert_eq!(
+        last["violates"],
+        serde_json::json!(["assertions", "exclusive"])
+    );
+    assert!(request(addr, "GET", "/").contains(r#""property":"reused","verdict":"violated""#));
+    let status = run_to_completion(addr);
+    for name in ["assertions", "exclusive", "full", "prompt"] {
+        assert!(discovery(&status, name).is_some(), "{name}");
+    }
+
+    let server = explore_text(crate::user_properties::POOL, &["--set", "size=1"]);
+    let status = run_to_completion(server.addr);
+    for name in ["assertions", "exclusive", "full"] {
+        assert_eq!(discovery(&status, name), None);
+    }
+}
+
+#[test]
 fn released_routes_answer() {
     let server = Server::start("study-guide");
     for (path, content_type, content) in [

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use fencepost::catalogue;
-use fencepost_loader::{Model, ModelFile, Override};
+use fencepost_loader::{Model, ModelFile, Override, SpecError};
 use fencepost_search::{Engine, Fast, Limits, Outcome, Reference, Verdict};
 use fencepost_semantics::property::Property;
 
@@ -33,16 +33,9 @@ fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
 
 fn expected(file: &ModelFile, variant: &str) -> BTreeMap<&'static str, &'static str> {
     let variant = file.variant(variant).unwrap();
-    variant
-        .expect
-        .iter()
-        .map(|(property, expected)| (property.name(), expected.verdict.word()))
-        .chain(
-            variant
-                .expect_unknown
-                .iter()
-                .map(|it| (it.name(), "unknown")),
-        )
+    let entries = variant.expectations.iter();
+    entries
+        .filter_map(|(id, it)| Some((id.built_in()?.name(), it.word)))
         .collect()
 }
 
@@ -187,12 +180,15 @@ fn every_case_has_a_broken_and_a_repaired_variant() {
     assert!(cases.len() >= 34, "{cases:?}");
     for name in &cases {
         let file = catalogue::get(name).unwrap();
-        let broken = file
+        let broken: Vec<bool> = file
             .variants
             .iter()
-            .map(|variant| expected(&file, &variant.name));
-        let broken: Vec<bool> = broken
-            .map(|it| it.values().any(|word| *word == "violated"))
+            .map(|variant| {
+                variant
+                    .expectations
+                    .values()
+                    .any(|it| it.word == "violated")
+            })
             .collect();
         assert!(broken.contains(&true), "{name} is not broken");
         assert!(broken.len() > 1, "{name} is not repaired");
@@ -256,7 +252,11 @@ fn can_be_tried(command: &str) -> Result<(), String> {
         match argument {
             "--set" => set.push(Override::parse(value).map_err(|error| error.to_string())?),
             "--variant" => variants = vec![value],
-            "--property" if Property::ALL.iter().any(|it| it.name() == value) => {}
+            "--property" => file
+                .model(None, &[])
+                .unwrap()
+                .check_name(value.into(), SpecError::new)
+                .map_err(|error| error.to_string())?,
             _ => return Err(format!("{argument} {value}")),
         }
     }

@@ -488,7 +488,7 @@ fn a_model_that_makes_a_mistake_does_not_end_the_check_of_others() {
         text.contains("the next step of worker: this step fails"),
         "{text}"
     );
-    assert!(text.contains("as-it-is: as expected"), "{text}");
+    assert!(text.contains(": as expected in 1 of 1 variant"), "{text}");
     assert!(
         text.contains("One variant ends with a model error."),
         "{text}"

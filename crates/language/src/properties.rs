@@ -24,7 +24,7 @@ pub struct Properties {
 }
 
 /// A property that has a search of its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Selection {
     /// The built-in property `starvation`.

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::Entry;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{Errors, SpecError};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 
 use super::model::Model;
+use super::properties::check_name;
 
 /// A verdict that a model file can expect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -55,6 +55,18 @@ pub struct Expected {
     pub column: usize,
 }
 
+/// One entry of an `expect` table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Expectation {
+    /// The verdict, as reports spell it.
+    pub word: &'static str,
+    /// `None` for `unknown`. An unreachable goal is stored as a proof.
+    pub expected: Option<Expected>,
+    /// Whether the property is a reachability goal.
+    pub is_goal: bool,
+}
+
 /// The expectation that a bound or a guard leaves a property undecided.
 pub(super) const UNKNOWN: &str = "unknown";
 
@@ -65,118 +77,118 @@ pub(super) struct Bounds<'a> {
     pub complete: bool,
 }
 
-/// Returns the expected verdicts and the properties expected to be [`UNKNOWN`]. `model` is absent
-/// if the variant has errors.
+/// `model` is absent if the variant has errors.
 pub(super) fn read(
     field: &Field<'_>,
+    root: &Node,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
     errors: &mut Errors,
-) -> (BTreeMap<Property, Expected>, PropertySet) {
+) -> BTreeMap<PropertyId, Expectation> {
     let Some(table) = field.node.table() else {
         errors.push(field.must_be("a table of properties and their verdicts"));
-        return (BTreeMap::new(), PropertySet::EMPTY);
+        return BTreeMap::new();
     };
-    let (mut known, mut unknown) = (BTreeMap::new(), Vec::new());
-    for entry in &table.entries {
-        match errors.take(expected(entry, model, bounds)) {
-            Some((property, Some(expected))) => {
-                known.insert(property, expected);
-            }
-            Some((property, None)) => unknown.push(property),
-            None => {}
+    let declared = root.entry("property").and_then(|it| it.node.table());
+    let read = |entry: &Entry| {
+        let id = PropertyId::from_name(&entry.key);
+        let names = declared
+            .iter()
+            .flat_map(|it| &it.entries)
+            .map(|it| &*it.key);
+        errors.take(check_name(id, names, |title| {
+            SpecError::at(&entry.key_place, title, "unknown property")
+        }))?;
+        if model.is_none() && matches!(id, PropertyId::Named(_)) {
+            return None; // Its kind, and so its possible verdicts, are not known.
         }
-    }
-    (known, unknown.into_iter().collect())
+        Some((id, errors.take(expectation(id, entry, model, bounds))?))
+    };
+    table.entries.iter().filter_map(read).collect()
 }
 
-fn expected(
+fn expectation(
+    id: PropertyId,
     entry: &Entry,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
-) -> Result<(Property, Option<Expected>), SpecError> {
-    let property = property(entry)?;
-    let verdict = verdict(property, entry);
-    // An older format may have required an expectation for a property that nothing in the model can
-    // violate. Expecting it to hold is still correct.
-    let expects_proof = matches!(
-        verdict,
-        Ok(ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds)
-    );
-    if let Some(model) = model
-        && let Some(reason) = model.not_asked(property)
-        && !(expects_proof && model.format_asks(property))
-    {
-        let title = format!("`{}` does not apply to this variant", property.name());
-        return Err(SpecError::at(&entry.key_place, title, "nothing to expect")
-            .note(reason)
-            .help(["leave it out"]));
+) -> Result<Expectation, SpecError> {
+    let info = model.map(|model| PropertyInfo::new(&model.program, id));
+    let is_goal = info.is_some_and(PropertyInfo::is_goal);
+    let word = |verdict: ExpectedVerdict| info.map_or(verdict.word(), |it| it.word(verdict.word()));
+    let verdict = verdict(id, is_goal, entry, word);
+    if let Some(model) = model {
+        // An older format may have required an expectation for a property that nothing in the model can
+        // violate. Expecting it to hold is still correct.
+        let expects_proof = matches!(
+            verdict,
+            Ok(ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds)
+        );
+        if let Some(reason) = model.why_inapplicable(id)
+            && !(expects_proof && id.built_in().is_some_and(|it| model.format_asks(it)))
+        {
+            let title = format!("`{id}` does not apply to this variant");
+            return Err(SpecError::at(&entry.key_place, title, "nothing to expect")
+                .note(reason)
+                .help(["leave it out"]));
+        }
     }
     if entry
         .node
         .text()
         .is_some_and(|it| it.eq_ignore_ascii_case(UNKNOWN))
     {
-        return Ok((property, None));
+        return Ok(Expectation {
+            word: UNKNOWN,
+            expected: None,
+            is_goal,
+        });
     }
     let verdict = verdict?;
-    within_bounds(verdict, entry, bounds)?;
+    within_bounds(verdict, entry, bounds, word)?;
     let (line, column) = entry.node.place.line_and_column();
-    Ok((
-        property,
-        Some(Expected {
+    Ok(Expectation {
+        word: word(verdict),
+        expected: Some(Expected {
             verdict,
             line,
             column,
         }),
-    ))
-}
-
-fn property(entry: &Entry) -> Result<Property, SpecError> {
-    Property::from_name(&entry.key).ok_or_else(|| {
-        let names = || Property::ALL.into_iter().map(Property::name);
-        SpecError::at(
-            &entry.key_place,
-            format!("there is no property {}", quoted(&entry.key)),
-            "unknown property",
-        )
-        .note(format!("the properties are {}", listed(names(), "and")))
-        .help(did_you_mean(&entry.key, names()))
+        is_goal,
     })
 }
 
-/// Notes can be reached; other properties can be violated.
-pub(super) fn fits(verdict: ExpectedVerdict, property: Property) -> bool {
+/// Notes and goals have examples and can be reached; other properties can be violated.
+pub(super) fn fits(verdict: ExpectedVerdict, has_examples: bool) -> bool {
     match verdict {
         ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => true,
-        ExpectedVerdict::Violated => !property.is_note(),
-        ExpectedVerdict::Reached => property.is_note(),
+        ExpectedVerdict::Violated => !has_examples,
+        ExpectedVerdict::Reached => has_examples,
     }
 }
 
-fn verdict(property: Property, entry: &Entry) -> Result<ExpectedVerdict, SpecError> {
+fn verdict(
+    id: PropertyId,
+    is_goal: bool,
+    entry: &Entry,
+    word: impl Fn(ExpectedVerdict) -> &'static str,
+) -> Result<ExpectedVerdict, SpecError> {
     let field = Field {
-        path: property.name().to_string(),
+        path: id.name().to_string(),
         node: &entry.node,
     };
-    let unfit = if property.is_note() {
-        ExpectedVerdict::Violated
-    } else {
-        ExpectedVerdict::Reached
-    };
+    let is_note = id.built_in().is_some_and(Property::is_note);
     let words: Vec<_> = ExpectedVerdict::ALL
         .into_iter()
-        .filter(|verdict| fits(*verdict, property))
-        .map(|verdict| (verdict.word(), verdict))
+        .filter(|verdict| fits(*verdict, is_note || is_goal))
+        .map(|verdict| (word(verdict), verdict))
         .collect();
     field.choice(&words).map_err(|error| {
-        if entry.node.text() != Some(unfit.word()) {
-            error
-        } else if property.is_note() {
-            error.help(["this property is a note, so write `reached`"])
-        } else {
-            error.help(["this property is not a note, so write `violated`"])
-        }
+        error.help(match entry.node.text() {
+            Some("violated") if is_note => Some("this property is a note, so write `reached`"),
+            Some("reached") => Some("this property is not a note, so write `violated`"),
+            _ => None,
+        })
     })
 }
 
@@ -185,6 +197,7 @@ fn within_bounds(
     verdict: ExpectedVerdict,
     entry: &Entry,
     bounds: &Bounds<'_>,
+    word: impl Fn(ExpectedVerdict) -> &'static str,
 ) -> Result<(), SpecError> {
     let place = &entry.node.place;
     let none = bounds.known.is_empty();
@@ -195,7 +208,10 @@ fn within_bounds(
             "a search can only prove it within bounds",
         )
         .note(format!("the bounds are: {}", bounds.known.join("; ")))
-        .help(["write \"proved within bounds\""])),
+        .help([format!(
+            "write \"{}\"",
+            word(ExpectedVerdict::ProvedWithinBounds)
+        )])),
         ExpectedVerdict::ProvedWithinBounds if none && bounds.complete => Err(SpecError::at(
             place,
             "this variant has no bounds",

@@ -42,7 +42,7 @@ pub use settings::{Change, Settings};
 pub use short::Arrival;
 pub use variant::Variant;
 
-pub use expectation::{Expected, ExpectedVerdict};
+pub use expectation::{Expectation, Expected, ExpectedVerdict};
 pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
 
 /// The first error, for callers that can report only one.

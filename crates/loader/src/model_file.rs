@@ -137,7 +137,11 @@ impl ModelFile {
         if let (Some(name), []) = (variant, overrides) {
             let variant = self.variant(name).map_err(|error| vec![error])?;
             model.expected = variant.expect.keys().copied().collect();
-            model.expected_unknown = variant.expect_unknown;
+            let unknown = variant
+                .expectations
+                .iter()
+                .filter(|(_, it)| it.expected.is_none());
+            model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
         }
         Ok(model)
     }

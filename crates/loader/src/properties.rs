@@ -1,6 +1,8 @@
 //! Which properties apply to a model, and which violations fail a check under each fencing rule.
 
-use fencepost_semantics::property::Property;
+use fencepost_language::document::SpecError;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::{Fencing, Model};
 
@@ -16,6 +18,40 @@ impl Model {
             true => "with fencing `off` the resource refuses nothing".to_string(),
             false => reason,
         })
+    }
+
+    /// [`Model::not_asked`] for any property.
+    #[must_use]
+    pub fn why_inapplicable(&self, id: PropertyId) -> Option<String> {
+        match id.built_in() {
+            Some(property) => self.not_asked(property),
+            None => id.not_asked(&self.program),
+        }
+    }
+
+    /// The model that checks one user property or `starvation`, without the variant's expectations.
+    #[must_use]
+    pub fn select(&self, id: PropertyId) -> Option<Model> {
+        let mut model = self.clone();
+        model.program = id.select(&self.program)?;
+        (model.expected, model.expected_unknown) = Default::default();
+        Some(model)
+    }
+
+    /// Checks that a property is predefined or declared.
+    ///
+    /// # Errors
+    /// If not, returns what `error` makes of the title, with the valid names.
+    pub fn check_name(
+        &self,
+        id: PropertyId,
+        error: impl FnOnce(String) -> SpecError,
+    ) -> Result<(), SpecError> {
+        check_name(
+            id,
+            self.program.properties.named.iter().map(|it| &*it.name),
+            error,
+        )
     }
 
     /// Whether a violation is only informational in this model.
@@ -48,4 +84,20 @@ impl Model {
             _ => true,
         }
     }
+}
+
+/// See [`Model::check_name`].
+pub(super) fn check_name<'a>(
+    id: PropertyId,
+    declared: impl Iterator<Item = &'a str>,
+    error: impl FnOnce(String) -> SpecError,
+) -> Result<(), SpecError> {
+    let mut names: Vec<&str> = PropertyId::predefined().map(PropertyId::name).collect();
+    names.extend(declared);
+    if names.contains(&id.name()) {
+        return Ok(());
+    }
+    Err(error(format!("there is no property {}", quoted(id.name())))
+        .note(format!("the properties are {}", listed(&names, "and")))
+        .help(did_you_mean(id.name(), names)))
 }

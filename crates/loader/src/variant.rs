@@ -6,9 +6,9 @@ use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Errors, SpecError, client, keys};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId};
 
-use super::expectation::{self, Bounds, Expected};
+use super::expectation::{self, Bounds, Expectation, Expected};
 use super::model::Model;
 use super::{form, short};
 
@@ -24,10 +24,10 @@ pub struct Variant {
     pub name: String,
     /// What is different, in one line.
     pub summary: Option<String>,
-    /// The expected verdicts. Properties without an expectation are missing.
+    /// The expected verdicts of the built-in properties, except `unknown`.
     pub expect: BTreeMap<Property, Expected>,
-    /// The properties that a bound or a guard is expected to leave unknown.
-    pub expect_unknown: PropertySet,
+    /// Every entry of the `expect` table.
+    pub expectations: BTreeMap<PropertyId, Expectation>,
     /// The 1-based line of its declaration.
     pub line: usize,
     /// The column of its first character in that line, from 1.
@@ -90,7 +90,7 @@ fn read<'a>(
         name,
         summary: None,
         expect: BTreeMap::new(),
-        expect_unknown: PropertySet::EMPTY,
+        expectations: BTreeMap::new(),
         line,
         column,
         settings: Vec::new(),
@@ -115,8 +115,13 @@ fn read<'a>(
             known: &known,
             complete: found.is_some() && !short::is_long(&changed),
         };
-        (variant.expect, variant.expect_unknown) =
-            expectation::read(&expect, found.as_ref(), &bounds, errors);
+        variant.expectations =
+            expectation::read(&expect, &changed, found.as_ref(), &bounds, errors);
+        variant.expect = variant
+            .expectations
+            .iter()
+            .filter_map(|(id, it)| id.built_in().zip(it.expected))
+            .collect();
     }
     Some((variant, field.node))
 }

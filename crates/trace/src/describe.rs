@@ -8,7 +8,7 @@ use fencepost_language::program::{
 use fencepost_semantics::interpreter::{
     DeliveryStage, Event, Observation, Product, ProductState, Response,
 };
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyInfo};
 
 use super::delivery::Delivery;
 use super::phrase::{self, on_some, third_person};
@@ -855,11 +855,13 @@ pub fn describe_node(trace: &Trace, now: &Frame) -> String {
     lines.push("clients".to_string());
     lines.extend(table(client_rows(trace, now)));
     lines.extend(violations_line(
+        trace,
         now,
         "the last event violates",
         |property| !property.is_note(),
     ));
     lines.extend(violations_line(
+        trace,
         now,
         "a note on the last event:",
         Property::is_note,
@@ -868,13 +870,18 @@ pub fn describe_node(trace: &Trace, now: &Frame) -> String {
 }
 
 /// The violated properties that match `kind`, prefixed by `words`.
-fn violations_line(now: &Frame, words: &str, kind: impl Fn(Property) -> bool) -> Option<String> {
+fn violations_line(
+    trace: &Trace,
+    now: &Frame,
+    words: &str,
+    kind: impl Fn(Property) -> bool,
+) -> Option<String> {
     let names: Vec<_> = now
         .node
         .violated
         .iter()
         .filter(|property| kind(*property))
-        .map(Property::name)
+        .map(|it| PropertyInfo::of(trace.program(), it).name())
         .collect();
     (!names.is_empty()).then(|| format!("{words} {}", names.join(", ")))
 }

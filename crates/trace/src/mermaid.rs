@@ -5,7 +5,7 @@ use std::fmt::Write;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyInfo};
 
 use super::delivery::Delivery;
 use super::step_summary::StepSummary;
@@ -49,7 +49,10 @@ impl Diagram<'_> {
     fn title(&mut self, property: Property) {
         let steps = counted(self.trace.steps.len(), "step");
         let faults = self.trace.faults();
-        self.put(&format!("title {}, {faults}, {steps}", property.name()));
+        self.put(&format!(
+            "title {}, {faults}, {steps}",
+            PropertyInfo::of(self.trace.program(), property).name()
+        ));
     }
 
     fn participants(&mut self) {

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyInfo;
 use serde::Serialize;
 
 use super::{LeaseInterval, Trace, clocks, describe_event};
@@ -73,7 +73,11 @@ pub fn steps(trace: &Trace) -> Vec<StepView> {
             .values
             .first()
             .map_or(String::new(), |value| trace.show(value)),
-        violated: step.violated.iter().map(Property::name).collect(),
+        violated: step
+            .violated
+            .iter()
+            .map(|it| PropertyInfo::of(trace.program(), it).name())
+            .collect(),
     };
     trace.steps.iter().enumerate().map(view).collect()
 }

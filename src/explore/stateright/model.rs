@@ -1,27 +1,31 @@
-//! The [`stateright::Model`] behind the Explorer. It has the action indices of [`Product`].
+//! The [`stateright::Model`] behind the Explorer. It has the action indices of the first search.
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use fencepost_search::memory::{self, MemoryGuard};
-use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyId;
 use stateright::{Model, Path};
 
 use super::failure::Failure;
 use super::state::State;
 use super::view;
-use crate::explore::Listing;
+use crate::explore::content::Content;
 
 /// stateright shows this type's name as the name of the model.
 pub(super) struct Fencepost {
     initial: Arc<State>,
-    /// Each safety property, with the first state that stateright found to violate it. Liveness is
-    /// left out: stateright's `eventually` does not detect cycles.
-    properties: Vec<(Property, OnceLock<Arc<State>>)>,
-    listing: Listing,
+    /// Liveness is left out: stateright's `eventually` does not detect cycles.
+    properties: Vec<Safety>,
     memory: MemoryGuard,
     failure: Failure,
+}
+
+struct Safety {
+    id: PropertyId,
+    has_examples: bool,
+    /// The first state that stateright found to violate or reach it.
+    first: OnceLock<Arc<State>>,
 }
 
 /// An action carries its state because `format_action` is not given one.
@@ -46,19 +50,20 @@ macro_rules! conditions {
 /// stateright takes conditions as function pointers, so each property index needs its own.
 const CONDITIONS: &[Condition] = conditions!(
     0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31
+    32 33 34 35 36 37 38 39 40 41 42 43 44 45 46 47 48 49 50 51 52 53 54 55 56 57 58 59 60 61 62 63
 );
-const _: () = assert!(Property::ALL.len() <= CONDITIONS.len());
+pub(super) const MAX_PROPERTIES: usize = CONDITIONS.len();
 
 impl Fencepost {
-    pub(super) fn new(product: Product, listing: Listing, failure: Failure) -> Fencepost {
-        let safety = product
-            .asked
-            .iter()
-            .filter(|property| !property.is_about_loops());
+    pub(super) fn new(content: Arc<Content>, failure: Failure) -> Fencepost {
+        let safety = content.safety_properties().map(|it| Safety {
+            id: it.id,
+            has_examples: it.has_examples(),
+            first: OnceLock::new(),
+        });
         Fencepost {
-            properties: safety.map(|property| (property, OnceLock::new())).collect(),
-            initial: State::initial(product),
-            listing,
+            properties: safety.collect(),
+            initial: State::initial(content),
             memory: MemoryGuard::default(),
             failure,
         }
@@ -66,11 +71,11 @@ impl Fencepost {
 
     /// Reports only the first violation: stateright would replace it with each later, longer one.
     fn condition(&self, index: usize, state: &Arc<State>) -> bool {
-        let (property, first) = &self.properties[index];
-        let discovered = state.node.violated.contains(*property)
-            && first.get_or_init(|| Arc::clone(state)) == state;
+        let property = &self.properties[index];
+        let discovered = state.violated().iter().any(|it| it.id == property.id)
+            && property.first.get_or_init(|| Arc::clone(state)) == state;
         // A `sometimes` property is discovered by `true`, an `always` property by `false`.
-        discovered == property.is_note()
+        discovered == property.has_examples
     }
 }
 
@@ -110,14 +115,12 @@ impl Model for Fencepost {
     }
 
     fn properties(&self) -> Vec<stateright::Property<Fencepost>> {
-        let asked = self
-            .properties
-            .iter()
-            .enumerate()
-            .map(|(index, (property, _))| match property.is_note() {
-                true => stateright::Property::sometimes(property.name(), CONDITIONS[index]),
-                false => stateright::Property::always(property.name(), CONDITIONS[index]),
-            });
+        let asked = self.properties.iter().enumerate().map(|(index, property)| {
+            match property.has_examples {
+                true => stateright::Property::sometimes(property.id.name(), CONDITIONS[index]),
+                false => stateright::Property::always(property.id.name(), CONDITIONS[index]),
+            }
+        });
         let no_error: Condition = |_, state| state.error.is_none();
         asked
             .chain([stateright::Property::always("no-model-error", no_error)])
@@ -132,14 +135,11 @@ impl Model for Fencepost {
     fn format_step(&self, state: &Arc<State>, action: Action) -> Option<String> {
         Some(
             self.failure
-                .guard(|| view::text(&state.successor(action.index), &self.listing)),
+                .guard(|| view::text(&state.successor(action.index))),
         )
     }
 
     fn as_svg(&self, path: Path<Arc<State>, Action>) -> Option<String> {
-        Some(
-            self.failure
-                .guard(|| view::drawing(path.last_state(), &self.listing)),
-        )
+        Some(self.failure.guard(|| view::drawing(path.last_state())))
     }
 }

@@ -1,44 +1,50 @@
 //! Starts stateright's server and forwards requests to it.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::sync::Arc;
 use std::time::Duration;
 use std::{io, thread};
 
-use fencepost_loader::Model;
-use fencepost_search::Outcome;
-use fencepost_semantics::interpreter::Product;
+use fencepost_search::Counterexample;
 use hyper::{Method, StatusCode};
 use stateright::Model as _;
 
 use super::failure::Failure;
-use super::model::Fencepost;
-use crate::explore::Listing;
+use super::model::{Fencepost, MAX_PROPERTIES};
+use crate::check::Run;
+use crate::explore::content::Content;
 use crate::explore::http::{self, Response};
 
 /// A running instance of stateright's Explorer, for [`Server::serve_with`](crate::explore::Server::serve_with).
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Stateright {
-    pub(in crate::explore) product: Product,
+    pub(in crate::explore) content: Arc<Content>,
     addr: SocketAddr,
     failure: Failure,
 }
 
 impl Stateright {
-    /// Serves the state space that `outcome` was found in, on a free loopback port. `model` and `outcome` are those of
-    /// one [`Run`](crate::check::Run), whose model has the bounds that the search added.
+    /// Serves the runs of one configuration on a free loopback port.
     ///
     /// Three limits come from stateright. It cannot be stopped, so its threads run until the process
     /// exits. Its port has no `Host` check. It prefers files in `./ui` to its built-in page, so the
     /// working directory should have no such directory.
     ///
     /// # Errors
-    /// If no loopback port or thread is available.
-    pub fn start(model: &Model, outcome: &Outcome, listing: &Listing) -> io::Result<Stateright> {
+    /// If no loopback port or thread is available, or there is no run or too many properties.
+    pub fn start(runs: &[Run]) -> io::Result<Stateright> {
+        let invalid = |message: &str| io::Error::new(io::ErrorKind::InvalidInput, message);
+        let content =
+            Content::of_runs(runs).ok_or_else(|| invalid("there is no run to explore"))?;
+        if content.safety_properties().count() > MAX_PROPERTIES {
+            return Err(invalid(&format!(
+                "the Explorer shows at most {MAX_PROPERTIES} safety properties; choose some with --property"
+            )));
+        }
         // stateright accepts port 0 but does not report which port it was given.
         let addr = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let product = Product::new(&model.program, outcome.asked);
-        let server = Stateright::spawn(product, listing, addr)?;
+        let server = Stateright::spawn(Arc::new(content), addr)?;
         loop {
             server.health()?;
             match TcpStream::connect(addr) {
@@ -51,11 +57,21 @@ impl Stateright {
         }
     }
 
-    fn spawn(product: Product, listing: &Listing, addr: SocketAddr) -> io::Result<Stateright> {
+    /// The name and path of each counterexample and example.
+    #[must_use]
+    pub fn paths(&self) -> Vec<(&str, &Counterexample)> {
+        self.content
+            .findings
+            .iter()
+            .filter_map(|it| Some((it.property, it.path.as_ref()?)))
+            .collect()
+    }
+
+    fn spawn(content: Arc<Content>, addr: SocketAddr) -> io::Result<Stateright> {
         let failure = Failure::default();
-        let model = Fencepost::new(product.clone(), listing.clone(), failure.clone());
+        let model = Fencepost::new(Arc::clone(&content), failure.clone());
         let server = Stateright {
-            product,
+            content,
             addr,
             failure: failure.clone(),
         };
@@ -92,20 +108,14 @@ mod tests {
 
     use super::*;
     use crate::explore::Server;
-    use fencepost_semantics::property::PropertySet;
+    use crate::explore::content::tests::content;
 
     #[test]
     fn a_failure_of_stateright_stops_the_front_server_with_the_reason() {
-        let file = crate::resolve("study-guide").unwrap().remove(0);
-        let product = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
-        let listing = Listing {
-            world: String::new(),
-            findings: Vec::new(),
-        };
         let front = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
         // The port is taken, so stateright panics.
-        let stateright = Stateright::spawn(product, &listing, front.addr()).unwrap();
-        let served = front.serve_with(&stateright, &listing, &AtomicBool::new(false));
+        let stateright = Stateright::spawn(Arc::new(content("")), front.addr()).unwrap();
+        let served = front.serve_with(&stateright, &AtomicBool::new(false));
         let error = served.unwrap_err().to_string();
         assert!(
             error.starts_with("stateright's Explorer stopped"),

@@ -1,18 +1,22 @@
 //! A search state together with the path that reached it.
 //!
-//! Equality and hashing use only the normalised [`ProductState`], which keeps the state space finite. The path
+//! Equality and hashing use only the normalised [`ProductState`]s, which keeps the state space finite. The path
 //! is replayed for display, to recover the real tokens, times and values.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
-use fencepost_semantics::interpreter::{Event, Product, ProductState};
+use fencepost_semantics::interpreter::{Event, ProductState};
+use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::Trace;
 
+use crate::explore::content::{Content, Observed};
+
 pub(super) struct State {
-    product: Arc<Product>,
-    pub node: ProductState,
+    pub content: Arc<Content>,
+    node: ProductState,
+    observed: Observed,
     /// Why the last action could not be executed. Such a state has no successors.
     pub error: Option<String>,
     /// The previous state, and the index of the action taken in it.
@@ -28,10 +32,11 @@ struct Edge {
 }
 
 impl State {
-    pub(super) fn initial(product: Product) -> Arc<State> {
+    pub(super) fn initial(content: Arc<Content>) -> Arc<State> {
         Arc::new(State {
-            node: product.initial(),
-            product: Arc::new(product),
+            node: content.product.initial(),
+            observed: content.observe_start(),
+            content,
             error: None,
             parent: None,
             edges: OnceLock::new(),
@@ -47,7 +52,7 @@ impl State {
 
     fn edges(&self) -> &[Edge] {
         self.edges.get_or_init(|| {
-            let events = self.product.events(&self.node).into_iter();
+            let events = self.content.product.events(&self.node).into_iter();
             events
                 .map(|event| Edge {
                     event,
@@ -68,7 +73,8 @@ impl State {
             Err(error) => (self.node.clone(), Some(error)),
         };
         let state = Arc::new(State {
-            product: Arc::clone(&self.product),
+            content: Arc::clone(&self.content),
+            observed: self.content.observe(&self.observed, &edge.event),
             node,
             error,
             parent: Some((Arc::clone(self), index)),
@@ -80,7 +86,7 @@ impl State {
 
     /// Only fails beyond the states that Fencepost's search reached: it handles both errors itself.
     fn step(&self, event: &Event) -> Result<ProductState, String> {
-        match self.product.told(&self.node, event) {
+        match self.content.product.told(&self.node, event) {
             Ok(step) if step.lagged.is_none() => Ok(step.node),
             Ok(_) => Err(
                 "a counter needs a bound here, but the search stopped too early to set \
@@ -99,14 +105,18 @@ impl State {
         choices
     }
 
-    pub(super) fn trace(&self, loop_from: Option<usize>) -> Trace {
-        Trace::of_choices(&self.product, &self.choices(), loop_from)
+    pub(super) fn trace(&self) -> Trace {
+        self.content.trace(&self.choices())
+    }
+
+    pub(super) fn violated(&self) -> Vec<PropertyInfo<'_>> {
+        self.content.violated(self.node.violated, &self.observed)
     }
 }
 
 impl PartialEq for State {
     fn eq(&self, other: &State) -> bool {
-        (&self.node, &self.error) == (&other.node, &other.error)
+        (&self.node, &self.observed, &self.error) == (&other.node, &other.observed, &other.error)
     }
 }
 
@@ -114,14 +124,14 @@ impl Eq for State {}
 
 impl Hash for State {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.node, &self.error).hash(hasher);
+        (&self.node, &self.observed, &self.error).hash(hasher);
     }
 }
 
 /// stateright displays a state through `Debug`.
 impl fmt::Debug for State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let trace = self.trace(None);
+        let trace = self.trace();
         f.write_str(&fencepost_trace::describe_node(
             &trace,
             trace.before(trace.steps.len()),

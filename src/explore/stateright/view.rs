@@ -4,7 +4,6 @@ use fencepost_search::Counterexample;
 use fencepost_trace::svg::Picture;
 
 use super::state::State;
-use crate::explore::Listing;
 use crate::explore::address::fragment;
 
 /// A wide drawing shrinks to this fraction of its size before it scrolls.
@@ -15,33 +14,26 @@ pub(super) fn label(state: &State) -> String {
     if let Some(error) = &state.error {
         return format!("error: {error}");
     }
-    let trace = state.trace(None);
+    let trace = state.trace();
     let action = fencepost_trace::describe_event(&trace, trace.steps.len() - 1);
-    let violated = state
-        .node
-        .violated
-        .iter()
-        .filter(|property| !property.is_note());
-    violated.fold(action, |label, property| {
-        format!("{label} [violates {}]", property.name())
-    })
+    state
+        .violated()
+        .into_iter()
+        .fold(action, |label, property| match property {
+            it if it.is_goal() => format!("{label} [reaches {}]", it.id),
+            it if it.has_examples() => label,
+            it => format!("{label} [violates {}]", it.id),
+        })
 }
 
 /// The state's variables, followed by the explanation of each counterexample that ends in it.
-pub(super) fn text(state: &State, listing: &Listing) -> String {
+pub(super) fn text(state: &State) -> String {
     let choices = state.choices();
     let mut text = format!("{state:?}");
-    for finding in &listing.findings {
-        let found = finding.verdict.counterexample();
-        let Some(found) = found.filter(|found| found.choices == choices) else {
-            continue;
-        };
-        text += &format!(
-            "\n{}: {}\n",
-            finding.property.name(),
-            finding.verdict.word()
-        );
-        match found.loop_from.map(|from| choices.len() - from) {
+    for finding in state.content.ending_at(&choices) {
+        text += &format!("\n{}: {}\n", finding.property, finding.verdict);
+        let loop_from = finding.path.as_ref().and_then(|path| path.loop_from);
+        match loop_from.map(|from| choices.len() - from) {
             None | Some(0) => {}
             Some(1) => text += "The last action repeats forever.\n",
             Some(count) => text += &format!("The last {count} actions repeat forever.\n"),
@@ -52,11 +44,11 @@ pub(super) fn text(state: &State, listing: &Listing) -> String {
 }
 
 /// The timeline of the path to this state, with a link to the same path on the timeline page.
-pub(super) fn drawing(state: &State, listing: &Listing) -> String {
+pub(super) fn drawing(state: &State) -> String {
     let choices = state.choices();
-    let lasso = listing.loops().find(|found| found.choices == choices);
-    let loop_from = lasso.and_then(|found| found.loop_from);
-    let Picture { svg, width, .. } = fencepost_trace::svg::picture(&state.trace(loop_from), "");
+    let trace = state.trace();
+    let loop_from = trace.loop_from;
+    let Picture { svg, width, .. } = fencepost_trace::svg::picture(&trace, "");
     let min_width = width * MIN_SCALE;
     let link = fragment(&Counterexample { choices, loop_from });
     // Without `contain`, a wide drawing pushes the state below the list of actions. `row-reverse`

@@ -9,11 +9,11 @@ use std::fmt::Write as _;
 use serde::Serialize;
 
 pub use self::page::markdown;
-use fencepost_loader::{ExpectedVerdict, ModelFile, Variant, path_of};
-use fencepost_semantics::property::Property;
+use fencepost_loader::{ModelFile, Variant, path_of};
 
 use super::json::FORMAT;
 use super::options::wrapped;
+use super::verdict::VERDICTS;
 
 /// Columns that the names of variants take, with what stands before and after them.
 const NAMES: usize = 26;
@@ -47,30 +47,26 @@ fn variant_line(variant: &Variant) -> String {
 
 /// "violated: lost-update; reached: unlocked-write; all else proved"
 fn expected(variant: &Variant) -> String {
-    use ExpectedVerdict::{Proved, ProvedWithinBounds, Reached, Violated};
-    let named = [Violated, Reached].into_iter().filter_map(|verdict| {
-        let names: Vec<_> = properties(variant, verdict).collect();
-        (!names.is_empty()).then(|| format!("{}: {}", verdict.word(), names.join(", ")))
-    });
-    let mut parts: Vec<_> = named.collect();
-    if !variant.expect_unknown.is_empty() {
-        let names: Vec<_> = variant.expect_unknown.iter().map(Property::name).collect();
-        parts.push(format!("unknown: {}", names.join(", ")));
-    }
-    let rest = if parts.is_empty() { "all" } else { "all else" };
-    for verdict in [Proved, ProvedWithinBounds] {
-        if properties(variant, verdict).next().is_some() {
-            parts.push(format!("{rest} {}", verdict.word()));
-        }
-    }
-    parts.join("; ")
-}
-
-fn properties(variant: &Variant, verdict: ExpectedVerdict) -> impl Iterator<Item = &'static str> {
-    let of_it = move |(property, expected): (&Property, &fencepost_loader::Expected)| {
-        (expected.verdict == verdict).then(|| property.name())
+    let names = |word: &str| -> Vec<_> {
+        let entries = variant
+            .expectations
+            .iter()
+            .filter(|(_, it)| it.word == word);
+        entries.map(|(id, _)| id.name()).collect()
     };
-    variant.expect.iter().filter_map(of_it)
+    let words = VERDICTS
+        .into_iter()
+        .map(|(word, _)| word)
+        .filter(|word| !names(word).is_empty());
+    let (proofs, others): (Vec<_>, Vec<_>) = words.partition(|word| word.starts_with("proved"));
+    let rest = if others.is_empty() { "all" } else { "all else" };
+    let others = others
+        .iter()
+        .map(|word| format!("{word}: {}", names(word).join(", ")));
+    let parts: Vec<_> = others
+        .chain(proofs.iter().map(|word| format!("{rest} {word}")))
+        .collect();
+    parts.join("; ")
 }
 
 /// The models for a program. The shape is described in `docs/json.md`.
@@ -121,18 +117,15 @@ fn model_view(model: &ModelFile) -> ModelView<'_> {
 }
 
 fn variant_view(variant: &Variant) -> VariantView<'_> {
-    let expected = |(property, expected): (&Property, &fencepost_loader::Expected)| {
-        (property.name().to_string(), expected.verdict.word().into())
-    };
-    let unknown = variant
-        .expect_unknown
-        .iter()
-        .map(|it| (it.name().to_string(), "unknown".into()));
     VariantView {
         name: &variant.name,
         summary: variant.summary.as_deref(),
         line: variant.line,
-        expect: variant.expect.iter().map(expected).chain(unknown).collect(),
+        expect: variant
+            .expectations
+            .iter()
+            .map(|(id, it)| (id.name().to_string(), it.word.into()))
+            .collect(),
     }
 }
 

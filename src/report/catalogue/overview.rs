@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use fencepost_loader::{ModelFile, Settings, Variant};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use super::cell::{cell, violated};
-use crate::check::VariantVerdicts;
+use crate::check::Verdicts;
 use crate::report::remedies::{in_words, price};
 
 /// The properties in the summary, with their column headings.
@@ -24,8 +24,8 @@ struct Configuration<'a> {
 }
 
 impl Configuration<'_> {
-    fn known(&self) -> VariantVerdicts<'_> {
-        VariantVerdicts::expected(self.variant, &self.settings)
+    fn known(&self) -> Verdicts<'_> {
+        Verdicts::expected(self.variant, &self.settings)
     }
 }
 
@@ -51,7 +51,7 @@ pub(super) fn table(model: &ModelFile) -> String {
     for (faults, group) in by_faults {
         let verdicts: Vec<_> = COLUMNS
             .iter()
-            .map(|(it, _)| verdict(model, &group, *it))
+            .map(|(it, _)| verdict(model, &group, (*it).into()))
             .collect();
         let _ = writeln!(text, "| {} | {} |", cell(&faults), verdicts.join(" | "));
     }
@@ -77,17 +77,19 @@ fn faults(settings: &Settings) -> String {
 }
 
 /// The worst verdict among these variants, and the settings that prevent it.
-fn verdict(model: &ModelFile, group: &[Configuration], property: Property) -> String {
+fn verdict(model: &ModelFile, group: &[Configuration], property: PropertyId) -> String {
     let known: Vec<_> = group.iter().map(Configuration::known).collect();
-    let broken = known.iter().position(|it| it.violated.contains(property));
+    let broken = known
+        .iter()
+        .position(|it| it.holds(property) == Some(false));
     let Some(broken) = broken else {
-        return match known.iter().any(|it| it.holds.contains(property)) {
+        return match known.iter().any(|it| it.holds(property) == Some(true)) {
             true => "proved".to_string(),
             false => "–".to_string(),
         };
     };
     let violated = violated(model, group[broken].variant, property);
-    let fixes = known[broken].remedies(property, &known);
+    let fixes = known[broken].fixes(property, &known);
     match fixes.is_empty() {
         true => violated,
         false => format!(

@@ -1,9 +1,10 @@
 //! The catalogue as a page in Markdown: `models/README.md`.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use fencepost_loader::{ExpectedVerdict, ModelFile, Variant, path_of};
-use fencepost_semantics::property::Property;
+use fencepost_loader::{ModelFile, Variant, path_of};
+use fencepost_semantics::property::PropertyId;
 
 use super::cell::{cell, line, violated};
 use super::overview;
@@ -74,11 +75,11 @@ fn section(model: &ModelFile) -> String {
     if directory(model).is_empty() {
         let _ = writeln!(text, "{}", overview::table(model));
     }
-    let is_expected = |property: &Property| {
-        let mut variants = model.variants.iter();
-        variants.any(|variant| variant.expect.contains_key(property))
-    };
-    let properties: Vec<_> = Property::ALL.into_iter().filter(is_expected).collect();
+    let properties: BTreeSet<_> = model
+        .variants
+        .iter()
+        .flat_map(|variant| variant.expectations.keys().copied())
+        .collect();
     let names: Vec<_> = properties.iter().map(|property| property.name()).collect();
     let _ = writeln!(text, "| Variant | {} | Description |", names.join(" | "));
     let _ = writeln!(text, "|---|{}---|", "---|".repeat(names.len()));
@@ -107,12 +108,13 @@ fn description(model: &ModelFile, variant: &Variant) -> String {
     }
 }
 
-fn verdict(model: &ModelFile, variant: &Variant, property: Property) -> String {
-    let expected = variant.expect.get(&property);
-    match expected.map(|expected| expected.verdict) {
-        None if variant.expect_unknown.contains(property) => "unknown".to_string(),
-        None => "–".to_string(),
-        Some(ExpectedVerdict::Violated) => violated(model, variant, property),
-        Some(verdict) => verdict.word().to_string(),
+fn verdict(model: &ModelFile, variant: &Variant, property: PropertyId) -> String {
+    match variant
+        .expectations
+        .get(&property)
+        .map_or("–", |it| it.word)
+    {
+        "violated" => violated(model, variant, property),
+        word => word.to_string(),
     }
 }

@@ -5,7 +5,7 @@ use fencepost_trace::svg::{self, Picture};
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, view};
 
-use super::moves::mark;
+use super::moves::marks;
 use super::parts::{cell, configuration_name, table};
 use crate::check::Status;
 use crate::report::{Case, Invocation, advice, finding, human};
@@ -48,7 +48,8 @@ fn story(case: &Case<'_>, invocation: &Invocation) -> String {
     let meaning = human::meaning(case.run, case.row);
     let advice = advice::of_finding(case.run, case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", markup(advice)));
-    let beyond = matches!(case.row.standing, Status::Finding | Status::Note);
+    let beyond = matches!(case.row.standing, Status::Finding | Status::Note)
+        || case.run.info(case.row).is_goal();
     let beyond = if beyond { " beyond" } else { "" };
     format!(
         "<div class=\"story{beyond}\"><p><strong>{}.</strong></p>\n<p>{}</p>\n{}\
@@ -84,7 +85,7 @@ fn markup_lines(text: &str) -> String {
 fn steps(case: &Case<'_>) -> String {
     let step = |(position, view): (usize, view::StepView)| {
         let step = &case.trace.steps[position];
-        let marks: String = step.violated.iter().map(mark).collect();
+        let marks = marks(case, step.violated);
         let begins = case.trace.loop_from == Some(position);
         let begins = if begins {
             "<em class=\"mark\">repeats for ever from here</em>"
@@ -119,7 +120,7 @@ fn writes(case: &Case<'_>) -> String {
             let token = write
                 .token
                 .map_or("none".to_string(), |token| token.to_string());
-            let marks: String = write.violated.iter().map(mark).collect();
+            let marks = marks(case, write.violated);
             let answer = match write.refused {
                 Some(why) => format!("refused: {why}"),
                 None => "accepted".to_string(),

@@ -12,7 +12,7 @@ use fencepost_trace::escape::{json_in_html, markup};
 
 use super::file_names::stems;
 use super::{Case, Invocation};
-use crate::check::Run;
+use crate::check::{Configuration, Run};
 use moves::Moves;
 
 const TEMPLATE: &str = include_str!("page.html");
@@ -28,11 +28,13 @@ const SCRIPT: &str = include_str!("page.js");
 /// If JSON serialisation fails.
 pub fn page(runs: &[Run], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(runs);
-    let mut sections = String::new();
+    let mut anchors = ids.iter().flatten();
+    let sections: String = Configuration::all(runs)
+        .map(|it| verdicts::section(it, &mut anchors))
+        .collect();
     let mut cases = String::new();
     let mut moves = Vec::new();
     for (run, ids) in runs.iter().zip(&ids) {
-        sections += &verdicts::section(run, ids);
         for (position, row) in run.rows_by_weight() {
             if let Some(case) = Case::of(run, row) {
                 let id = &ids[position];

@@ -1,6 +1,6 @@
 //! The JSON data with which `page.js` steps through a counterexample.
 
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{PropertyInfo, PropertySet};
 use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::svg::Picture;
 use fencepost_trace::view;
@@ -43,7 +43,7 @@ impl<'a> Moves<'a> {
                 .map(|((step, place), replayed)| Move {
                     tick: replayed.seen_at(),
                     event: step.event,
-                    judged: judged(replayed.violated),
+                    judged: judged(case, replayed.violated),
                     place: *place,
                 })
                 .collect(),
@@ -55,27 +55,25 @@ impl<'a> Moves<'a> {
 }
 
 /// "; violates lost-update; note: unlocked-write".
-fn judged(violated: PropertySet) -> String {
-    let words = |property: Property| match property.is_note() {
-        true => format!("; note: {}", property.name()),
-        false => format!("; violates {}", property.name()),
-    };
-    violated.iter().map(words).collect()
+fn judged(case: &Case<'_>, violated: PropertySet) -> String {
+    labels(case, violated)
+        .map(|(_, text)| format!("; {text}"))
+        .collect()
 }
 
-pub(super) fn mark(property: Property) -> String {
-    let kind = if property.is_note() {
-        "note"
-    } else {
-        "violation"
-    };
-    let words = if property.is_note() {
-        "note:"
-    } else {
-        "violates"
-    };
-    format!(
-        "<strong class=\"mark {kind}\">{words} {}</strong>",
-        property.name()
+pub(super) fn marks(case: &Case<'_>, violated: PropertySet) -> String {
+    labels(case, violated)
+        .map(|(class, text)| format!("<strong class=\"mark {class}\">{text}</strong>"))
+        .collect()
+}
+
+/// The CSS class and the text for each property.
+fn labels(case: &Case<'_>, violated: PropertySet) -> impl Iterator<Item = (&'static str, String)> {
+    violated.iter().map(
+        |property| match PropertyInfo::of(case.trace.program(), property) {
+            it if it.is_goal() => ("note", format!("reaches {}", it.id)),
+            it if it.has_examples() => ("note", format!("note: {}", it.id)),
+            it => ("violation", format!("violates {}", it.id)),
+        },
     )
 }

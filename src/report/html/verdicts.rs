@@ -1,37 +1,36 @@
-//! The HTML section for one run: verdict table, assumptions and uncovered code.
+//! The HTML section for one configuration: verdict table, assumptions and uncovered code.
 
 use fencepost_trace::escape::markup;
 
 use super::parts::{cell, configuration_name, table};
-use crate::check::{Row, Run, Status};
+use crate::check::{Configuration, Row, Run, Status};
 use crate::report::assumptions::Assumptions;
 use crate::report::{coverage, human, warning};
 
-/// `ids` holds the anchor of each row's counterexample.
-pub(super) fn table_of(run: &Run, ids: &[String]) -> String {
-    let rows: Vec<_> = run
-        .rows
-        .iter()
+/// Takes the anchor of each row's counterexample from `ids`.
+pub(super) fn section<'a>(
+    configuration: Configuration,
+    ids: impl Iterator<Item = &'a String>,
+) -> String {
+    let (run, job) = (&configuration.runs[0], configuration.job());
+    let rows: Vec<_> = configuration
+        .rows()
         .zip(ids)
-        .map(|(row, id)| line(run, row, id))
+        .map(|((run, row), id)| line(run, row, id))
         .collect();
-    table("", &["Property", "Verdict", "Meaning"], &rows)
-}
-
-pub(super) fn section(run: &Run, ids: &[String]) -> String {
-    let job = &run.job;
-    let error = run
+    let error = configuration
         .empty_check()
         .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
     format!(
-        "<section class=\"world\"><h2>{}</h2>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
+        "<section class=\"world\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
          <p class=\"hint\">{}. Assumptions: {}.</p>{}{}</section>\n",
         markup(&configuration_name(run)),
+        markup(&human::result(configuration)),
         markup(&job.summary),
         markup(&run.job.model.line()),
-        table_of(run, ids),
-        markup(&human::covered(run)),
-        markup(&Assumptions::of(&job.model.program).to_string()),
+        table("", &["Property", "Verdict", "Meaning"], &rows),
+        markup(&human::covered(configuration)),
+        markup(&Assumptions::of_configuration(configuration).to_string()),
         error.unwrap_or_default(),
         never_taken(run),
     )
@@ -52,7 +51,7 @@ fn never_taken(run: &Run) -> String {
 }
 
 fn line(run: &Run, row: &Row, id: &str) -> String {
-    let word = row.verdict.word();
+    let word = run.word(row);
     let kind = word.split(' ').next().unwrap_or_default();
     let strong = format!("<strong class=\"verdict {kind}\">{word}</strong>");
     let verdict = match row.verdict.counterexample() {
@@ -61,7 +60,7 @@ fn line(run: &Run, row: &Row, id: &str) -> String {
     };
     format!(
         "<tr><th scope=\"row\">{}</th><td>{verdict}</td>{}</tr>",
-        row.property.name(),
+        run.name(row),
         cell(&in_words(run, row), "")
     )
 }
@@ -73,7 +72,10 @@ fn in_words(run: &Run, row: &Row) -> String {
     }
     match row.standing {
         Status::Unexpected(expected) => {
-            format!("{meaning}; NOT AS EXPECTED: {}", expected.verdict.word())
+            format!(
+                "{meaning}; NOT AS EXPECTED: {}",
+                run.info(row).word(expected.verdict.word())
+            )
         }
         Status::NoExpectation => format!("{meaning}; the model file has no expectation for it"),
         Status::Note => format!("{meaning} (a note, not a failure)"),

@@ -2,11 +2,11 @@
 
 use std::sync::atomic::AtomicBool;
 
-use fencepost::explore::{self, Listing, Stateright};
+use fencepost::explore::{self, Stateright};
 use fencepost_semantics::property::Property;
 
 use super::chrome::Chrome;
-use crate::runs::{HOSTILE, hostile};
+use crate::runs::hostile;
 use crate::server::browse;
 
 const DRAWING: &str = "document.querySelector('.main-flex-right svg')";
@@ -72,15 +72,13 @@ fn the_two_pages_link_to_the_same_step_of_a_lasso() {
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn markup_in_a_model_stays_text() {
     let run = hostile();
-    let (model, outcome) = (&run.job.model, &run.outcome);
-    let listing = Listing::new(HOSTILE.to_string(), model, outcome, |_, _| {
-        HOSTILE.to_string()
-    });
-    let stateright = Stateright::start(model, outcome, &listing).unwrap();
+    let stateright = Stateright::start(std::slice::from_ref(&run)).unwrap();
     let server = explore::Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
-    let link =
-        explore::stateright_address(server.addr(), &outcome.violations[&Property::LostUpdate]);
-    std::thread::spawn(move || server.serve_with(&stateright, &listing, &AtomicBool::new(false)));
+    let link = explore::stateright_address(
+        server.addr(),
+        &run.outcome.violations[&Property::LostUpdate],
+    );
+    std::thread::spawn(move || server.serve_with(&stateright, &AtomicBool::new(false)));
 
     let chrome = Chrome::start();
     chrome.visit(&link, DRAWING);

@@ -298,7 +298,7 @@ fn of_variant(key: &str) -> Value {
             "The overrides: parameters, and other keys with their whole dotted name in \
              quotes.",
         ),
-        "expect" => described(expectations(), "The expected verdict of each property."),
+        "expect" => described(expectations(true), "The expected verdict of each property."),
         _ => Value::Bool(true),
     }
 }

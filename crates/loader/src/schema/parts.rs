@@ -2,7 +2,7 @@
 
 use fencepost_language::document::client;
 use fencepost_language::document::keys::{Key, names};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyId};
 use serde_json::{Map, Value, json};
 
 use crate::expectation::{UNKNOWN, fits};
@@ -21,23 +21,27 @@ pub(super) fn table(keys: &[Key], required: &[&str], of: impl Fn(&str) -> Value)
     })
 }
 
-pub(super) fn expectations() -> Value {
-    let properties: Map<_, _> = Property::ALL
-        .into_iter()
-        .map(|property| {
-            let verdicts = ExpectedVerdict::ALL
-                .into_iter()
-                .filter(|verdict| fits(*verdict, property))
-                .map(ExpectedVerdict::word)
-                .chain([UNKNOWN]);
-            let meaning = format!("Proved: {}.", property.promise());
-            (
-                property.name().to_string(),
-                described(one_of(verdicts), &meaning),
-            )
-        })
-        .collect();
-    json!({ "type": "object", "properties": properties, "additionalProperties": false })
+/// Only the long form can declare properties.
+pub(super) fn expectations(is_long: bool) -> Value {
+    let predefined = |id: PropertyId| {
+        let is_note = id.built_in().is_some_and(Property::is_note);
+        let verdicts = ExpectedVerdict::ALL
+            .into_iter()
+            .filter(|verdict| fits(*verdict, is_note));
+        let schema = one_of(verdicts.map(ExpectedVerdict::word).chain([UNKNOWN]));
+        let schema = match id.built_in() {
+            Some(property) => described(schema, &format!("Proved: {}.", property.promise())),
+            None => schema,
+        };
+        (id.name().to_string(), schema)
+    };
+    let properties: Map<_, _> = PropertyId::predefined().map(predefined).collect();
+    let words = ExpectedVerdict::ALL.into_iter().map(ExpectedVerdict::word);
+    let declared = match is_long {
+        true => one_of(words.chain(["unreachable", "unreachable within bounds", UNKNOWN])),
+        false => json!(false),
+    };
+    json!({ "type": "object", "properties": properties, "additionalProperties": declared })
 }
 
 pub(super) fn file_format(is_long: bool) -> Value {

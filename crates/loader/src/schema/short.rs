@@ -170,7 +170,10 @@ fn of_variant(key: &str) -> Value {
             settings(),
             "The overrides, each with its whole dotted key in quotes.",
         ),
-        "expect" => described(expectations(), "The expected verdict of each property."),
+        "expect" => described(
+            expectations(false),
+            "The expected verdict of each property.",
+        ),
         _ => Value::Bool(true),
     }
 }

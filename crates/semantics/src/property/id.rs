@@ -1,7 +1,8 @@
 //! [`PropertyId`]: one identifier for built-in and user properties, with their report sentences.
 
+use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use fencepost_language::program::Program;
 use fencepost_language::properties::{NamedProperty, PropertyKind, Selection};
@@ -9,7 +10,7 @@ use fencepost_language::properties::{NamedProperty, PropertyKind, Selection};
 use super::Property;
 
 /// Identifies a built-in property, or one that a model states.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum PropertyId {
     /// A built-in property that is checked by default.
@@ -19,7 +20,7 @@ pub enum PropertyId {
     /// `assertions`: all `assert` statements of the model.
     Assertions,
     /// A `[property.NAME]` table.
-    Named(String),
+    Named(&'static str),
 }
 
 impl PropertyId {
@@ -30,13 +31,13 @@ impl PropertyId {
             "starvation" => PropertyId::Starvation,
             "assertions" => PropertyId::Assertions,
             _ => Property::from_name(name)
-                .map_or_else(|| PropertyId::Named(name.to_owned()), PropertyId::BuiltIn),
+                .map_or_else(|| PropertyId::Named(intern(name)), PropertyId::BuiltIn),
         }
     }
 
     /// Its name in model files, on the command line and in reports.
     #[must_use]
-    pub fn name(&self) -> &str {
+    pub fn name(self) -> &'static str {
         match self {
             PropertyId::BuiltIn(property) => property.name(),
             PropertyId::Starvation => "starvation",
@@ -55,8 +56,24 @@ impl PropertyId {
         let named = stated
             .named
             .iter()
-            .map(|it| PropertyId::Named(it.name.clone()));
+            .map(|it| PropertyId::Named(intern(&it.name)));
         assertions.into_iter().chain(named).collect()
+    }
+
+    /// The properties that need no declaration.
+    pub fn predefined() -> impl Iterator<Item = PropertyId> {
+        Property::ALL
+            .into_iter()
+            .map(PropertyId::BuiltIn)
+            .chain([PropertyId::Starvation, PropertyId::Assertions])
+    }
+
+    /// The property, unless it has a search of its own.
+    pub fn built_in(self) -> Option<Property> {
+        match self {
+            PropertyId::BuiltIn(property) => Some(property),
+            _ => None,
+        }
     }
 
     /// The property that a program is specialised for.
@@ -64,7 +81,7 @@ impl PropertyId {
         Some(match program.properties.selected? {
             Selection::Starvation => PropertyId::Starvation,
             Selection::Assertions => PropertyId::Assertions,
-            _ => PropertyId::Named(program.selected_property()?.name.clone()),
+            _ => PropertyId::Named(intern(&program.selected_property()?.name)),
         })
     }
 
@@ -126,8 +143,8 @@ impl PropertyId {
             PropertyId::Assertions => "no `assert` ever fails".to_owned(),
             PropertyId::Named(name) => self
                 .declaration(program)
-                .map_or(name, |it| it.summary.as_ref().unwrap_or(&it.formula))
-                .clone(),
+                .map_or(*name, |it| it.summary.as_ref().unwrap_or(&it.formula))
+                .to_owned(),
         }
     }
 
@@ -151,8 +168,26 @@ impl From<Property> for PropertyId {
     }
 }
 
+impl From<&str> for PropertyId {
+    fn from(name: &str) -> PropertyId {
+        PropertyId::from_name(name)
+    }
+}
+
 impl fmt::Display for PropertyId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(self.name())
     }
+}
+
+/// Leaks each distinct name once: stateright and the released trace types need `&'static str`.
+fn intern(name: &str) -> &'static str {
+    static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(known) = names.get(name) {
+        return known;
+    }
+    let name: &str = name.to_owned().leak();
+    names.insert(name);
+    name
 }

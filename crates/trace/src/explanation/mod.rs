@@ -8,6 +8,7 @@ mod effects;
 mod failed_release;
 mod grants;
 mod progress;
+mod user;
 
 use fencepost_semantics::property::Property;
 
@@ -25,6 +26,9 @@ pub fn explain(trace: &Trace, property: Property) -> String {
 }
 
 fn violated(trace: &Trace, property: Property) -> String {
+    if let Some(evidence) = trace.evidence() {
+        return user::conclusion(trace, &evidence);
+    }
     match property {
         Property::StuckLock => return progress::stuck_lock(trace),
         Property::WorkDone => return progress::no_work_done(trace),

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{Level, Property, PropertySet};
+use fencepost_semantics::property::{Level, Property, PropertyInfo, PropertySet};
 
 use super::cell::{Cell, TextStyle, non_breaking};
 use super::fold::eventful_ticks;
@@ -275,7 +275,10 @@ fn action_row(program: &Program, of: fencepost_language::program::PauseTarget, t
 }
 
 fn mark(row: &mut Row, program: &Program, property: Property) {
-    let text = format!("<-- {}", property.name().replace('-', " "));
+    let text = format!(
+        "<-- {}",
+        PropertyInfo::of(program, property).name().replace('-', " ")
+    );
     let first = |place: Option<u8>| usize::from(place.unwrap_or(0));
     let place = match property.level() {
         Level::Grants | Level::Beliefs => first(program.locks.first().map(|lock| lock.service)),

@@ -1,0 +1,31 @@
+//! The value parser of `--property`.
+
+use std::ffi::OsStr;
+
+use clap::builder::{NonEmptyStringValueParser, PossibleValue, TypedValueParser};
+use clap::{Arg, Command};
+use fencepost::PropertyId;
+
+/// Offers the predefined names for help and completion, but accepts any: the model may declare it.
+#[derive(Clone)]
+pub(super) struct PropertyName;
+
+impl TypedValueParser for PropertyName {
+    type Value = PropertyId;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        arg: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<PropertyId, clap::Error> {
+        let name = NonEmptyStringValueParser::new().parse_ref(command, arg, value)?;
+        Ok(PropertyId::from_name(&name))
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(
+            PropertyId::predefined().map(|id| id.name().into()),
+        ))
+    }
+}

@@ -1,0 +1,253 @@
+//! What both pages show: one state space, and the verdicts of all searches of a configuration.
+//!
+//! The first search defines the states and action indices. Every other one is an *observer*: it follows the same
+//! events in its own product, to tell where its property is violated.
+
+use fencepost_search::{Counterexample, Verdict};
+use fencepost_semantics::interpreter::{Event, Product, ProductState};
+use fencepost_semantics::property::{PropertyInfo, PropertySet};
+use fencepost_trace::Trace;
+use fencepost_trace::escape::json_in_html;
+use serde::Serialize;
+
+use super::address::fragment;
+use super::{Finding, Listing};
+use crate::check::Run;
+use crate::report::explanation::explain;
+
+/// The timeline page's script depends on the serialised field names.
+#[derive(Debug, Serialize)]
+pub(super) struct Content {
+    world: String,
+    pub findings: Vec<Entry>,
+    #[serde(skip)]
+    pub product: Product,
+    #[serde(skip)]
+    observers: Vec<Product>,
+}
+
+/// The verdict on one property.
+#[derive(Debug, Serialize)]
+pub(super) struct Entry {
+    pub property: &'static str,
+    pub verdict: &'static str,
+    meaning: String,
+    violation: String,
+    address: Option<String>,
+    steps: usize,
+    pub explanation: Option<String>,
+    /// The counterexample, in the action indices of the first search.
+    #[serde(skip)]
+    pub path: Option<Counterexample>,
+    /// The counterexample, replayed in the search that found it.
+    #[serde(skip)]
+    trace: Option<Trace>,
+}
+
+/// The state of each observer; `None` once the path has left the bounds of its search.
+pub(super) type Observed = Vec<Option<ProductState>>;
+
+impl Content {
+    pub(super) fn new(product: Product, listing: &Listing) -> Content {
+        Content {
+            world: listing.world.clone(),
+            findings: listing
+                .findings
+                .iter()
+                .map(|it| Entry::new(it, &product, &product))
+                .collect(),
+            product,
+            observers: Vec::new(),
+        }
+    }
+
+    /// `None` if there is no run.
+    pub(super) fn of_runs(runs: &[Run]) -> Option<Content> {
+        let mut searches = runs.iter().map(|run| {
+            let model = &run.job.model;
+            let explain =
+                |property, found: &_| explain(&run.job.model, &run.trace(found), property);
+            (
+                Product::new(&model.program, run.outcome.asked),
+                Listing::new(model.line(), model, &run.outcome, explain),
+            )
+        });
+        let (product, listing) = searches.next()?;
+        let mut content = Content::new(product, &listing);
+        for (product, listing) in searches {
+            content.findings.extend(
+                listing
+                    .findings
+                    .iter()
+                    .map(|it| Entry::new(it, &product, &content.product)),
+            );
+            if product.asked.iter().any(|it| !it.is_about_loops()) {
+                content.observers.push(product);
+            }
+        }
+        Some(content)
+    }
+
+    /// Escaped so that text from the model cannot close the enclosing `<script>` element.
+    pub(super) fn json(&self) -> serde_json::Result<String> {
+        Ok(json_in_html(&serde_json::to_string(self)?))
+    }
+
+    /// The findings whose counterexample is this path.
+    pub(super) fn ending_at(&self, choices: &[usize]) -> impl Iterator<Item = &Entry> {
+        self.findings
+            .iter()
+            .filter(move |it| it.path.as_ref().is_some_and(|path| path.choices == choices))
+    }
+
+    /// Replays a path. A counterexample keeps its loop, its mark and the variables that its property reads.
+    pub(super) fn trace(&self, choices: &[usize]) -> Trace {
+        let known = self.ending_at(choices).filter_map(|it| it.trace.as_ref());
+        known
+            .min_by_key(|trace| trace.loop_from.is_none())
+            .cloned()
+            .unwrap_or_else(|| Trace::of_choices(&self.product, choices, None))
+    }
+
+    /// The properties that a single step can violate or reach.
+    pub(super) fn safety_properties(&self) -> impl Iterator<Item = PropertyInfo<'_>> {
+        [&self.product]
+            .into_iter()
+            .chain(&self.observers)
+            .flat_map(|product| {
+                resolve(
+                    product,
+                    product
+                        .asked
+                        .iter()
+                        .filter(|it| !it.is_about_loops())
+                        .collect(),
+                )
+            })
+    }
+
+    pub(super) fn observe_start(&self) -> Observed {
+        self.observers.iter().map(|it| Some(it.initial())).collect()
+    }
+
+    pub(super) fn observe(&self, before: &Observed, event: &Event) -> Observed {
+        let step = |(product, state): (&Product, &Option<ProductState>)| {
+            let state = state
+                .as_ref()
+                .filter(|it| product.events(it).contains(event))?;
+            product.step(state, event).ok()
+        };
+        self.observers.iter().zip(before).map(step).collect()
+    }
+
+    /// What the last step violated or reached: `first` in the first search, and the rest according to the observers.
+    pub(super) fn violated(
+        &self,
+        first: PropertySet,
+        observed: &Observed,
+    ) -> Vec<PropertyInfo<'_>> {
+        let others = self
+            .observers
+            .iter()
+            .zip(observed)
+            .filter_map(|(product, state)| Some(resolve(product, state.as_ref()?.violated)));
+        resolve(&self.product, first)
+            .chain(others.flatten())
+            .collect()
+    }
+}
+
+fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = PropertyInfo<'_>> {
+    properties
+        .iter()
+        .map(|it| PropertyInfo::of(&product.world.program, it))
+}
+
+impl Entry {
+    fn new(finding: &Finding, searched: &Product, shown: &Product) -> Entry {
+        let info = PropertyInfo::of(&searched.world.program, finding.property);
+        let trace = finding
+            .verdict
+            .counterexample()
+            .map(|it| Trace::of_choices(searched, &it.choices, it.loop_from));
+        let path = trace.as_ref().and_then(|trace| path_in(shown, trace));
+        let meaning = match &finding.verdict {
+            Verdict::Proved => info.meaning(false),
+            Verdict::ProvedWithin(bounds) => format!(
+                "{}, within bounds: {}",
+                info.meaning(false),
+                bounds.join("; ")
+            ),
+            Verdict::Violated(_) | Verdict::Reached(_) if path.is_some() => info.meaning(true),
+            Verdict::Violated(_) | Verdict::Reached(_) => format!(
+                "{}; to see the path, explore with --property {}",
+                info.meaning(true),
+                info.id
+            ),
+            Verdict::Unknown(limit) => finding
+                .explanation
+                .clone()
+                .unwrap_or_else(|| format!("{limit} stopped the search before a verdict")),
+        };
+        Entry {
+            property: info.name(),
+            verdict: info.word(finding.verdict.word()),
+            meaning,
+            violation: info.meaning(true),
+            address: path.as_ref().map(fragment),
+            steps: path.as_ref().map_or(0, |it| it.choices.len()),
+            explanation: finding.explanation.clone(),
+            path,
+            trace,
+        }
+    }
+}
+
+/// The action indices of a trace in a product. They can differ if only one of the searches had to add a bound.
+fn path_in(product: &Product, trace: &Trace) -> Option<Counterexample> {
+    let mut state = product.initial();
+    let mut choices = Vec::new();
+    for step in &trace.steps {
+        choices.push(
+            product
+                .events(&state)
+                .iter()
+                .position(|it| *it == step.event)?,
+        );
+        state = product
+            .step_for_people(&state, &step.event, &mut Vec::new())
+            .ok()?
+            .node;
+    }
+    Some(Counterexample {
+        choices,
+        loop_from: trace.loop_from,
+    })
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    /// The study guide's state space under this description, without verdicts.
+    pub(in crate::explore) fn content(world: &str) -> Content {
+        let file = crate::catalogue::get("study-guide").unwrap();
+        let product = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
+        Content::new(
+            product,
+            &Listing {
+                world: world.to_owned(),
+                findings: Vec::new(),
+            },
+        )
+    }
+
+    #[test]
+    fn model_text_cannot_close_the_script_element() {
+        let world = "</script><script>alert('&')</script>";
+        let json = content(world).json().unwrap();
+        assert!(!json.contains(['<', '>', '&']), "{json}");
+        let view: serde_json::Value = serde_json::from_str(&json).unwrap();
+        assert_eq!(view["world"], world);
+    }
+}

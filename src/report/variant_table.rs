@@ -1,0 +1,165 @@
+//! The variant-by-property table of the text report, followed by the bounds and assumptions of its verdicts.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use fencepost_semantics::property::PropertyId;
+use fencepost_trace::escape::printable;
+use indexmap::IndexMap;
+use textwrap::core::display_width;
+
+use super::assumptions::Assumptions;
+use super::verdict::{VERDICTS, names_by, qualified};
+use super::{Paint, WIDTH, wrapped};
+use crate::check::{Configuration, Status};
+
+const VACUOUS: (&str, char) = ("vacuous proof", 'v');
+const NOT_ASKED: (&str, char) = ("not asked", '·');
+const ERROR: (&str, char) = ("model error", 'E');
+const UNEXPECTED: (&str, char) = ("not as expected", '!');
+
+/// A longer variant name gets a line of its own.
+const MAX_NAME_WIDTH: usize = 32;
+
+/// `variants` must not be empty.
+pub(super) fn render(variants: &[Configuration], paint: Paint) -> String {
+    table(variants, paint) + &qualifications(variants)
+}
+
+fn name(variant: Configuration) -> String {
+    printable(variant.job().variant.as_deref().unwrap_or("as written"))
+}
+
+fn table(variants: &[Configuration], paint: Paint) -> String {
+    let rows = variants.iter().flat_map(|it| it.rows());
+    let columns: BTreeSet<_> = rows.map(|(run, row)| run.info(row).id).collect();
+    if columns.is_empty() {
+        return String::new();
+    }
+    let widths = variants.iter().map(|it| display_width(&name(*it)));
+    let margin = 4 + widths
+        .filter(|it| *it <= MAX_NAME_WIDTH)
+        .fold(0, usize::max);
+    let mut text = String::new();
+    let mut symbols = String::new();
+    for block in blocks(columns, WIDTH - margin) {
+        for (index, id) in block.iter().enumerate() {
+            let _ = writeln!(text, "{:margin$}{}{id}", "", "│ ".repeat(index));
+        }
+        for variant in variants {
+            let mut line = format!("  {}  ", name(*variant));
+            if display_width(&line) > margin {
+                let _ = writeln!(text, "{}", std::mem::take(&mut line).trim_end());
+            }
+            line += &" ".repeat(margin - display_width(&line));
+            for id in &block {
+                symbols += &cell(*variant, *id, Paint { color: false });
+                line += &cell(*variant, *id, paint);
+            }
+            let _ = writeln!(text, "{}", line.trim_end());
+        }
+        text.push('\n');
+    }
+    text + &legend(&symbols)
+}
+
+/// Splits the columns into tables whose staggered headings fit the width.
+fn blocks(columns: BTreeSet<PropertyId>, width: usize) -> Vec<Vec<PropertyId>> {
+    let mut blocks: Vec<Vec<PropertyId>> = Vec::new();
+    for id in columns {
+        match blocks.last_mut() {
+            Some(block) if 2 * block.len() + id.name().len().max(2) <= width => block.push(id),
+            _ => blocks.push(vec![id]),
+        }
+    }
+    blocks
+}
+
+/// Two characters wide.
+fn cell(variant: Configuration, id: PropertyId, paint: Paint) -> String {
+    let Some((run, row)) = variant.rows().find(|(run, row)| run.info(row).id == id) else {
+        return format!("{} ", variant.error().map_or(NOT_ASKED.1, |_| ERROR.1));
+    };
+    let symbol: String = match run.vacuity(row) {
+        Some(_) => VACUOUS.1.into(),
+        None => VERDICTS
+            .iter()
+            .filter(|(word, _)| *word == run.word(row))
+            .map(|(_, symbol)| symbol)
+            .collect(),
+    };
+    match row.standing {
+        status if status.is_failure() => paint.bad(&format!("{symbol}{}", UNEXPECTED.1)),
+        Status::Good => symbol + " ",
+        _ => paint.note(&symbol) + " ",
+    }
+}
+
+fn legend(used: &str) -> String {
+    const NO_BREAK: &str = "\u{a0}";
+    let entries: Vec<_> = VERDICTS
+        .into_iter()
+        .chain([VACUOUS, NOT_ASKED, ERROR, UNEXPECTED])
+        .filter(|(_, symbol)| used.contains(*symbol))
+        .map(|(meaning, symbol)| format!("{symbol} {meaning}").replace(' ', NO_BREAK))
+        .collect();
+    wrapped(&entries.join("   "), "  ", "  ").replace(NO_BREAK, " ") + "\n\n"
+}
+
+/// One assumption or bound, with the heading of the list that it belongs to, if any.
+type Qualification = (Option<&'static str>, String);
+
+/// States once what all variants share, and then the rest for each group of variants.
+fn qualifications(variants: &[Configuration]) -> String {
+    let all: Vec<_> = variants.iter().map(|it| qualifications_of(*it)).collect();
+    let is_common = |item: &&Qualification| all.iter().all(|items| items.contains(item));
+    let common = format!("Assumptions: {}.", joined(all[0].iter().filter(is_common)));
+    let mut text = wrapped(&common, "", "  ") + "\n";
+    let mut groups = IndexMap::<String, Vec<String>>::new();
+    for (variant, items) in variants.iter().zip(&all) {
+        let own = joined(items.iter().filter(|it| !is_common(it)));
+        for note in [own]
+            .into_iter()
+            .chain(names_by(*variant, qualified))
+            .filter(|it| !it.is_empty())
+        {
+            groups.entry(note).or_default().push(name(*variant));
+        }
+    }
+    if !groups.is_empty() {
+        text += "In addition, by variant:\n";
+    }
+    for (note, names) in groups {
+        let _ = writeln!(
+            text,
+            "{}\n{}",
+            wrapped(&names.join(", "), "  ", "  "),
+            wrapped(&note, "    ", "      ")
+        );
+    }
+    text
+}
+
+fn qualifications_of(variant: Configuration) -> Vec<Qualification> {
+    let mut assumptions = Assumptions::of_configuration(variant);
+    let faults_off = std::mem::take(&mut assumptions.faults_off);
+    let phrases = assumptions.to_string();
+    phrases
+        .split("; ")
+        .map(|it| (None, it.to_owned()))
+        .chain(faults_off.into_iter().map(|it| (Some("faults off"), it)))
+        .chain(variant.bounds().into_iter().map(|it| (Some("bounds"), it)))
+        .collect()
+}
+
+fn joined<'a>(items: impl Iterator<Item = &'a Qualification>) -> String {
+    let mut lists = IndexMap::<_, Vec<&str>>::new();
+    for (heading, item) in items {
+        lists.entry(heading).or_default().push(item);
+    }
+    let lists = lists.iter().map(|(heading, items)| match heading {
+        Some(heading) => format!("{heading}: {}", items.join(", ")),
+        None => items.join("; "),
+    });
+    printable(&lists.collect::<Vec<_>>().join("; "))
+}
