@@ -3,6 +3,7 @@
 //! [`parse()`] turns code into an [`ast`]. [`resolve()`] checks it against the [`declaration`]s of
 //! the model file and lowers it to a [`program`]. [`document`] reads TOML with source locations.
 
+pub mod acquisitions;
 mod assumptions;
 pub mod ast;
 mod capacity;
@@ -36,5 +37,6 @@ mod versions;
 pub mod waiting_writes;
 
 pub use format::format;
+pub use parse::formula::{parse_binder, parse_condition};
 pub use parse::parse;
 pub use resolve::resolve;

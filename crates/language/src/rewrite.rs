@@ -34,6 +34,10 @@ impl Program {
             variables.extend(&mut code.locals);
             code.lines.iter_mut().for_each(|line| in_line(line, visit));
         }
+        for property in &mut self.properties.named {
+            let conditions = property.trigger.iter_mut().chain([&mut property.condition]);
+            in_all(conditions.flat_map(|it| &mut it.exprs), visit);
+        }
         variables.extend(self.kinds.iter_mut().flat_map(|it| &mut it.state));
         variables.extend(self.nodes.iter_mut().flat_map(|it| &mut it.state));
         let notices = self.notices.iter_mut().flat_map(|it| &mut it.value);

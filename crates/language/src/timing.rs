@@ -2,7 +2,8 @@
 //!
 //! Wherever a tick program has a number of ticks, a timed program has an index into [`Timing::durations`].
 
-use crate::program::{Ticks, Type};
+use crate::document::wording::counted;
+use crate::program::{Program, Ticks, Type};
 
 /// A duration or an instant, in nanoseconds.
 pub type Nanos = i64;
@@ -51,5 +52,15 @@ impl Type {
                 ..
             }
         )
+    }
+}
+
+impl Program {
+    /// One of its times in words: `3 ticks` or `30 s`.
+    pub fn describe_time(&self, time: Ticks) -> String {
+        match &self.timing {
+            Some(timing) => crate::duration::format(timing.duration(time)),
+            None => counted(time, "tick"),
+        }
     }
 }

@@ -156,7 +156,8 @@ fn fault_keys_index_the_sorted_table() {
 
 #[test]
 fn durations_can_be_returned_compared_and_passed() {
-    let code = "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nagain: lock.acquire(d) within d";
+    let code =
+        "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nagain: lock.acquire(d) within d";
     let program = with_code(code, &[]).unwrap().program;
     assert!(program.thread_code(0).locals[0].ty.is_duration());
     assert!(program.services[0].operations[1].answers[0].is_duration());
@@ -268,4 +269,12 @@ fn the_formatter_keeps_literals_whole() {
         formatted.unwrap(),
         "wait 0.5s..1m30s - 1\nretry a.b every (2s)\n"
     );
+}
+
+#[test]
+fn a_deadline_is_a_duration() {
+    let text = LONG.replace("CODE", "")
+        + "[property.expires]\nwhenever = 'A.t is running'\neventually = 'A.t is over'\nwithin = 'ttl + 1s'";
+    let program = load(&text, &[]).unwrap().program;
+    assert!(program.properties.named[0].formula.ends_with("within 31 s"));
 }

@@ -9,11 +9,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use fencepost_language::document::wording::counted;
-use fencepost_language::program::ClassId;
+use fencepost_language::program::{ClassId, Program};
 use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Coverage, Trigger};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, Property, PropertySet};
+use fencepost_semantics::property::{Level, Property, PropertySet, carrier};
+use fencepost_semantics::vacuity;
 use serde::{Deserialize, Serialize};
 
 /// Resource limits of a search. `None` means unlimited.
@@ -299,6 +300,12 @@ impl Outcome {
         (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
     }
 
+    /// As [`Outcome::vacuity`], for the property that a program is specialised for.
+    pub fn selected_vacuity(&self, program: &Program) -> Option<&'static str> {
+        let built_in = self.vacuity(carrier::of(program)?)?;
+        Some(vacuity::requirement(program).map_or(built_in, |(_, reason)| reason))
+    }
+
     /// Why a search that ran to its end cannot prove a property, if so: a limit of the checker, or a bound that
     /// cuts off the executions that matter. The verdict is then [`Verdict::Unknown`], unless there is a counterexample.
     #[must_use]
@@ -310,6 +317,7 @@ impl Outcome {
         let affects = |cutoff: &Cutoff| match cutoff {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
             Cutoff::InFlightBound => property.is_about_loops() || is_vacuous,
+            Cutoff::LockIndex => matches!(property, Property::StuckLock | Property::WorkDone),
             Cutoff::Jobs => property == Property::DuplicateEffect,
             Cutoff::WaitingWrite | Cutoff::WaitingRead => {
                 property.level() == Level::Effects && property != Property::DuplicateEffect
@@ -330,7 +338,7 @@ impl Outcome {
             (Some(found), _) if property.is_note() => Verdict::Reached(found.clone()),
             (Some(found), _) => Verdict::Violated(found.clone()),
             (None, Some(limit)) => Verdict::Unknown(limit),
-            (None, None) if self.undecided(property).is_some() => {
+            (None, None) if self.lagged.is_some() || self.undecided(property).is_some() => {
                 Verdict::Unknown(Limit::States(self.states))
             }
             (None, None) if bounds.is_empty() => Verdict::Proved,

@@ -12,6 +12,7 @@ use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::Group;
+use fencepost_semantics::property::Monitors;
 
 use super::scope::Actor;
 use super::value::Value;
@@ -34,6 +35,7 @@ pub(super) enum Key {
     RemoveMessage(ThreadId),
     IsActionUrgent,
     UpdateDeadline(u16),
+    UpdateStatuses,
     CheckLag(ClassId, u16),
 }
 
@@ -81,6 +83,7 @@ pub(super) struct Frame {
 pub(super) struct Builder<'a> {
     pub(super) program: &'a Program,
     pub(super) layout: &'a Layout,
+    pub(super) monitors: &'a Monitors,
     pub(super) options: Options,
     /// For each service, how many servers each of its servers represents.
     pub(super) weights: &'a [u8],
@@ -110,6 +113,7 @@ impl Builder<'_> {
     }
 
     pub(super) fn event(&mut self, event: Event) {
+        self.track_belief(&event);
         self.emit(Stmt::Observe(Box::new(event)));
     }
 

@@ -59,7 +59,7 @@ impl Lower<'_, '_> {
         };
         Some(match nanos {
             Ok(nanos) => self.constant_duration(nanos, &expr.span),
-            Err(error) => self.reject(error),
+            Err(error) => self.reject_if_reachable(error),
         })
     }
 
@@ -67,7 +67,7 @@ impl Lower<'_, '_> {
         let index = match duration::checked(nanos) {
             _ if self.dead => Some(0),
             Ok(nanos) => self.env.durations.and_then(|table| table.index(nanos)),
-            Err(cause) => return self.reject(NotConstant::new(span, cause)),
+            Err(cause) => return self.reject_if_reachable(NotConstant::new(span, cause)),
         };
         index.map_or_else(Typed::unknown, |index| {
             Typed::new(
@@ -77,7 +77,7 @@ impl Lower<'_, '_> {
         })
     }
 
-    fn reject(&mut self, error: NotConstant) -> Typed {
+    fn reject_if_reachable(&mut self, error: NotConstant) -> Typed {
         if !self.dead {
             error.report(self.report);
         }
@@ -86,7 +86,7 @@ impl Lower<'_, '_> {
 
     pub(super) fn unsupported(&mut self, span: &Span, what: &str, instead: &str) -> Typed {
         let title = format!("{what} is not supported in a timed model");
-        self.reject(
+        self.reject_if_reachable(
             NotConstant::new(span, title)
                 .help(format!("{instead}; or check in ticks, without `time.step`")),
         )

@@ -98,7 +98,8 @@ pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
     }
 }
 
-pub(super) fn can_be_none(ty: &Type) -> bool {
+/// Whether a declared variable of this type can be `none`.
+pub fn can_be_none(ty: &Type) -> bool {
     match ty {
         Type::Number { optional, .. } | Type::Choice { optional, .. } => *optional,
         Type::Client
@@ -164,7 +165,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
 }
 
 /// The type in words, with its article.
-pub(super) fn type_name(ty: &Type) -> String {
+pub fn type_name(ty: &Type) -> String {
     match ty {
         _ if is_duration(ty) => "a duration".to_string(),
         Type::YesNo => "yes or no".to_string(),

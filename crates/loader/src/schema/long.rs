@@ -45,6 +45,10 @@ fn of_model(key: &str) -> Value {
         "clock" => described(clock(), "Clock skew, drift and jumps."),
         "time" => time(),
         "adversary" => described(adversary(), "The allowed faults."),
+        "property" => described(
+            named(property()),
+            "Invariants, reachability goals and response properties.",
+        ),
         "variant" => described(
             json!({ "type": "array", "items": table(VARIANT, &["name"], of_variant) }),
             "Named sets of overrides with expected verdicts.",
@@ -55,6 +59,31 @@ fn of_model(key: &str) -> Value {
 
 fn named(items: Value) -> Value {
     json!({ "type": "object", "additionalProperties": items })
+}
+
+fn property() -> Value {
+    let mut schema = table(keys::PROPERTY, &[], |key| match key {
+        "summary" => described(words(), "The sentence that reports show."),
+        "always" => described(words(), "A condition that must be true in every state."),
+        "reachable" => described(words(), "A condition that must be true in some state."),
+        "for-each" => described(
+            words(),
+            "A variable that `whenever` and `eventually` share, and its range.",
+        ),
+        "whenever" => described(words(), "The condition that requires a response."),
+        "eventually" => described(words(), "The condition that must then become true."),
+        "within" => described(
+            number_or_expression(&keys::WITHIN),
+            "The deadline of the response, in ticks or with a unit.",
+        ),
+        _ => Value::Bool(true),
+    });
+    schema["oneOf"] = json!([
+        { "required": ["always"] },
+        { "required": ["reachable"] },
+        { "required": ["whenever", "eventually"] },
+    ]);
+    schema
 }
 
 fn parameter() -> Value {
@@ -270,7 +299,7 @@ fn of_variant(key: &str) -> Value {
             "The overrides: parameters, and other keys with their whole dotted name in \
              quotes.",
         ),
-        "expect" => described(expectations(), "The expected verdict of each property."),
+        "expect" => described(expectations(true), "The expected verdict of each property."),
         _ => Value::Bool(true),
     }
 }

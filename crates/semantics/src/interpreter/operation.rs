@@ -7,6 +7,7 @@ use fencepost_language::program::{
 
 use super::Observation;
 use super::run::{Executor, Fallible, Frame, Run};
+use super::signal::Signal;
 use super::state::{BlockedOperation, Value};
 
 /// How an operation ended at one server.
@@ -58,7 +59,7 @@ impl Run<'_> {
         let code = &self.program().codes[usize::from(code)];
         let mut locals = super::state::initials(self.program(), &code.locals);
         for (at, arg) in args.iter().enumerate() {
-            locals[at] = self.coerce(&code.locals[at].ty, arg.clone())?;
+            locals[at] = self.coerce(&code.locals[at].ty, arg.clone(), true)?;
         }
         Ok(locals)
     }
@@ -207,8 +208,13 @@ impl Run<'_> {
     ) -> Fallible<Pc> {
         let is_true = self.is_true(frame, condition)?;
         self.taken.branches.push((frame.code, pc, is_true));
+        if !is_true && self.program().checks_assertion(frame.code, pc) {
+            let values = self.readings(frame, condition);
+            self.signal(Signal::AssertionFailed(frame.code, pc, values));
+        }
         if let Executor::Thread(thread) = frame.executor
             && let Some(runs) = looks_at_timer(condition)
+            && !self.program().is_assertion(frame.code, pc)
         {
             self.emit(Observation::LookedAtTimer(thread, is_true == runs));
         }
