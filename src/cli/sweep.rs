@@ -24,7 +24,8 @@ use super::{CliError, CliResult};
 /// KEY=FROM..TO covers the integers from FROM to TO inclusive; KEY=FROM..TO..STEP sets a step. The first
 /// axis is horizontal, the second vertical. KEY is a parameter name or a numeric key such as
 /// lock.servers or adversary.pauses.length (pause for short). Short-form models take keys such as
-/// lock.ttl, and the aliases ttl, servers, pause, pauses, B.arrives, rounds and attempts.
+/// lock.ttl, and the aliases ttl, servers, pause, pauses, B.arrives, rounds and attempts. In a timed
+/// model, an axis can have units: ttl=10s..1m..5s.
 ///
 /// Violations do not fail a sweep: it succeeds once every cell has a verdict. With --formula, it fails
 /// if the formula is wrong in any cell.

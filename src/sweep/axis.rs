@@ -7,7 +7,10 @@ use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{
     Location, NUMERIC_KEYS, Override, Quantity, SourceText, SpecError,
 };
+use fencepost_language::duration;
 use fencepost_loader::ModelFile;
+
+use super::unit::Unit;
 
 const SYNTAX: &str = "an axis is KEY=FROM..TO or KEY=FROM..TO..STEP, with whole numbers";
 
@@ -17,6 +20,8 @@ pub struct Axis {
     quantity: Quantity,
     values: Vec<u16>,
     step: u16,
+    /// What `values` and `step` count, if they are durations.
+    time_unit: Option<Unit>,
     text: Arc<SourceText>,
     key_span: Range<usize>,
     range_span: Range<usize>,
@@ -54,8 +59,10 @@ impl Axis {
         let key_span = parser.trimmed(0..equals);
         let range_span = parser.trimmed(equals + 1..argument.len());
         let quantity = parser.quantity(key_span.clone(), numbers)?;
-        let (values, step) = parser.values(&quantity, range_span.clone())?;
+        let time_unit = parser.time_unit(range_span.clone())?;
+        let (values, step) = parser.values(&quantity, time_unit, range_span.clone())?;
         Ok(Axis {
+            time_unit,
             quantity,
             values,
             step,
@@ -80,19 +87,20 @@ impl Axis {
     /// The display label, such as "longest pause, in ticks".
     #[must_use]
     pub fn label(&self) -> String {
-        match self.quantity.unit {
-            "" => self.quantity.what.clone(),
-            unit => format!("{}, in {unit}", self.quantity.what),
+        match self.unit() {
+            None => self.quantity.what.clone(),
+            Some(unit) => format!("{}, in {unit}", self.quantity.what),
         }
     }
 
     /// The unit, or `None` for plain counts.
     #[must_use]
     pub fn unit(&self) -> Option<&'static str> {
-        Some(self.quantity.unit).filter(|unit| !unit.is_empty())
+        Some(self.time_unit.map_or(self.quantity.unit, |it| it.name))
+            .filter(|unit| !unit.is_empty())
     }
 
-    /// The values in ascending order. Never empty.
+    /// The values in ascending order, in [`Axis::unit`]. Never empty.
     #[must_use]
     pub fn values(&self) -> &[u16] {
         &self.values
@@ -112,7 +120,44 @@ impl Axis {
 
     pub(super) fn setting(&self, value: u16) -> Override {
         let place = Location::new(&self.text, self.range_span.clone());
-        Override::number(self.key(), self.key_place(), value, place)
+        match self.time_unit {
+            Some(unit) => {
+                Override::duration(self.key(), self.key_place(), unit.times(value), place)
+            }
+            None => Override::number(self.key(), self.key_place(), value, place),
+        }
+    }
+
+    /// A value as `--set` takes it.
+    pub(super) fn written(&self, value: u16) -> String {
+        self.time_unit.map_or_else(
+            || value.to_string(),
+            |unit| duration::literal(unit.times(value)),
+        )
+    }
+
+    /// "ttl in ms", for an axis of durations.
+    pub(super) fn unit_note(&self) -> Option<String> {
+        Some(format!("{} in {}", self.short(), self.time_unit?.name))
+    }
+
+    /// Gives all axes of durations the same unit if one fits, so that a formula can relate them.
+    pub(super) fn share_unit(axes: &mut [Axis]) {
+        let durations = axes.iter().flat_map(|axis| {
+            let counts = axis.values.iter().chain([&axis.step]);
+            counts.filter_map(|count| Some(axis.time_unit?.times(*count)))
+        });
+        let Some(shared) = Unit::common(&durations.collect::<Vec<_>>()) else {
+            return;
+        };
+        for axis in axes {
+            if let Some(unit) = &mut axis.time_unit {
+                for count in axis.values.iter_mut().chain([&mut axis.step]) {
+                    *count = shared.count(unit.times(*count));
+                }
+                *unit = shared;
+            }
+        }
     }
 
     pub(super) fn key_place(&self) -> Location {
@@ -237,28 +282,63 @@ impl<'a> Parser<'a> {
         })
     }
 
+    /// `None` for an axis of plain numbers.
+    fn time_unit(&self, span: Range<usize>) -> Result<Option<Unit>, SpecError> {
+        let parts = self.parts(span.clone()).into_iter();
+        if !parts
+            .clone()
+            .any(|part| duration::has_unit(self.words(part)))
+        {
+            return Ok(None);
+        }
+        let durations: Vec<_> = parts
+            .map(|part| self.duration(part))
+            .collect::<Result<_, _>>()?;
+        Unit::common(&durations).map(Some).ok_or_else(|| {
+            SpecError::at(
+                &self.place(span),
+                "this axis is too fine",
+                "its values must be at most 65,535 of one unit",
+            )
+            .help(["use rounder values; `fencepost margin` finds an exact threshold"])
+        })
+    }
+
+    fn duration(&self, span: Range<usize>) -> Result<i64, SpecError> {
+        duration::parse(self.words(span.clone()))
+            .map_err(|cause| SpecError::at(&self.place(span), cause, ""))
+    }
+
     fn values(
         &self,
         quantity: &Quantity,
+        unit: Option<Unit>,
         span: Range<usize>,
     ) -> Result<(Vec<u16>, u16), SpecError> {
         let parts = self.parts(span.clone());
+        let end = |part: &Range<usize>| match unit {
+            Some(unit) => self.duration(part.clone()).map(|it| unit.count(it)),
+            None => self.end(quantity, part.clone()),
+        };
         let (from, to, step) = match parts.as_slice() {
-            [from, to] => (
-                self.end(quantity, from.clone())?,
-                self.end(quantity, to.clone())?,
-                1,
-            ),
-            [from, to, step] => (
-                self.end(quantity, from.clone())?,
-                self.end(quantity, to.clone())?,
-                self.step(step.clone())?,
-            ),
+            [from, to] => (end(from)?, end(to)?, 1),
+            [from, to, step] if unit.is_some() => match end(step)? {
+                0 => {
+                    return Err(SpecError::at(
+                        &self.place(step.clone()),
+                        "a step must be positive",
+                        "",
+                    ));
+                }
+                step => (end(from)?, end(to)?, step),
+            },
+            [from, to, step] => (end(from)?, end(to)?, self.step(step.clone())?),
             _ => {
                 return Err(self.syntax_error(span, "not FROM..TO"));
             }
         };
         if from > to {
+            let [from, to] = [0, 1].map(|at| self.words(parts[at].clone()));
             let title = format!("this range of {} is empty", quoted(&quantity.key));
             let error = SpecError::at(&self.place(span), title, "empty range");
             return Err(error.help([format!("the smaller number comes first: {to}..{from}")]));

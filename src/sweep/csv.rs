@@ -14,7 +14,11 @@ pub fn csv(grid: &Grid) -> Result<String, ::csv::Error> {
     heading.push("states");
     table.write_record(heading)?;
     for (index, (values, cell)) in grid.valued_cells().enumerate() {
-        let values = values.iter().map(ToString::to_string);
+        let values = grid
+            .axes()
+            .iter()
+            .zip(values)
+            .map(|(axis, value)| axis.written(value));
         let verdicts = grid.series.iter().map(|it| it.words[index].to_string());
         let kind = grid.kind_at(index).name().to_string();
         table.write_record(

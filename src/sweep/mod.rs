@@ -21,6 +21,7 @@ mod series;
 mod target;
 mod text;
 mod ticks;
+mod unit;
 
 pub use crate::compat::renamed::sweep::*;
 pub use axis::Axis;

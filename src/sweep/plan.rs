@@ -83,13 +83,14 @@ impl Plan {
         file: &ModelFile,
         variant: Option<&str>,
         overrides: &[Override],
-        axes: Vec<Axis>,
+        mut axes: Vec<Axis>,
         by_name: &[PropertyId],
         limits: &Limits,
     ) -> Result<Plan, PlanError> {
         check_axis_count(&axes)?;
         check_no_overlap(&axes, overrides)?;
         check_cell_count(&axes)?;
+        Axis::share_unit(&mut axes);
         let recipe = Recipe {
             file: file.clone(),
             variant: variant.map(str::to_string),
@@ -157,7 +158,8 @@ impl Plan {
     pub(super) fn name_of(&self, cell: usize) -> String {
         let values = self.cells.get(cell).into_iter().flatten();
         let axes = self.axes.iter().zip(values);
-        let settings = axes.map(|(axis, value)| format!("{}={value}", axis.short()));
+        let settings =
+            axes.map(|(axis, value)| format!("{}={}", axis.short(), axis.written(*value)));
         settings.collect::<Vec<_>>().join(", ")
     }
 

@@ -33,8 +33,10 @@ fn verdict(grid: &Grid, series: &Series) -> String {
         Shape::Nowhere => format!("{name} is {word} in none of the {cells}{known}."),
         Shape::Everywhere => format!("{name} is {word} in every one of the {cells}{known}."),
         Shape::Where(formula) => {
+            let units = grid.axes().iter().filter_map(super::Axis::unit_note);
+            let units: String = units.map(|note| format!(", {note}")).collect();
             format!(
-                "{name} is {word} in {violated} of {cells}{known}, exactly where {}.",
+                "{name} is {word} in {violated} of {cells}{known}, exactly where {}{units}.",
                 non_breaking(formula)
             )
         }

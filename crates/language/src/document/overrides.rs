@@ -72,6 +72,18 @@ impl Override {
         }
     }
 
+    /// As [`Override::number`], for a duration.
+    pub fn duration(
+        key: &str,
+        key_place: Location,
+        nanos: crate::timing::Nanos,
+        place: Location,
+    ) -> Override {
+        let mut setting = Override::new(key, &crate::duration::literal(nanos));
+        (setting.entry.key_place, setting.entry.node.place) = (key_place, place);
+        setting
+    }
+
     /// The dotted key that it changes.
     pub fn key(&self) -> &str {
         &self.entry.key

@@ -66,6 +66,13 @@ impl Quantity {
                 "",
                 range::PAUSE_COUNT,
             )),
+            ["time", "step"] => Some(fixed(
+                "time.step",
+                "time.step",
+                "longest step",
+                "",
+                1..=u16::MAX,
+            )),
             ["client", client, key] => of_client(client, key),
             [client, key] if !OTHER_TABLES.contains(&client) => of_client(client, key),
             [key] => of_client("*", key),
