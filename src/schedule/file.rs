@@ -92,7 +92,14 @@ impl ScheduleFile {
     /// # Errors
     /// If a setting is invalid for the model.
     pub fn in_model(&self, overrides: &[Override]) -> Result<Model, Vec<SpecError>> {
-        self.model.of_schedule(&self.set, overrides)
+        let model = self.model.of_schedule(&self.set, overrides)?;
+        if model.program.timing.is_some() {
+            let error = SpecError::new("a schedule cannot run on a timed model");
+            return Err(vec![error.help([
+                "leave out `time.step`, or step through the model with `fencepost explore`",
+            ])]);
+        }
+        Ok(model)
     }
 
     /// Builds the plan for a model from [`ScheduleFile::in_model`].

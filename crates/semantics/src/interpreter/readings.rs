@@ -98,6 +98,13 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
             _,
         ) => program.clients[usize::from(*client)].name.clone(),
         (Value::YesNo(value), _) => if *value { "yes" } else { "no" }.to_owned(),
+        (Value::Number(index), _) if ty.is_duration() => {
+            program.describe_time(u16::try_from(*index).expect("the index of a duration"))
+        }
+        // The remaining time is not part of a timed state.
+        (Value::Timer(index), _) if program.timing.is_some() => {
+            if *index == 0 { "over" } else { "running" }.to_owned()
+        }
         (Value::Number(number), _) => number.to_string(),
         (Value::Counter(number) | Value::Timer(number), _) => number.to_string(),
         (Value::Choice(word), Type::Choice { words, .. }) => words[usize::from(*word)].clone(),
