@@ -65,6 +65,8 @@ pub mod check;
 #[doc(hidden)]
 pub mod explore;
 #[doc(hidden)]
+pub mod margin;
+#[doc(hidden)]
 pub mod report;
 #[doc(hidden)]
 pub mod schedule;

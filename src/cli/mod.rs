@@ -9,6 +9,7 @@ mod export;
 mod fmt;
 mod invocation;
 mod man;
+mod margin;
 mod model_args;
 mod models;
 mod new;
@@ -60,6 +61,7 @@ enum Action {
     Check(check::Check),
     Explore(explore::Explore),
     Sweep(sweep::Sweep),
+    Margin(margin::Margin),
     Run(run::Run),
     Study(study::Study),
     Models(models::Models),
@@ -95,6 +97,7 @@ pub(crate) fn main() -> ExitCode {
         Action::Check(check) => check.run(),
         Action::Explore(explore) => explore.run(),
         Action::Sweep(sweep) => sweep.run(),
+        Action::Margin(margin) => margin.run(),
         Action::Run(run) => run.run(),
         Action::Study(study) => study.run(),
         Action::Models(models) => models.run(),

@@ -14,6 +14,7 @@ mod compatibility;
 mod coverage;
 mod empty_checks;
 mod explore;
+mod margin;
 mod options;
 mod own_models;
 mod readme;

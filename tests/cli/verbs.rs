@@ -14,10 +14,11 @@ fn stdout(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-const VERBS: [&str; 12] = [
+const VERBS: [&str; 13] = [
     "check",
     "explore",
     "sweep",
+    "margin",
     "run",
     "study",
     "models",

@@ -31,6 +31,7 @@ pub mod template;
 #[cfg(test)]
 mod tests;
 mod times;
+mod tunable;
 mod variant;
 
 pub use code::Source;
@@ -41,6 +42,7 @@ pub use model_file::ModelFile;
 pub use origin::path_of;
 pub use settings::{Change, Settings};
 pub use short::Arrival;
+pub use tunable::Tunable;
 pub use variant::Variant;
 
 pub use expectation::{Expectation, Expected, ExpectedVerdict};

@@ -61,11 +61,14 @@ impl Settings {
         }
     }
 
+    /// Every key with its value as TOML.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.iter().map(|(key, value)| (&**key, &**value))
+    }
+
     /// The fault settings.
     pub fn faults(&self) -> impl Iterator<Item = (&str, &str)> {
-        let all = self.0.iter();
-        all.filter(|(key, _)| is_fault(key))
-            .map(|(key, value)| (&**key, &**value))
+        self.iter().filter(|(key, _)| is_fault(key))
     }
 
     /// The changes that turn these settings into `other`.

@@ -1,0 +1,263 @@
+//! One number or duration of a configuration, for `margin`: its current value, and the overrides that change it.
+
+use std::ops::RangeInclusive;
+
+use fencepost_language::declaration::Constant;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::Node;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::{NUMERIC_KEYS, Override, SpecError};
+use fencepost_language::duration;
+use fencepost_language::timing::MAX_DURATION;
+
+use crate::evaluate::{self, Amount};
+use crate::{Model, ModelFile, Settings};
+
+/// A numeric key of a configuration. Values are nanoseconds for a duration, and plain numbers otherwise.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Tunable {
+    /// The whole dotted key.
+    pub key: String,
+    /// Whether its values have a unit.
+    pub is_duration: bool,
+    /// Its value; `None` if it is unbounded or absent.
+    pub configured: Option<i64>,
+    /// The values that the key accepts. The model's code may reject some of them.
+    pub range: RangeInclusive<i64>,
+    /// The largest comparable constant in the model, as a scale for searches.
+    pub scale: i64,
+    kind: Kind,
+    overrides: Vec<Override>,
+}
+
+#[derive(Clone, Debug)]
+enum Kind {
+    /// The upper bound of a delay with this lower bound.
+    Delay(i64),
+    /// The length of pauses or partitions.
+    Length {
+        table: String,
+        /// The budget to write beside it, unless the rule is a table already.
+        budget: Option<String>,
+    },
+    Plain,
+}
+
+impl Tunable {
+    /// Looks up a key or its alias in a configuration.
+    ///
+    /// # Errors
+    /// If the configuration is invalid, or the key does not name one number or duration.
+    pub fn new(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+        word: &str,
+    ) -> Result<Tunable, Vec<SpecError>> {
+        let values = Values {
+            model: file.model(variant, overrides)?,
+            settings: file.settings(variant, overrides).map_err(|it| vec![it])?,
+        };
+        let quantity = file
+            .quantity(word)
+            .filter(|_| !word.contains('='))
+            .ok_or_else(|| vec![unknown(file, word)])?;
+        let (key, timing) = (quantity.key, &values.model.program.timing);
+        let (kind, configured) = match key.split('.').collect::<Vec<_>>()[..] {
+            ["network", .., "delay"] => values.delay(&key),
+            ["network", "partition", "length"] => values.length(&key, "times")?,
+            ["adversary", .., "pauses", "length"] => values.length(&key, "count")?,
+            _ => (Kind::Plain, values.amount(values.node(&key).as_ref())),
+        };
+        let accepts_unit = || {
+            file.model(variant, &[overrides, &[Override::new(&key, "0s")]].concat())
+                .is_ok()
+        };
+        let is_duration = timing.is_some()
+            && match (&kind, configured) {
+                (Kind::Plain, None | Some(Amount::Number(0))) => accepts_unit(),
+                (Kind::Plain, Some(Amount::Number(_))) => false,
+                _ => true,
+            };
+        let least = match kind {
+            Kind::Delay(least) => least,
+            Kind::Plain if !is_duration => (*quantity.range.start()).into(),
+            _ => 0,
+        };
+        let (most, scale) = match timing {
+            Some(timing) if is_duration => (
+                MAX_DURATION,
+                timing.durations.iter().copied().fold(timing.step, i64::max),
+            ),
+            _ => ((*quantity.range.end()).into(), values.largest_number()),
+        };
+        Ok(Tunable {
+            key,
+            is_duration,
+            configured: configured.map(magnitude),
+            range: least..=most,
+            scale,
+            kind,
+            overrides: overrides.to_vec(),
+        })
+    }
+
+    /// Whether a larger value only adds executions: true for the upper bounds of pauses, partitions and delays.
+    pub fn is_upper_bound(&self) -> bool {
+        !matches!(self.kind, Kind::Plain)
+    }
+
+    /// A value as reports show it.
+    pub fn describe(&self, value: i64) -> String {
+        if self.is_duration {
+            duration::format(value)
+        } else {
+            value.to_string()
+        }
+    }
+
+    /// The configuration's overrides, with the key set to this value.
+    pub fn overrides(&self, value: i64) -> Vec<Override> {
+        let bare = |value| self.describe(value).replace(' ', "");
+        let toml = |value| {
+            if self.is_duration {
+                format!("\"{}\"", bare(value))
+            } else {
+                bare(value)
+            }
+        };
+        let (key, value) = match &self.kind {
+            Kind::Delay(least) => (&self.key, format!("[{},{}]", toml(*least), toml(value))),
+            Kind::Length { table, .. } if value == 0 => (table, "none".to_string()),
+            Kind::Length {
+                table,
+                budget: Some(budget),
+            } => (table, format!("{{{budget},length={}}}", toml(value))),
+            Kind::Length { .. } | Kind::Plain => (&self.key, bare(value)),
+        };
+        let is_replaced =
+            |it: &Override| it.key() == key || it.key().starts_with(&format!("{key}."));
+        let setting = Override::parse(&format!("{key}={value}"))
+            .expect("the key is a name, and the value is TOML");
+        let kept = self.overrides.iter().filter(|it| !is_replaced(it));
+        kept.cloned().chain([setting]).collect()
+    }
+}
+
+fn magnitude((Amount::Number(value) | Amount::Duration(value)): Amount) -> i64 {
+    value
+}
+
+fn unknown(file: &ModelFile, word: &str) -> SpecError {
+    let mut keys = file.parameters();
+    keys.retain(|key| file.quantity(key).is_some());
+    let others: &[&str] = if file.is_short() {
+        &NUMERIC_KEYS
+    } else {
+        &["network.delay", "network.partition.length"]
+    };
+    keys.extend(others.iter().map(ToString::to_string));
+    SpecError::new(format!(
+        "{} is not a number or duration of {}",
+        quoted(word),
+        quoted(&file.name)
+    ))
+    .note(format!("the keys include {}", listed(&keys, "and")))
+    .help(did_you_mean(word, &keys))
+}
+
+/// The settings of a valid configuration.
+struct Values {
+    model: Model,
+    settings: Settings,
+}
+
+impl Values {
+    fn node(&self, key: &str) -> Option<Node> {
+        // `client.A.length` is stored as `client.KIND.copies.A.length`.
+        let of_copy = key
+            .strip_prefix("client.")
+            .map(|rest| format!(".copies.{rest}"));
+        let is_it =
+            |known: &str| known == key || of_copy.as_ref().is_some_and(|end| known.ends_with(end));
+        let (_, written) = self.settings.iter().find(|(known, _)| is_it(known))?;
+        Some(
+            Override::parse(&format!("{key}={written}"))
+                .ok()?
+                .entry()
+                .node
+                .clone(),
+        )
+    }
+
+    /// `None` for a word such as `any`.
+    fn amount(&self, node: Option<&Node>) -> Option<Amount> {
+        let field = Field {
+            path: String::new(),
+            node: node?,
+        };
+        evaluate::field(&field, &mut self.model.parameters.clone()).ok()
+    }
+
+    fn largest_number(&self) -> i64 {
+        let numbers = self
+            .model
+            .parameters
+            .iter()
+            .filter_map(|it| match it.value {
+                Constant::Number(number) => Some(number),
+                _ => None,
+            });
+        numbers.fold(self.model.ttl().into(), i64::max)
+    }
+
+    fn delay(&self, key: &str) -> (Kind, Option<Amount>) {
+        let node = self.node(key).or_else(|| self.node("network.delay"));
+        let ends = node
+            .as_ref()
+            .and_then(Node::list)
+            .unwrap_or(node.as_slice());
+        let shortest = i64::from(self.model.program.timing.is_none());
+        (
+            Kind::Delay(self.amount(ends.first()).map_or(shortest, magnitude)),
+            self.amount(ends.last()),
+        )
+    }
+
+    /// A fault that is off has length 0, and is allowed once at any other length.
+    fn length(
+        &self,
+        key: &str,
+        budget_key: &str,
+    ) -> Result<(Kind, Option<Amount>), Vec<SpecError>> {
+        let table = key.trim_end_matches(".length").to_string();
+        let is_off = |node: &Node| node.text() == Some("none") || node.whole() == Some(0);
+        let once = (Some("1".to_string()), Some(Amount::Number(0)));
+        let (budget, configured) = match (
+            self.node(&format!("{table}.{budget_key}")),
+            self.node(&table),
+        ) {
+            (Some(budget), _) if !is_off(&budget) => (None, self.amount(self.node(key).as_ref())),
+            (None, None) if table.split('.').count() == 2 => once,
+            (None, Some(rule)) if is_off(&rule) => once,
+            (None, Some(rule)) if rule.list().is_none() => (Some(rule.value.written()), None),
+            _ => {
+                let length = if self.model.program.timing.is_some() {
+                    "\"1s\""
+                } else {
+                    "1"
+                };
+                let error = SpecError::new(format!(
+                    "{} must be one rule with a positive budget",
+                    quoted(&table)
+                ));
+                return Err(vec![error.help([format!(
+                    "add --set '{table}={{{budget_key}=1,length={length}}}'"
+                )])]);
+            }
+        };
+        let budget = budget.map(|it| format!("{budget_key}={it}"));
+        Ok((Kind::Length { table, budget }, configured))
+    }
+}

@@ -1,0 +1,96 @@
+//! `fencepost margin`: finds the value of one key at which the verdict changes.
+
+use clap::Args;
+use fencepost::margin::{self, Plan};
+use fencepost::report::human::ReportOptions;
+use fencepost::report::sanitise::Sanitised;
+use fencepost_semantics::property::PropertyId;
+
+use super::errors::{plan_error, spec_error};
+use super::invocation::invocation;
+use super::model_args::{ModelArgs, one_model};
+use super::output::{emit, painted, wants_color};
+use super::property_arg::PropertyName;
+use super::search_args::SearchArgs;
+use super::{CliError, CliResult};
+
+/// Find the value of one key at which the verdict changes
+///
+/// Searches outwards from the configured value, bisects, and shows the counterexample at the edge. For
+/// the upper bound of a pause, a delay or a partition, the result covers every value. For other keys,
+/// it covers the values that were checked.
+#[derive(Args)]
+#[command(after_help = "Examples:
+  fencepost margin pause-against-lease pause
+  fencepost margin my-lock.toml network.delay --variant defaults
+  fencepost margin my-lock.toml ttl --to 5m --resolution 100ms --format json
+
+Exit codes: 0 every checked value has a verdict, safe or not; 2 invalid arguments or a model error; \
+3 some verdict is unknown.")]
+pub(super) struct Margin {
+    /// Model file or built-in model name
+    model: String,
+    /// A parameter or numeric key, such as ttl, pause, network.delay or network.partition.length
+    key: String,
+    #[command(flatten)]
+    model_args: ModelArgs,
+    /// Require this property (repeatable) [default: the deciding properties, except progress and goals]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    property: Vec<PropertyId>,
+    /// Precision of the result [default: 1ms for a duration, otherwise 1]
+    #[arg(long, value_name = "VALUE")]
+    resolution: Option<String>,
+    /// Lowest value to check [default: the lowest that the key accepts]
+    #[arg(long, value_name = "VALUE")]
+    from: Option<String>,
+    /// Highest value to check [default: 4 times the model's longest duration or largest parameter]
+    #[arg(long, value_name = "VALUE")]
+    to: Option<String>,
+    /// Output format
+    #[arg(long, value_name = "FORMAT", value_enum, default_value_t = Format::Human)]
+    format: Format,
+    #[command(flatten)]
+    search: SearchArgs,
+}
+
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Format {
+    Human,
+    Json,
+}
+
+impl Margin {
+    pub(super) fn run(&self) -> CliResult {
+        let file = one_model("margin", &self.model)?;
+        let (variant, overrides) = (
+            self.model_args.variant.as_deref(),
+            self.model_args.overrides()?,
+        );
+        let plan =
+            Plan::new(&file, variant, &overrides, &self.key, &self.property).map_err(plan_error)?;
+        let range = plan
+            .range(
+                self.from.as_deref(),
+                self.to.as_deref(),
+                self.resolution.as_deref(),
+            )
+            .map_err(spec_error)?;
+        plan.validate(range).map_err(plan_error)?;
+        let search = self.search.local_search("margin")?;
+        let found = plan.measure(range, |jobs| search.run_configuration(jobs))?;
+        let options = ReportOptions {
+            color: wants_color(),
+            invocation: invocation(),
+        };
+        emit(match self.format {
+            Format::Human => painted(&options, |options| margin::text(&found, options)),
+            Format::Json => {
+                let json = margin::json(&found, &options.invocation);
+                Sanitised::json(
+                    &json.map_err(|error| CliError::Internal(format!("error: {error}")))?,
+                )
+            }
+        })?;
+        Ok(found.conclusion().exit_code())
+    }
+}

@@ -1,0 +1,207 @@
+//! Chooses the values to check: exponential search away from the start, then bisection of each change of verdict.
+
+use std::collections::BTreeMap;
+
+/// How many neighbours to try on each side of a value that the model rejects, as `ttl / 3` does with two in three.
+const NEIGHBOURS: i64 = 12;
+
+/// The result at one value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Safe,
+    Violated,
+    Unknown,
+    /// The model does not load with this value.
+    Invalid,
+}
+
+/// The values that a search may check.
+#[derive(Clone, Copy, Debug)]
+pub struct Range {
+    pub(super) from: i64,
+    pub(super) to: i64,
+    pub(super) start: i64,
+    pub(super) resolution: i64,
+    /// The shortest upward jump.
+    pub(super) stride: i64,
+}
+
+impl Range {
+    /// The value, then its neighbours by distance, strictly between `low` and `high`.
+    pub(super) fn around(self, value: i64, low: i64, high: i64) -> impl Iterator<Item = i64> {
+        let offsets = (1..=NEIGHBOURS).flat_map(|it| [-it, it]);
+        let values = std::iter::once(0)
+            .chain(offsets)
+            .map(move |it| value + it * self.resolution);
+        values.filter(move |it| low < *it && *it < high)
+    }
+
+    fn floor(self, value: i64) -> i64 {
+        value - value % self.resolution
+    }
+}
+
+/// One search. An error from `check` ends it.
+pub(super) struct Bisection<'a, E> {
+    pub range: Range,
+    /// Whether a violation persists at all larger values.
+    pub is_monotone: bool,
+    pub check: &'a mut dyn FnMut(i64) -> Result<Verdict, E>,
+    pub points: BTreeMap<i64, Verdict>,
+}
+
+impl<E> Bisection<'_, E> {
+    pub(super) fn run(&mut self) -> Result<(), E> {
+        let range = self.range;
+        let Some(start) = self.probe(range.start, range.from - 1, range.to + 1)? else {
+            return Ok(());
+        };
+        let mut at = start;
+        for divisor in [2, 2, 4, 16, i64::MAX] {
+            if self.has_ended(start, at, Verdict::Safe) {
+                break;
+            }
+            let target = range.floor(at / divisor).max(range.from);
+            let Some(next) = self.probe(target, range.from - 1, at)? else {
+                break;
+            };
+            self.bisect(next, at)?;
+            at = next;
+        }
+        at = start;
+        while !self.has_ended(start, at, Verdict::Violated) {
+            let target = range.floor(at + at.max(range.stride)).min(range.to);
+            let Some(next) = self.probe(target, at, range.to + 1)? else {
+                break;
+            };
+            self.bisect(at, next)?;
+            at = next;
+        }
+        Ok(())
+    }
+
+    /// Whether to stop in one direction, in which monotonicity would preserve `lasting`.
+    fn has_ended(&self, start: i64, at: i64, lasting: Verdict) -> bool {
+        let has = |verdict| {
+            self.points
+                .range(start.min(at)..=start.max(at))
+                .any(|(_, it)| *it == verdict)
+        };
+        match self.is_monotone {
+            true => has(lasting),
+            false => has(Verdict::Safe) && has(Verdict::Violated),
+        }
+    }
+
+    fn bisect(&mut self, low: i64, high: i64) -> Result<(), E> {
+        if self.points[&low] != self.points[&high]
+            && let Some(middle) =
+                self.probe(self.range.floor(i64::midpoint(low, high)), low, high)?
+        {
+            self.bisect(low, middle)?;
+            self.bisect(middle, high)?;
+        }
+        Ok(())
+    }
+
+    /// Records a point near `value`, strictly between `low` and `high`. `None` if no valid value is left there.
+    fn probe(&mut self, value: i64, low: i64, high: i64) -> Result<Option<i64>, E> {
+        for candidate in self.range.around(value, low, high) {
+            let verdict = (self.check)(candidate)?;
+            if verdict != Verdict::Invalid {
+                self.points.insert(candidate, verdict);
+                return Ok(Some(candidate));
+            }
+        }
+        if (value - low).max(high - value) <= (NEIGHBOURS + 1) * self.range.resolution {
+            return Ok(None);
+        }
+        let nearest = self.range.around(value, low, high).next();
+        self.points.extend(nearest.map(|it| (it, Verdict::Invalid)));
+        Ok(nearest)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Verdict::{Invalid, Safe, Unknown, Violated};
+    use super::*;
+
+    /// The adjacent points with different verdicts.
+    fn changes(start: i64, is_monotone: bool, verdict: impl Fn(i64) -> Verdict) -> Vec<(i64, i64)> {
+        let mut search = Bisection {
+            range: Range {
+                from: 0,
+                to: 10_000,
+                start,
+                resolution: 10,
+                stride: 10,
+            },
+            is_monotone,
+            check: &mut |value| Ok::<_, ()>(verdict(value)),
+            points: BTreeMap::new(),
+        };
+        assert_eq!(search.run(), Ok(()));
+        assert!(search.points.len() < 40);
+        let pairs = search.points.iter().zip(search.points.iter().skip(1));
+        pairs
+            .filter(|(a, b)| a.1 != b.1)
+            .map(|(a, b)| (*a.0, *b.0))
+            .collect()
+    }
+
+    #[test]
+    fn finds_every_threshold_from_any_start() {
+        for edge in (10..=10_000).step_by(10) {
+            for start in [0, 50, 7_770, 10_000] {
+                let expected = [(edge - 10, edge)];
+                assert_eq!(
+                    changes(start, true, |it| if it < edge { Safe } else { Violated }),
+                    expected
+                );
+                assert_eq!(
+                    changes(start, false, |it| if it < edge { Violated } else { Safe }),
+                    expected
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn finds_both_ends_of_a_window() {
+        let verdict = |it| {
+            if (300..=900).contains(&it) {
+                Safe
+            } else {
+                Violated
+            }
+        };
+        assert_eq!(changes(505, false, verdict), [(290, 300), (900, 910)]);
+    }
+
+    #[test]
+    fn unknown_values_are_a_range_of_their_own() {
+        let verdict = |it| match it {
+            ..500 => Safe,
+            500..700 => Unknown,
+            _ => Violated,
+        };
+        for start in [50, 600, 9_000] {
+            assert_eq!(changes(start, true, verdict), [(490, 500), (690, 700)]);
+        }
+    }
+
+    #[test]
+    fn skips_invalid_values() {
+        let verdict = |it| match it {
+            _ if it % 30 != 0 || it > 5_000 => Invalid,
+            ..1_000 => Violated,
+            _ => Safe,
+        };
+        let found = changes(3_000, false, verdict);
+        assert_eq!(
+            (found.len(), found[0], found[1].0),
+            (2, (990, 1_020), 4_980)
+        );
+    }
+}

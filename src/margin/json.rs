@@ -1,0 +1,56 @@
+//! The JSON report of `margin`, specified in `docs/margin.md`.
+
+use fencepost_loader::Override;
+use serde_json::{Value, json};
+
+use super::Margin;
+use crate::check::Configuration;
+use crate::report::{self, Invocation};
+
+/// The format version. It increases when a field changes meaning or is removed, not when one is added.
+const FORMAT: u32 = 1;
+
+/// Renders the result as indented JSON with a trailing newline.
+///
+/// # Errors
+/// If JSON serialisation fails.
+pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_json::Error> {
+    let (plan, key) = (&margin.plan, &margin.plan.tunable);
+    let intervals = margin
+        .intervals()
+        .into_iter()
+        .map(|it| json!({ "verdict": it.verdict.word(), "from": it.from, "to": it.to }));
+    let points = margin.points.iter().map(|(&value, verdict)| {
+        json!({ "value": value, "verdict": verdict.word(), "vacuous": margin.is_vacuous(value) })
+    });
+    let edge = match margin.shown().filter(|(_, runs)| !runs.is_empty()) {
+        Some((value, runs)) => {
+            let check =
+                report::json::report(runs, Configuration::new(runs).conclusion(), invocation)?;
+            json!({ "value": value, "check": serde_json::from_str::<Value>(&check)? })
+        }
+        None => Value::Null,
+    };
+    let report = json!({
+        "format": FORMAT,
+        "fencepost": env!("CARGO_PKG_VERSION"),
+        "exit_code": margin.conclusion().exit_code(),
+        "model": plan.file.name,
+        "variant": plan.variant,
+        "set": Value::from_iter(plan.overrides.iter().map(Override::argument)),
+        "key": key.key,
+        "unit": key.is_duration.then_some("ns"),
+        "configured": key.configured,
+        "from": margin.range.from,
+        "to": margin.range.to,
+        "resolution": margin.range.resolution,
+        "properties": margin.properties(),
+        "monotone": plan.is_monotone,
+        "summary": margin.summary(),
+        "cut_off": margin.cut_off().map(|limit| limit.to_string()),
+        "intervals": Value::from_iter(intervals),
+        "points": Value::from_iter(points),
+        "edge": edge,
+    });
+    serde_json::to_string_pretty(&report).map(|text| text + "\n")
+}

@@ -1,0 +1,176 @@
+//! Validates the arguments of `margin` and plans the jobs for each value.
+
+use fencepost_language::duration;
+use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
+use fencepost_semantics::property::{Level, Property, PropertyId, PropertyInfo};
+
+use super::bisect::Range;
+use crate::check::{Job, PassCriterion, Request, RequestError};
+
+const MILLISECOND: i64 = 1_000_000;
+
+/// A configuration, the key to vary and the properties to require.
+#[derive(Debug)]
+pub struct Plan<'a> {
+    pub(super) file: &'a ModelFile,
+    pub(super) variant: Option<&'a str>,
+    pub(super) overrides: &'a [Override],
+    pub(super) tunable: Tunable,
+    /// Whether a violation persists at all larger values, by construction.
+    pub(super) is_monotone: bool,
+    by_name: &'a [PropertyId],
+}
+
+impl<'a> Plan<'a> {
+    /// Without `by_name`, the deciding properties are required, except progress and goals.
+    ///
+    /// # Errors
+    /// If the configuration, the key or a property is invalid.
+    pub fn new(
+        file: &'a ModelFile,
+        variant: Option<&'a str>,
+        overrides: &'a [Override],
+        key: &str,
+        by_name: &'a [PropertyId],
+    ) -> Result<Plan<'a>, RequestError> {
+        let model = file.model(variant, overrides)?;
+        for id in by_name {
+            model.check_name(*id, SpecError::new)?;
+            if id.built_in().is_some_and(Property::is_note) {
+                let error = SpecError::new(format!("`{id}` is a note, so it has no margin"));
+                return Err(error
+                    .help(["`fencepost sweep` shows where it is reached"])
+                    .into());
+            }
+        }
+        let tunable = Tunable::new(file, variant, overrides, key)?;
+        // More executions can repair a goal.
+        let has_goal = by_name
+            .iter()
+            .any(|id| PropertyInfo::new(&model.program, *id).is_goal());
+        Ok(Plan {
+            file,
+            variant,
+            overrides,
+            is_monotone: tunable.is_upper_bound() && !has_goal,
+            tunable,
+            by_name,
+        })
+    }
+
+    /// Parses `--from`, `--to` and `--resolution`.
+    ///
+    /// # Errors
+    /// If one does not suit the key, or the range is empty.
+    pub fn range(
+        &self,
+        from: Option<&str>,
+        to: Option<&str>,
+        resolution: Option<&str>,
+    ) -> Result<Range, SpecError> {
+        let key = &self.tunable;
+        let (least, most) = (*key.range.start(), *key.range.end());
+        let unit = if key.is_duration { MILLISECOND } else { 1 };
+        let resolution = self.value("--resolution", resolution, 1)?.unwrap_or(unit);
+        let from = self.value("--from", from, least)?.unwrap_or(least);
+        let start = key.configured.unwrap_or(from);
+        let scale = key.scale.max(start).max(from).max(4 * resolution);
+        let to = self.value("--to", to, from)?.unwrap_or(most.min(4 * scale));
+        // Longer durations cost no more to check, but more ticks do.
+        let stride = if key.is_duration {
+            resolution.max(to / 16)
+        } else {
+            resolution
+        };
+        Ok(Range {
+            from,
+            to,
+            start: start.clamp(from, to),
+            resolution,
+            stride,
+        })
+    }
+
+    fn value(
+        &self,
+        option: &str,
+        text: Option<&str>,
+        least: i64,
+    ) -> Result<Option<i64>, SpecError> {
+        let (Some(text), key) = (text, &self.tunable) else {
+            return Ok(None);
+        };
+        let most = *key.range.end();
+        let parsed = match key.is_duration {
+            true => duration::parse(text),
+            false => text
+                .parse()
+                .map_err(|_| format!("`{}` takes whole numbers without a unit", key.key)),
+        };
+        let cause = match parsed {
+            Ok(value) if (least..=most).contains(&value) => return Ok(Some(value)),
+            Ok(_) => format!(
+                "it must be from {} to {}",
+                key.describe(least),
+                key.describe(most)
+            ),
+            Err(cause) => cause,
+        };
+        Err(SpecError::new(format!("invalid {option}: {cause}")))
+    }
+
+    /// Checks that the search has a valid start and something to require.
+    ///
+    /// # Errors
+    /// Otherwise.
+    pub fn validate(&self, range: Range) -> Result<(), RequestError> {
+        let mut near = range.around(range.start, range.from - 1, range.to + 1);
+        let start = near
+            .find(|it| self.jobs(*it).is_ok())
+            .unwrap_or(range.start);
+        // A property may apply only once the fault is allowed.
+        let applies = |value| {
+            let overrides = self.tunable.overrides(value);
+            Request::new(self.file, &overrides, self.by_name).configuration(self.variant)?;
+            if self.jobs(value)?.is_empty() {
+                let error = SpecError::new("the model has no deciding safety property");
+                return Err(error.help(["name one with --property"]).into());
+            }
+            Ok(())
+        };
+        self.jobs(start)?;
+        applies(start).or_else(|error: RequestError| applies(range.to).map_err(|_| error))
+    }
+
+    /// The searches for one value. A property that nothing could violate at this value is left out.
+    pub(super) fn jobs(&self, value: i64) -> Result<Vec<Job>, RequestError> {
+        let overrides = self.tunable.overrides(value);
+        let plan = |ids: &[PropertyId]| {
+            Request::new(self.file, &overrides, ids).configuration(self.variant)
+        };
+        let ids: Vec<_> = match self.by_name {
+            [] => plan(&[])?.iter().flat_map(required_by_default).collect(),
+            named => {
+                let model = self.file.model(self.variant, &overrides)?;
+                named
+                    .iter()
+                    .copied()
+                    .filter(|id| model.why_inapplicable(*id).is_none())
+                    .collect()
+            }
+        };
+        if ids.is_empty() {
+            Ok(Vec::new())
+        } else {
+            plan(&ids)
+        }
+    }
+}
+
+fn required_by_default(job: &Job) -> impl Iterator<Item = PropertyId> {
+    job.asked.iter().filter_map(|&property| {
+        let info = PropertyInfo::of(&job.model.program, property);
+        let decides = matches!(job.judge, PassCriterion::Properties { deciding } if deciding.contains(property));
+        (decides && property.level() != Level::Progress && !info.is_goal()).then_some(info.id)
+    })
+}

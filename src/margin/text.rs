@@ -1,0 +1,89 @@
+//! The text report of `margin`.
+
+use fencepost_language::document::wording::counted;
+use fencepost_trace::escape::printable;
+
+use super::{Margin, Verdict};
+use crate::report::human::{self, ReportOptions};
+use crate::report::{Paint, ruled, wrapped};
+
+/// Renders the result, how far it can be trusted, and the check at the edge.
+#[must_use]
+pub fn text(margin: &Margin, options: &ReportOptions) -> String {
+    let (plan, paint) = (
+        &margin.plan,
+        Paint {
+            color: options.color,
+        },
+    );
+    let variant = plan
+        .variant
+        .map(|name| format!(", variant {name}"))
+        .unwrap_or_default();
+    let title = format!(
+        "Margin of {} in {}{variant}:",
+        plan.tunable.key, plan.file.name
+    );
+    let mut text = format!(
+        "{}\n{}\n\n",
+        wrapped(&printable(&title), "", ""),
+        paint.strong(&wrapped(&margin.summary(), "  ", "  "))
+    );
+    text.extend(
+        notes(margin)
+            .iter()
+            .map(|note| wrapped(note, "", "  ") + "\n"),
+    );
+    if let Some((value, runs)) = margin.shown() {
+        let heading = ruled(&format!("The check at {}", plan.tunable.describe(value)));
+        text += &format!("\n{heading}\n\n{}", human::models(runs, options, false));
+    }
+    text
+}
+
+fn notes(margin: &Margin) -> Vec<String> {
+    let key = &margin.plan.tunable;
+    let list = |values: Vec<i64>| {
+        values
+            .into_iter()
+            .map(|it| key.describe(it))
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    let checked: Vec<i64> = margin.runs.keys().copied().collect();
+    let vacuous: Vec<i64> = checked
+        .iter()
+        .copied()
+        .filter(|it| margin.is_vacuous(*it))
+        .collect();
+    let mut notes = vec![
+        format!(
+            "Checked {} at a resolution of {}, for: {}.",
+            counted(checked.len(), "value"),
+            key.describe(margin.range.resolution),
+            margin.properties().join(", ")
+        ),
+        match margin.plan.is_monotone {
+            true => "Monotone by construction: a larger bound only adds executions.".to_string(),
+            false => format!(
+                "Not known to be monotone: the result holds only at the checked values: {}.",
+                list(checked)
+            ),
+        },
+    ];
+    if !vacuous.is_empty() {
+        notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));
+    }
+    if margin.values(Verdict::Invalid).next().is_some() {
+        notes.push("The model rejects the invalid values; `check --set` shows why.".to_string());
+    }
+    if let Some(limit) = margin.cut_off() {
+        notes.push(format!("STOPPED by {limit}: the result is incomplete."));
+    } else if margin.points.values().all(|it| *it == Verdict::Safe) {
+        notes.push(format!(
+            "The search ends at {}; --to extends it.",
+            key.describe(margin.range.to)
+        ));
+    }
+    notes
+}

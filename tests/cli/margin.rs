@@ -1,0 +1,152 @@
+//! `fencepost margin`, and sweeps over durations.
+
+use serde_json::{Value, json};
+
+use crate::process::{fencepost, stderr, stdout};
+
+/// B holds the lock from `ttl` after A's grant, and A holds it for up to `work` and one step. So beliefs overlap
+/// exactly if `work + step + pause >= ttl`.
+const MODEL: &str = r#"
+name = "lease"
+time.step = "10ms"
+parameter = { ttl = "3s", work = "1s" }
+service.lock = { use = "library/lock", ttl = "ttl" }
+
+[client.worker]
+copies = 2
+code = '''
+wait any
+want
+if lock.acquire is not none
+  hold
+  wait work
+drop
+'''
+"#;
+
+/// Runs a command line in which `MODEL` stands for the model above.
+fn run(line: &str) -> (i32, String) {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("lease.toml");
+    std::fs::write(&path, MODEL).unwrap();
+    let words = line.split(' ').map(|it| {
+        if it == "MODEL" {
+            path.to_str().unwrap()
+        } else {
+            it
+        }
+    });
+    let output = fencepost(&words.chain(["--threads", "1"]).collect::<Vec<_>>());
+    (
+        output.status.code().unwrap(),
+        stdout(&output) + &stderr(&output),
+    )
+}
+
+fn margin(arguments: &str) -> Value {
+    let (code, text) = run(&format!("margin {arguments} --format json"));
+    let report: Value = serde_json::from_str(&text).unwrap_or_else(|_| panic!("{text}"));
+    assert_eq!(report["exit_code"], code);
+    report
+}
+
+#[test]
+fn a_parameter_has_only_checked_points() {
+    let report = margin("MODEL ttl --property belief-overlap");
+    assert_eq!(report["monotone"], false);
+    assert_eq!(
+        report["intervals"][1],
+        json!({ "verdict": "safe", "from": 1_011_000_000, "to": 12_000_000_000_i64 })
+    );
+    assert_eq!(report["edge"]["value"], 1_010_000_000);
+    assert!(report["edge"]["check"]["runs"][0]["properties"][0]["counterexample"].is_object());
+}
+
+#[test]
+fn the_search_can_start_at_a_violation() {
+    let report = margin("MODEL work --property belief-overlap --set work=5s");
+    assert_eq!(report["edge"]["value"], 2_990_000_000_i64);
+    assert_eq!(
+        report["edge"]["check"]["runs"][0]["set"],
+        json!(["work=2.99s"])
+    );
+}
+
+#[test]
+fn pauses_and_delays_are_monotone() {
+    for (arguments, configured) in [
+        ("pause", "0 s"),
+        ("network.delay --set network.delay=[0,'50ms']", "50 ms"),
+    ] {
+        let (code, text) = run(&format!(
+            "margin MODEL {arguments} --property belief-overlap --resolution 100ms"
+        ));
+        assert_eq!(code, 0, "{text}");
+        assert!(
+            text.contains(&format!(
+                "safe up to 1.9 s; violated from 2 s; configured {configured}"
+            )),
+            "{text}"
+        );
+        assert!(text.contains("Monotone by construction") && text.contains("The check at 2 s"));
+    }
+}
+
+#[test]
+fn a_margin_in_ticks_agrees_with_a_sweep() {
+    let model = "pause-against-lease --property stale-overwrite";
+    let edge = &margin(&format!("{model} pause"))["edge"]["value"];
+    let (_, sweep) = run(&format!("sweep {model} pause=1..20"));
+    assert!(
+        sweep.contains(&format!("pause >= {edge}.")),
+        "{edge}: {sweep}"
+    );
+}
+
+#[test]
+fn a_stopped_search_is_not_safe() {
+    let report = margin("pause-against-lease pause --max-states 2");
+    assert_eq!(report["exit_code"], 3);
+    assert_eq!(report["points"].as_array().unwrap().len(), 1);
+    assert_eq!(report["points"][0]["verdict"], "unknown");
+}
+
+#[test]
+fn axes_of_durations_share_a_unit() {
+    let sweep = "sweep MODEL work=500ms..3s..500ms ttl=1s..3s --property belief-overlap";
+    let (code, text) = run(&format!("{sweep} --formula work+10>=ttl"));
+    assert_eq!(code, 0, "{text}");
+    assert!(
+        text.contains("work >= ttl,") && text.contains("`ttl`, in ms"),
+        "{text}"
+    );
+    assert!(
+        run(&format!("{sweep} --csv -"))
+            .1
+            .contains("\n1.5s,2s,clean,")
+    );
+}
+
+#[test]
+fn invalid_arguments_name_the_cause() {
+    for (line, cause) in [
+        ("margin MODEL tll", "did you mean `ttl`"),
+        ("margin MODEL ttl --resolution 5", "needs a unit"),
+        ("margin MODEL ttl --resolution 0s", "invalid --resolution"),
+        ("margin MODEL ttl --from 2s --to 1s", "invalid --to"),
+        (
+            "margin MODEL ttl --property lost-update",
+            "cannot be checked",
+        ),
+        ("margin MODEL network.nope.delay", "unknown key `nope`"),
+        ("margin study-guide ttl --to 5s", "without a unit"),
+        ("sweep MODEL ttl=1..3", "has no unit"),
+        ("sweep MODEL ttl=1s..3", "needs a unit"),
+        ("sweep MODEL ttl=1s..3s..0s", "must be positive"),
+        ("sweep MODEL ttl=1ms..1h", "too fine"),
+        ("sweep ttl=1s..3s", "requires `time.step`"),
+    ] {
+        let (code, text) = run(line);
+        assert!(code == 2 && text.contains(cause), "{line}: {text}");
+    }
+}
