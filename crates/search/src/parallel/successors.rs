@@ -246,7 +246,10 @@ impl Successors {
         moves.clear();
         let mut count = 0;
         for group in &bundle.groups {
-            count += self.learn_group((*group).into(), bundle, &mut moves)?;
+            let Some(more) = self.learn_group((*group).into(), bundle, &mut moves)? else {
+                return Ok(None);
+            };
+            count += more;
         }
         if count > MAX_MOVES {
             return Ok(None);
@@ -256,15 +259,15 @@ impl Successors {
         Ok(found)
     }
 
-    /// Appends a group's moves and returns their count.
+    /// Appends a group's moves and returns their count; `None` if the cache has no room for their renamings.
     fn learn_group(
         &mut self,
         group: usize,
         bundle: &Bundle,
         moves: &mut Vec<u64>,
-    ) -> Result<usize, ExpandError> {
+    ) -> Result<Option<usize>, ExpandError> {
         if !self.unpacked.is_possible(group) {
-            return Ok(0);
+            return Ok(Some(0));
         }
         let count = self.unpacked.fire(group)?;
         let words = self.before.len();
@@ -273,12 +276,8 @@ impl Successors {
             let kind = self.unpacked.kind(number);
             let ranks = self.unpacked.take(number, &mut self.packed)?;
             let names = renamings(ranks, &self.names, &self.before, &self.plan);
-            let names = match names {
-                None => 0,
-                Some(names) => self
-                    .cache
-                    .number_of(names)
-                    .ok_or_else(|| ExpandError::Model("too many distinct renamings".to_string()))?,
+            let Some(names) = names.map_or(Some(0), |it| self.cache.number_of(it)) else {
+                return Ok(None);
             };
             let at = moves.len();
             moves.resize(at + 2 * words, 0);
@@ -286,7 +285,7 @@ impl Successors {
             self.record_change(group, bundle, number, &mut moves[at..at + 2 * words])?;
         }
         self.resolve_blind_writes(group, bundle, &mut moves[first..])?;
-        Ok(count)
+        Ok(Some(count))
     }
 
     /// Computes a transition's keep and flip masks, except for slots written without being read.
@@ -502,8 +501,7 @@ impl Successors {
                 let after = self.packed.iter().zip(&tick.mask);
                 let after: Vec<u64> = after.map(|(after, mask)| after & mask).collect();
                 let found = self.cache.insert(name, &self.key, 1, &after);
-                found
-                    .ok_or_else(|| ExpandError::Model("the transition cache is full".to_string()))?
+                found.expect("a full cache is cleared, so one move always fits")
             }
         };
         let set = &self.cache.moves()[moves.range(words)];

@@ -131,7 +131,8 @@ impl TransitionCache {
             return Some(*first);
         }
         let more = self.moves.len() + words.len() > self.moves.capacity();
-        if more && !self.try_claim(words.len().max(self.moves.len())) {
+        let is_full = u32::try_from(self.moves.len() + words.len()).is_err();
+        if is_full || more && !self.try_claim(words.len().max(self.moves.len())) {
             self.clear();
         }
         let first = u32::try_from(self.moves.len()).ok()?;
