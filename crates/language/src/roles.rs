@@ -135,8 +135,11 @@ impl Program {
     pub fn is_working_thread(&self, thread: ThreadId) -> bool {
         self.lines_of(thread).any(|line| match line {
             Instruction::Call(call) | Instruction::Send(call) => {
-                let operation = self.callee(call);
-                !operation.can_read.is_empty() || !operation.can_write.is_empty()
+                let codes = self.with_callees([self.callee(call).code].into());
+                let mut lines = codes
+                    .iter()
+                    .flat_map(|it| &self.codes[usize::from(*it)].lines);
+                lines.any(|it| matches!(it, Instruction::Read(_) | Instruction::Write(..)))
             }
             line => matches!(
                 line,

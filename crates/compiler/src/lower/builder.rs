@@ -5,9 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{
-    ClassId, ClientId, CodeId, DataId, LockId, Pc, Program, ThreadId,
-};
+use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, Pc, Program, ThreadId};
 use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
@@ -59,7 +57,6 @@ pub(super) enum Scratch {
 pub(super) enum Flag {
     Read(DataId),
     Wrote(DataId),
-    ReleasedFreeLock(LockId),
 }
 
 /// The label of a procedure's last block.

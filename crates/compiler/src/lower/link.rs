@@ -205,7 +205,9 @@ impl<'a> Builder<'a> {
             self.count_awaited(thread, call)
                 .minus(self.count_replies(thread, call, stage::NO));
         match call.answer {
-            ReplyMode::Count | ReplyMode::Each => possible.is(positive),
+            ReplyMode::Count | ReplyMode::Each => {
+                positive.lt(call.enough).not().or(possible.is(positive))
+            }
             _ => positive.lt(call.enough).not().or(possible.lt(call.enough)),
         }
     }

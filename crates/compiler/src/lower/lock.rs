@@ -8,7 +8,7 @@ use std::sync::Arc;
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Place, ServerId};
 use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
 
-use super::builder::{Builder, Flag, Key, Scratch};
+use super::builder::{Builder, Key, Scratch};
 use super::scope::{Actor, Address, Scope};
 use crate::ir::{Event, Expr, FALSE, TRUE, sum};
 use crate::layout::Shape;
@@ -69,7 +69,18 @@ impl Builder<'_> {
         self.with_target(&field, &mut |b, field| {
             b.branch(
                 releases.clone(),
-                |b| b.release(scope.actor, field, false),
+                |b| {
+                    // A lease of 0 ticks expires at once, which is not a release by the caller.
+                    let server = Actor {
+                        operation: None,
+                        ..scope.actor
+                    };
+                    b.branch(
+                        to.is_none(),
+                        |b| b.release(scope.actor, field, false),
+                        |b| b.release(server, field, false),
+                    );
+                },
                 |b| {
                     b.switch(to.number_or(-1), b.clients(), |b, client| {
                         grant(b, field, client);
@@ -119,27 +130,17 @@ impl Builder<'_> {
                     by,
                     thread,
                 }),
-                (None, ClearedBy::Client(_)) => b.set_flag(Flag::ReleasedFreeLock(lock)),
+                // A caller that releases a free lock still gives up its promise.
+                (None, ClearedBy::Client(client)) => b.observe(Observation::GivenBack {
+                    lock,
+                    server,
+                    client,
+                    thread: actor.thread(b.program),
+                }),
                 (None, _) => {}
             }
         });
         (0..field.shape.size()).for_each(|cell| self.set(field.offset + cell, 0));
-    }
-
-    /// A caller that releases a free lock still gives up its promise, when the operation ends.
-    pub(super) fn report_free_releases(&mut self, actor: Actor) {
-        let Some(client) = actor.caller() else { return };
-        for (lock, _) in (0..).zip(&self.program.locks) {
-            let (server, thread) = (self.grantor(actor, lock), actor.thread(self.program));
-            self.when(self.flag(Flag::ReleasedFreeLock(lock)), |b| {
-                b.observe(Observation::GivenBack {
-                    lock,
-                    server,
-                    client,
-                    thread,
-                });
-            });
-        }
     }
 
     pub(super) fn hold(

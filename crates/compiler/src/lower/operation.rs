@@ -222,7 +222,6 @@ impl<'a> Builder<'a> {
             b.assign(outcome, status);
             b.goto(EXIT);
         });
-        self.report_free_releases(actor);
         if let Some(declared) = declared {
             let thread = actor.thread(self.program);
             let reads = declared

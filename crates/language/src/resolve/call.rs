@@ -19,7 +19,7 @@ pub(super) struct Prepared {
     to: CallTarget,
     /// How many servers are asked, if that is known.
     asked: Option<u8>,
-    enough: Option<u8>,
+    enough: u8,
     within: Option<Expr>,
 }
 
@@ -34,7 +34,7 @@ impl Prepared {
             operation: to_id(self.operation),
             args: self.args,
             to: self.to,
-            enough: self.enough.unwrap_or(1),
+            enough: self.enough,
             answer,
             into,
             within: self.within,
@@ -181,7 +181,7 @@ impl Lower<'_, '_> {
             args: args?,
             to,
             asked,
-            enough,
+            enough: enough.unwrap_or(servers),
             within,
         })
     }
@@ -601,7 +601,13 @@ impl Lower<'_, '_> {
             return None;
         }
         if targets.is_empty() {
-            return self.untargeted(prepared, answer, call, span, tested);
+            // `same of` can fail although enough answers are positive, so its value is needed.
+            let value = types
+                .into_iter()
+                .flatten()
+                .next()
+                .filter(|_| answer == ReplyMode::Same);
+            return self.untargeted(prepared, (answer, value), call, span, tested);
         }
         let mut into = Vec::new();
         let mut moved: Vec<(Place, Expr, usize)> = Vec::new();
@@ -652,7 +658,7 @@ impl Lower<'_, '_> {
     fn untargeted(
         &mut self,
         prepared: Prepared,
-        answer: ReplyMode,
+        (answer, value): (ReplyMode, Option<Type>),
         call: &ast::Call,
         span: &Span,
         tested: bool,
@@ -663,11 +669,13 @@ impl Lower<'_, '_> {
             return Some(Expr::Value(program::Literal::YesNo(true)));
         }
         let name = self.call_name(call);
-        let local = self.temporary(&name, Some(Type::YesNo));
-        let place = self.local_place(local, Type::YesNo);
-        let line = Instruction::Call(prepared.line(ReplyMode::YesNo, vec![place.clone()]));
+        let yes_no = value.is_none();
+        let (answer, ty) = value.map_or((ReplyMode::YesNo, Type::YesNo), |ty| (answer, ty));
+        let local = self.temporary(&name, Some(ty.clone()));
+        let place = self.local_place(local, ty);
+        let line = Instruction::Call(prepared.line(answer, vec![place.clone()]));
         self.emit.line(line, span);
-        Some(Expr::Load(place))
+        Some(positive(&place, yes_no))
     }
 
     /// `retry x = CALL`: one attempt a tick until it is positive.
@@ -713,7 +721,7 @@ impl Lower<'_, '_> {
         }
         if let Some(prepared) = self.prepared(call, span, false) {
             let prepared = Prepared {
-                enough: Some(0),
+                enough: 0,
                 ..prepared
             };
             let line = Instruction::Send(prepared.line(ReplyMode::YesNo, Vec::new()));

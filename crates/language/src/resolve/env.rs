@@ -42,8 +42,8 @@ pub(super) struct Env<'p> {
     pub used_procedures: BTreeSet<(u16, String)>,
     /// The token type of each lock.
     pub tokens: BTreeMap<LockId, Type>,
-    /// The local whose range last widened, with its location.
-    pub growing: Option<(String, Option<u16>, Span)>,
+    /// The local (by name) or duration whose range last widened, with its location.
+    pub growing: Option<(Option<String>, Option<u16>, Span)>,
     /// Per lock: the longest lease, and whether any never expires.
     pub lengths: Vec<(Ticks, bool)>,
     /// Likewise for the guaranteed length.

@@ -462,9 +462,12 @@ impl Lower<'_, '_> {
                     i64::from(*least) + i64::from(low),
                     i64::from(*most) + i64::from(high),
                 );
-                if let (Expr::Value(_), Expr::Value(_)) = (&one.expr, &other) {
+                if let (Expr::Value(Literal::Number(a)), Expr::Value(Literal::Number(b))) =
+                    (&one.expr, &other)
+                {
                     let span = left.span.start..right.span.end;
-                    return self.constant_number(least, &span);
+                    return self
+                        .constant_number(i64::from(if plus { a + b } else { a - b }), &span);
                 }
                 let within = |value: i64| i32::try_from(value.clamp(-30_000, 30_000)).unwrap_or(0);
                 Typed::new(

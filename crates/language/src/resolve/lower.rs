@@ -342,6 +342,9 @@ impl<'a, 'p> Lower<'a, 'p> {
     /// Widens a place's type to accept `source`.
     pub(super) fn infer(&mut self, found: &ResolvedPlace, source: &Ty) {
         let Some(variable) = &found.variable else {
+            if let (Ty::Is(target), Ty::Is(source)) = (&found.ty, source) {
+                self.unify_counters(target, source);
+            }
             return;
         };
         let known = self.env.type_of(variable).cloned();

@@ -155,11 +155,16 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
             report.quiet = false;
             let (name, source, span) = env.growing.take().unwrap_or_default();
             report.source = source;
-            report
-                .error(&span, format!("cannot infer a bound for {}", quoted(&name)))
-                .help(format!(
-                    "declare it with a bound under `state`: `{name}: 0..9`"
-                ));
+            match name {
+                Some(name) => report
+                    .error(&span, format!("cannot infer a bound for {}", quoted(&name)))
+                    .help(format!(
+                        "declare it with a bound under `state`: `{name}: 0..9`"
+                    )),
+                None => report
+                    .error(&span, "cannot infer a bound for this duration")
+                    .help("compute it in a variable that is declared with a bound, such as `0..9`"),
+            };
         }
     }
     report.quiet = false;

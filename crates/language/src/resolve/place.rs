@@ -1,6 +1,6 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
 
-use super::env::{Part, member_at};
+use super::env::{Part, innermost, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::types::{Ty, number, type_name};
@@ -182,11 +182,32 @@ impl Lower<'_, '_> {
         };
         let expected = self.member_type(&domain, &found);
         let typed = self.expected(index, &expected)?;
-        found.place.path.push(PathStep::Index(typed.expr, domain));
+        let index = match innermost(&member) {
+            Type::Grant(_) | Type::Data(_) => self.chosen_once(typed, &index.span),
+            _ => typed.expr,
+        };
+        found.place.path.push(PathStep::Index(index, domain));
         found.parts.push(Part::Member);
         found.place.ty = (*member).clone();
         found.ty = Ty::Is(*member);
         Some(found)
+    }
+
+    /// Hoists a nondeterministic index into a temporary, because locks and data evaluate theirs several times.
+    fn chosen_once(&mut self, index: Typed, span: &ast::Span) -> program::Expr {
+        let mut chooses = false;
+        super::visit::each_part(&index.expr, &mut |it| {
+            chooses |= matches!(it, program::Expr::AnyOf(..) | program::Expr::Pick(..));
+        });
+        // Where calls cannot be hoisted, the expression is evaluated conditionally or repeatedly.
+        let (Ty::Is(ty), true, None) = (index.ty, chooses, self.no_calls) else {
+            return index.expr;
+        };
+        let local = self.temporary("index", Some(ty.clone()));
+        let place = self.local_place(local, ty);
+        self.emit
+            .line(program::Instruction::Set(place.clone(), index.expr), span);
+        program::Expr::Load(place)
     }
 
     fn member_type(&self, domain: &Domain, found: &ResolvedPlace) -> Type {

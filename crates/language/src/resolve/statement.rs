@@ -252,7 +252,7 @@ impl Lower<'_, '_> {
             && let (Some(Variable::Local(_, name)), Ty::Is(Type::Number { .. })) =
                 (&found.variable, &typed.ty)
         {
-            self.env.growing = Some((name.clone(), self.report.source, target.span.clone()));
+            self.env.growing = Some((Some(name.clone()), self.report.source, target.span.clone()));
         }
         self.emit
             .line(Instruction::Set(found.place, typed.expr), span);
@@ -281,7 +281,10 @@ impl Lower<'_, '_> {
             return;
         };
         match (&found.ty, ticks) {
-            (Ty::Is(Type::Timer(_)), Some((value, most))) => {
+            (Ty::Is(Type::Timer(known)), Some((value, most))) => {
+                if most > *known && !self.dead {
+                    self.env.growing = Some((None, self.report.source, length.span.clone()));
+                }
                 self.infer(&found, &Ty::Is(Type::Timer(most)));
                 self.emit
                     .line(Instruction::StartTimer(found.place, value), span);
@@ -380,6 +383,7 @@ impl Lower<'_, '_> {
         if let Some(typed) = self.expected(value, &member) {
             let inside = ResolvedPlace {
                 parts: [found.parts.as_slice(), &[Part::Member]].concat(),
+                ty: Ty::Is(member),
                 ..found
             };
             self.infer(&inside, &typed.ty);
@@ -460,7 +464,12 @@ fn has_label(block: &Block) -> bool {
             arms.iter().any(|(_, block)| has_label(block))
                 || otherwise.as_ref().is_some_and(has_label)
         }
-        Stmt::Loop(block) => has_label(block),
+        Stmt::Loop(block)
+        | Stmt::ForEach { body: block, .. }
+        | Stmt::Repeat {
+            otherwise: Some(block),
+            ..
+        } => has_label(block),
         Stmt::Either(blocks) => blocks.iter().any(has_label),
         _ => false,
     })

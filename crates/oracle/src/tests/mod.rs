@@ -126,6 +126,20 @@ fn engines_apply_static_cutoffs_when_called_directly() {
 }
 
 #[test]
+fn an_unbounded_duration_is_an_error_at_its_place() {
+    for service in [
+        "state\n  z: timer\noperation ask\n  start z for left of z + 1",
+        "state\n  z: grant\noperation ask\n  z = caller for left of z + 1",
+    ] {
+        let error = with_code(service, "s.ask").err().unwrap();
+        assert!(
+            error.contains("a bound for this duration") && error.contains("test.toml:8:"),
+            "{error}"
+        );
+    }
+}
+
+#[test]
 fn a_negative_within_is_an_error() {
     for service in [
         "operation ask\n  notify caller of ready within 0 - 1",

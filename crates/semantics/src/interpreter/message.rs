@@ -98,7 +98,7 @@ impl State {
         );
         let enough = usize::from(call.enough);
         match call.answer {
-            ReplyMode::Count | ReplyMode::Each => open == 0,
+            ReplyMode::Count | ReplyMode::Each => positive >= enough || open == 0,
             _ => positive >= enough || positive + open < enough,
         }
     }

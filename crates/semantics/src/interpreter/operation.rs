@@ -78,9 +78,6 @@ impl Run<'_> {
                 self.program().codes[usize::from(frame.code)].written_before(from, server);
         }
         let outcome = self.lines(frame, from, leaving, &mut progress)?;
-        for given_back in std::mem::take(&mut self.given_back) {
-            self.emit(given_back);
-        }
         if let (
             Some(operation),
             Executor::Server {

@@ -98,8 +98,6 @@ pub(super) struct Run<'a> {
     /// Whether the event exceeded a bound and must be discarded.
     pub(super) is_pruned: bool,
     pub(super) taken: ExecutedCode,
-    /// Releases of already free locks, emitted when the operation ends or blocks.
-    pub(super) given_back: Vec<Observation>,
     /// The current nesting of sends.
     pub(super) depth: u32,
     /// The loss rules already charged in this event.
@@ -183,7 +181,6 @@ impl<'a> Run<'a> {
             cutoff: None,
             written: Vec::new(),
             signals: Vec::new(),
-            given_back: Vec::new(),
         }
     }
 

@@ -134,7 +134,7 @@ impl Run<'_> {
             .transpose()?;
         match to {
             None => self.clear(frame, place, None),
-            Some(client) if joins => {
+            Some(client) if joins && length != Some(0) => {
                 self.store(
                     frame,
                     place,
@@ -218,7 +218,7 @@ impl Run<'_> {
             });
         } else if let (None, Some(thread)) = (by, thread_of(frame.executor)) {
             // The field was free, but the caller's lease still ends.
-            self.given_back.push(Observation::GivenBack {
+            self.emit(Observation::GivenBack {
                 lock,
                 server,
                 client: self.program().client_of(thread),
@@ -367,6 +367,7 @@ impl Run<'_> {
         let client = holder(&self.eval(frame, client)?);
         let value = match value {
             Some(value) => self.eval(frame, value)?,
+            None if self.program().notices[usize::from(notice)].value.is_some() => Value::None,
             None => Value::YesNo(true),
         };
         // The notification is dropped if the client's node is down or unreachable.

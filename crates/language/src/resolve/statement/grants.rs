@@ -105,6 +105,9 @@ impl Lower<'_, '_> {
     /// A lease length. Zero is rejected, because it would make proofs vacuous.
     pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.ticks(expr)?;
+        if self.env.growing.is_none() && !matches!(ticks.0, Expr::Value(_)) {
+            self.env.growing = Some((None, self.report.source, expr.span.clone()));
+        }
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
             self.report
                 .error(&expr.span, "a lease cannot last 0 ticks")

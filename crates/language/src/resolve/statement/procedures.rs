@@ -62,7 +62,6 @@ impl Lower<'_, '_> {
         }
         let scope = self.scope.len();
         if !self.bind_arguments(&procedure, args, span) {
-            self.scope.truncate(scope);
             return;
         }
         self.inside.push(name.node.clone());
@@ -115,6 +114,8 @@ impl Lower<'_, '_> {
                 params
             }
         };
+        // All arguments are evaluated before any parameter is in scope.
+        let mut bindings = Vec::new();
         for (param, arg) in params.iter().zip(args) {
             let Some(typed) = self.expected(arg, &param.ty) else {
                 return false;
@@ -132,8 +133,9 @@ impl Lower<'_, '_> {
                     Binding::Local(local)
                 }
             };
-            self.scope.push((param.name.clone(), bound));
+            bindings.push((param.name.clone(), bound));
         }
+        self.scope.extend(bindings);
         true
     }
 }
