@@ -30,6 +30,8 @@ pub(super) struct Automaton {
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
     pub(super) lagged: Option<ClassId>,
+    /// Whether pauses are left out, and threads and handlers have no deadlines instead. That adds behaviour.
+    pub(super) omits_pauses: bool,
     polls: usize,
 }
 
@@ -81,7 +83,7 @@ impl Edge {
 }
 
 impl Automaton {
-    pub(super) fn new(product: Product) -> Automaton {
+    pub(super) fn new(product: Product, omits_pauses: bool) -> Automaton {
         let mut automaton = Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
             product,
@@ -89,6 +91,7 @@ impl Automaton {
             edges: Vec::new(),
             loops: LoopCache::default(),
             lagged: None,
+            omits_pauses,
             polls: 0,
         };
         automaton.intern(automaton.product.initial());
@@ -148,14 +151,17 @@ impl Automaton {
                 true => (Vec::new(), false),
                 false => self.product.untimed_events(node),
             };
-            let actions = events.into_iter().map(|event| Action {
-                guard: node
-                    .state
-                    .awaited_timer(&self.product.world.program, &event),
-                event,
-                edges: None,
-                findings: None,
-            });
+            let actions = events
+                .into_iter()
+                .filter(|it| !(self.omits_pauses && matches!(it, Event::Pause(_))))
+                .map(|event| Action {
+                    guard: node
+                        .state
+                        .awaited_timer(&self.product.world.program, &event),
+                    event,
+                    edges: None,
+                    findings: None,
+                });
             Location {
                 may_wait,
                 actions: actions.collect(),
@@ -177,12 +183,12 @@ impl Automaton {
         }
         let (guard, first) = (*guard, self.edges.len());
         let mut findings = Box::<Findings>::default();
-        for event in self
+        for (event, result) in self
             .product
-            .with_choices(self.state(from), event, &findings.cutoffs)
+            .outcomes(self.state(from), event, &findings.cutoffs)
         {
             crate::cancel::checkpoint();
-            let (node, faults, marks) = match self.product.told(self.state(from), &event) {
+            let (node, faults, marks) = match result {
                 Ok(step) => {
                     findings.executed.lines.extend(step.lines);
                     findings.executed.branches.extend(step.branches);

@@ -254,7 +254,7 @@ impl Component {
                 }
             }
         }
-        after.saturate(automaton, &|it, _| self.has_edge(it));
+        while after.next(automaton, &|it, _| self.has_edge(it)).is_some() {}
         after
     }
 }

@@ -23,6 +23,8 @@ fn add(a: Bound, b: Bound) -> Bound {
 pub(super) struct Window {
     /// The largest value that it must reach.
     pub(super) least: Nanos,
+    /// Whether any event has to wait for it.
+    pub(super) is_awaited: bool,
     /// The value that it must not exceed.
     pub(super) most: Option<Nanos>,
 }
@@ -60,6 +62,10 @@ impl Zone {
 
     pub(super) fn at_least(self, clock: usize, time: Nanos) -> Option<Zone> {
         self.constrain(0, clock + 1, 1 - 2 * time)
+    }
+
+    pub(super) fn above(self, clock: usize, time: Nanos) -> Option<Zone> {
+        self.constrain(0, clock + 1, -2 * time)
     }
 
     pub(super) fn below(self, clock: usize, time: Nanos) -> Option<Zone> {
@@ -129,7 +135,7 @@ impl Zone {
     pub(super) fn subsumes(&self, other: &Zone, windows: &[Window]) -> bool {
         (0..self.size).all(|y| {
             let least = y.checked_sub(1).map_or(0, |it| windows[it].least);
-            y > 0 && least == 0
+            y > 0 && !windows[y - 1].is_awaited
                 || (0..self.size).all(|x| {
                     self.at(y, x) >= other.at(y, x)
                         || x > 0 && windows[x - 1].most.is_none()

@@ -29,8 +29,14 @@ pub(super) type LoopCache =
     HashMap<(LocationId, ThreadId, Loops), bool, foldhash::fast::FixedState>;
 
 impl Automaton {
-    /// Whether a timer is the step deadline of a thread in a busy loop.
+    /// Whether a timer is a deadline that the search ignores.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
+        if self.omits_pauses {
+            return matches!(
+                self.timers(at)[timer].site,
+                Site::Step(_) | Site::Handler(..)
+            );
+        }
         let Site::Step(thread) = self.timers(at)[timer].site else {
             return false;
         };

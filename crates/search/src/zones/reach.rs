@@ -1,6 +1,6 @@
 //! Forward reachability over zones, as a fixed point. It keeps no paths.
 
-use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::collections::{HashMap, VecDeque};
 
 use smallvec::SmallVec;
 
@@ -93,26 +93,20 @@ impl Reach {
         }
     }
 
-    /// Explores the waiting zones until none is left, and returns the locations that had one. It stops early if the
-    /// rank abstraction fails, since the search then starts over.
-    pub(super) fn saturate(
+    /// Explores the next location that has waiting zones.
+    pub(super) fn next(
         &mut self,
         automaton: &mut Automaton,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
-    ) -> BTreeSet<LocationId> {
-        let mut explored = BTreeSet::new();
-        while automaton.lagged.is_none()
-            && let Some(at) = self.waiting.pop_front()
-        {
-            let stored = self.stored.entry(at).or_default().iter_mut();
-            let zones: SmallVec<[Zone; 1]> = stored
-                .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))
-                .collect();
-            zones
-                .iter()
-                .for_each(|zone| self.expand(automaton, at, zone, allows));
-            explored.insert(at);
-        }
-        explored
+    ) -> Option<LocationId> {
+        let at = self.waiting.pop_front()?;
+        let stored = self.stored.entry(at).or_default().iter_mut();
+        let zones: SmallVec<[Zone; 1]> = stored
+            .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))
+            .collect();
+        zones
+            .iter()
+            .for_each(|zone| self.expand(automaton, at, zone, allows));
+        Some(at)
     }
 }

@@ -22,18 +22,16 @@ pub(super) struct Goal<'a> {
 }
 
 impl Goal<'_> {
-    /// Looks for an execution with no more faults than the lower bound. The distances need to cover only those.
-    pub(super) fn try_cheapest(&self, automaton: &mut Automaton) -> Answer<Witness> {
-        let order = Order::Cheapest {
-            least: self.faults,
-            most: self.faults,
+    /// Looks for an execution within a budget. The distances may cover only a part of the over-approximation.
+    pub(super) fn probe(&self, automaton: &mut Automaton, loops: Loops) -> Answer<Witness> {
+        let order = match loops {
+            Loops::All => Order::Greedy,
+            _ => Order::Cheapest {
+                least: self.faults,
+                most: self.faults,
+            },
         };
-        match self.attempt(
-            automaton,
-            Abstraction::new(Loops::WithoutFaults),
-            order,
-            &mut None,
-        ) {
+        match self.attempt(automaton, Abstraction::new(loops), order, BUDGET, &mut None) {
             Answer::Impossible => Answer::Undecided,
             answer => answer,
         }
@@ -54,7 +52,18 @@ impl Goal<'_> {
         .map(|it| (it, Order::Greedy));
         for (loops, order) in [(Loops::WithoutFaults, cheapest)].into_iter().chain(greedy) {
             let mut spurious = None;
-            match self.attempt(automaton, Abstraction::new(loops), order, &mut spurious) {
+            let budget = if order == Order::Greedy {
+                usize::MAX
+            } else {
+                BUDGET
+            };
+            match self.attempt(
+                automaton,
+                Abstraction::new(loops),
+                order,
+                budget,
+                &mut spurious,
+            ) {
                 Answer::Undecided => {}
                 answer => return answer,
             }
@@ -68,7 +77,8 @@ impl Goal<'_> {
                     loops,
                     rates: Some(clocks.rates.clone()),
                 };
-                if let found @ Answer::Found(..) = self.attempt(automaton, fixed, order, &mut None)
+                if let found @ Answer::Found(..) =
+                    self.attempt(automaton, fixed, order, budget, &mut None)
                 {
                     return found;
                 }
@@ -83,16 +93,10 @@ impl Goal<'_> {
         automaton: &mut Automaton,
         abstraction: Abstraction,
         order: Order,
+        budget: usize,
         spurious: &mut Option<EdgeId>,
     ) -> Answer<Witness> {
-        let (loops, budget) = (
-            abstraction.loops,
-            if order == Order::Greedy {
-                usize::MAX
-            } else {
-                BUDGET
-            },
-        );
+        let loops = abstraction.loops;
         let mut search = Guided::new(automaton, abstraction, &self.distances, order);
         let mut fewest = (order == Order::Greedy).then_some(self.faults);
         for failures in 0..MAX_SPURIOUS {

@@ -1,7 +1,7 @@
 //! The successors of a zone, under a chosen over-approximation.
 
 use fencepost_language::clocks::Rate;
-use fencepost_semantics::interpreter::timed::{Timer, true_time};
+use fencepost_semantics::interpreter::timed::{Site, Timer, true_time};
 use smallvec::SmallVec;
 
 use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
@@ -41,6 +41,7 @@ impl Abstraction {
         };
         Window {
             least,
+            is_awaited: least > 0 || timer.site.is_ghost(),
             most: Some(most),
         }
     }
@@ -70,6 +71,9 @@ impl Abstraction {
         let timers = automaton.timers(at);
         let mut zone = zone.clone();
         if let Some(guard) = guard {
+            if let Site::Response(_) = timers[guard].site {
+                zone = zone.above(guard, timers[guard].least)?;
+            }
             zone = zone.at_least(guard, self.window(automaton, &timers[guard]).least)?;
             if timers[guard].site.is_half_open() {
                 return Some(zone);

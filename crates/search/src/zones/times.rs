@@ -2,6 +2,7 @@
 
 use fencepost_language::clocks::Rate;
 use fencepost_language::timing::Nanos;
+use fencepost_semantics::interpreter::timed::Site;
 
 use super::automaton::{Automaton, EdgeId, INITIAL};
 use super::loops::Loops;
@@ -61,6 +62,19 @@ impl Constraints {
                 }
                 let timer = &automaton.timers(at)[number];
                 let (least, most) = timer.bounds(&clocks.rates);
+                if let Site::Response(_) = timer.site {
+                    // The response is late exactly if its timer expires.
+                    match guard == Some(number) {
+                        true => constraints.all.push(Constraint {
+                            earlier: *start,
+                            later: now,
+                            distance: least,
+                            is_strict: true,
+                        }),
+                        false => constraints.at_least(now, *start, -least),
+                    }
+                    continue;
+                }
                 if guard == Some(number) {
                     constraints.at_least(*start, now, least);
                 }

@@ -83,6 +83,7 @@ impl Accelerated<'_> {
         // The extra clock is absolute time.
         let absolute = Window {
             least: earliest[self.path.len()],
+            is_awaited: true,
             most: None,
         };
         let (mut paths, mut positions) = (Paths::default(), vec![0]);

@@ -5,7 +5,7 @@ use fencepost_language::timing::{Nanos, Timing};
 
 use super::settle::{handle, timer_of};
 use crate::interpreter::clocks::owners;
-use crate::interpreter::cutoff::Cutoffs;
+
 use crate::interpreter::run::Run;
 use crate::interpreter::time::Elapsed;
 use crate::interpreter::{Event, Product, ProductState, State};
@@ -172,33 +172,20 @@ impl Product {
         let may_wait = node.state.replace_tick(&mut events);
         (events, may_wait)
     }
-
-    /// One of the [`Product::untimed_events`] with each combination of its choices. Notes the guards that trip.
-    pub fn with_choices(
-        &self,
-        node: &ProductState,
-        event: &Event,
-        cutoffs: &Cutoffs,
-    ) -> Vec<Event> {
-        match event.choices().is_some() && event.as_time().is_none() {
-            true => self
-                .world
-                .with_choices(&node.state, &self.highest(node), cutoffs, event),
-            false => vec![event.clone()],
-        }
-    }
 }
 
 impl Run<'_> {
     pub(in crate::interpreter) fn pass_time(&mut self, event: TimeEvent) {
         match event {
             TimeEvent::Delay(time) => {
-                for timer in &mut self.state.timers {
-                    timer.age += time;
-                    if timer.site.is_ghost() && timer.age >= timer.most {
-                        timer.promises.clear();
-                    }
-                }
+                self.state.timers.iter_mut().for_each(|it| it.age += time);
+                self.state
+                    .timers
+                    .retain(|it| !it.site.is_ghost() || it.age < it.most);
+            }
+            // No countdown refers to these timers, and they come last.
+            TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_ghost() => {
+                drop(self.state.timers.remove(timer))
             }
             TimeEvent::Expiry(timer) => {
                 self.state.timers[timer].promises.clear();

@@ -10,6 +10,7 @@
 mod countdowns;
 mod events;
 mod promises;
+mod responses;
 mod settle;
 
 use fencepost_language::clocks::Rate;
@@ -74,12 +75,15 @@ pub enum Site {
     Handler(ClientId, u8),
     /// A promise that does not end together with a `grant` field. Only the monitors see it.
     Promise,
+    /// The `within` of a pending instance of the selected property. It expires when that time has been exceeded.
+    Response(usize),
 }
 
 impl Site {
     /// Whether the timer ends by an event of its own. The others are deadlines for ordinary events.
     pub fn expires(self) -> bool {
         self.is_half_open()
+            || self.is_ghost()
             || matches!(
                 self,
                 Site::Variable(_) | Site::Wait(_) | Site::Operation(..)
@@ -93,7 +97,7 @@ impl Site {
 
     /// Whether only the monitors see the timer. It expires during a delay, so that paths do not depend on them.
     pub fn is_ghost(self) -> bool {
-        self == Site::Promise
+        matches!(self, Site::Promise | Site::Response(_))
     }
 
     /// The thread that waits for the timer.

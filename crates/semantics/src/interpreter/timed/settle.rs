@@ -99,7 +99,9 @@ impl Run<'_> {
             );
         }
         for (at, timer) in old.into_iter().enumerate() {
-            if !timer.promises.is_empty() && !keys.contains(&Key::Running(at)) {
+            if let Site::Response(_) = timer.site {
+                timers.push(timer);
+            } else if !timer.promises.is_empty() && !keys.contains(&Key::Running(at)) {
                 timers.push(Timer {
                     site: Site::Promise,
                     ..timer

@@ -1,0 +1,45 @@
+//! The deadlines of a response property in continuous time.
+
+use fencepost_language::program::Program;
+use fencepost_language::properties::PropertyKind;
+
+use super::{Site, TimeEvent, Timer};
+use crate::interpreter::{Event, State};
+
+impl State {
+    /// Whether an event from this state misses a deadline.
+    pub(in crate::interpreter) fn misses_deadline(&self, event: &Event) -> bool {
+        let is_deadline = |it: &Timer| matches!(it.site, Site::Response(_));
+        match event.as_time() {
+            Some(TimeEvent::Delay(time)) => self
+                .timers
+                .iter()
+                .any(|it| is_deadline(it) && it.age + time > it.least),
+            Some(TimeEvent::Expiry(timer)) => is_deadline(&self.timers[timer]),
+            None => false,
+        }
+    }
+
+    /// Starts and stops deadlines, given the monitor's memory before and after an event. In it, an instance is pending
+    /// unless its status is 0.
+    pub(in crate::interpreter) fn track_deadlines(
+        &mut self,
+        program: &Program,
+        before: &[u16],
+        after: &[u16],
+    ) {
+        let (Some(timing), Some(property)) = (&program.timing, program.selected_property()) else {
+            return;
+        };
+        let PropertyKind::Response(Some(within)) = property.kind else {
+            return;
+        };
+        let within = timing.duration(within);
+        self.timers
+            .retain(|it| !matches!(it.site, Site::Response(instance) if after[instance] == 0));
+        let started =
+            (0..property.instances.len()).filter(|it| before[*it] == 0 && after[*it] != 0);
+        self.timers
+            .extend(started.map(|it| Timer::new(Site::Response(it), within, within + 1, None)));
+    }
+}
