@@ -65,6 +65,8 @@ pub mod check;
 #[doc(hidden)]
 pub mod explore;
 #[doc(hidden)]
+pub mod margin;
+#[doc(hidden)]
 pub mod report;
 #[doc(hidden)]
 pub mod schedule;
@@ -81,7 +83,7 @@ pub use api::verdict::Verdict;
 #[doc(hidden)]
 pub use compat::*;
 #[doc(inline)]
-pub use fencepost_semantics::property::{Level, Property};
+pub use fencepost_semantics::property::{Level, Property, PropertyId};
 #[doc(inline)]
 pub use report::TraceFormat;
 #[doc(hidden)]

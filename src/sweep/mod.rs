@@ -17,9 +17,11 @@ pub mod picture;
 mod plan;
 mod report;
 mod sentences;
+mod series;
 mod target;
 mod text;
 mod ticks;
+mod unit;
 
 pub use crate::compat::renamed::sweep::*;
 pub use axis::Axis;

@@ -7,6 +7,7 @@ use fencepost_language::declaration::LocatedDiagnostic;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::program::{ClientId, PauseRule, PauseTarget, Program};
+use fencepost_language::resolve::{resolve_timed, resolve_with};
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::code::{ParseCache, Source, with_notes};
@@ -164,8 +165,8 @@ impl ModelBuilder {
             return Err(errors.sorted());
         }
         let resolved = match &read.times.timing {
-            Some(timing) => fencepost_language::resolve::resolve_timed(&read.decl, timing),
-            None => fencepost_language::resolve(&read.decl),
+            Some(timing) => resolve_timed(&read.decl, &read.properties, timing),
+            None => resolve_with(&read.decl, &read.properties),
         };
         let program = resolved.map_err(|found| {
             let found = found.iter().filter(|found| read.is_independent(found));

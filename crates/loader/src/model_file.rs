@@ -137,7 +137,11 @@ impl ModelFile {
         if let (Some(name), []) = (variant, overrides) {
             let variant = self.variant(name).map_err(|error| vec![error])?;
             model.expected = variant.expect.keys().copied().collect();
-            model.expected_unknown = variant.expect_unknown;
+            let unknown = variant
+                .expectations
+                .iter()
+                .filter(|(_, it)| it.expected.is_none());
+            model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
         }
         Ok(model)
     }
@@ -231,7 +235,7 @@ impl ModelFile {
 
     /// Resolves a sweep axis: a numeric key, an alias or a parameter.
     pub fn quantity(&self, word: &str) -> Option<Quantity> {
-        if self.is_short() {
+        if self.is_short() || word == fencepost_language::timing::STEP_KEY {
             return Quantity::named(word);
         }
         let key = match word {

@@ -262,6 +262,10 @@ impl<'a> Analysis<'a> {
                     }
                 }
                 Stmt::Observe(event) => self.observe(event, &mut state),
+                Stmt::Violate(_) => self
+                    .found
+                    .writes
+                    .extend(self.system.violated.as_ref().map(|it| it.0)),
                 Stmt::Fail(_) | Stmt::Discard(_) => return None,
                 Stmt::CountFault | Stmt::Lag(_) | Stmt::Line(..) | Stmt::Side(..) => {}
             }
@@ -299,6 +303,10 @@ impl<'a> Analysis<'a> {
         let both = |slots: Vec<u16>| (slots.clone(), slots);
         let (reads, writes) = match event {
             Event::Tick(part) => both(monitors.parts().swap_remove(*part).slots),
+            Event::Call(site, stage) => (
+                monitors.call_reads(*site, *stage).unwrap_or_default(),
+                Vec::new(),
+            ),
             Event::ReadBegins(thread, data) => both(monitors.signal_slots(*thread, *data)),
             Event::ReadEnds(thread, data, replied) => {
                 operand(replied);

@@ -6,6 +6,7 @@ use fencepost_language::program::{
     Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
 };
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, Provenance};
+use fencepost_semantics::interpreter::signal::CallStage;
 
 use super::builder::{Builder, EXIT, Flag, Scratch};
 use super::expression::{member_type, type_of};
@@ -73,8 +74,12 @@ impl<'a> Builder<'a> {
             Instruction::Jump(target) => self.goto_line(*target, progressed),
             Instruction::Branch(condition, otherwise) => {
                 let condition = self.condition(scope, condition);
-                let side = |b: &mut Self, taken, target| {
+                let side = |b: &mut Self, taken: bool, target| {
                     b.emit(Stmt::Side(scope.code, pc, taken));
+                    if !taken && b.program.checks_assertion(scope.code, pc) {
+                        b.violate();
+                    }
+                    b.signal_completion(scope, pc, target);
                     b.goto_line(target, progressed);
                 };
                 self.branch(
@@ -90,6 +95,15 @@ impl<'a> Builder<'a> {
                 });
             }
             _ => {
+                if let Instruction::Call(_) | Instruction::Send(_) = line {
+                    self.signal_call(scope, pc, CallStage::Issued);
+                }
+                if *line == Instruction::Step {
+                    self.enter_label(
+                        scope.actor.thread.filter(|_| scope.actor.server.is_none()),
+                        pc,
+                    );
+                }
                 self.effect(scope, line);
                 self.goto_line(pc + 1, true);
             }
@@ -180,10 +194,12 @@ impl<'a> Builder<'a> {
             }
             Instruction::StartThread(other) => {
                 let other = self.sibling(actor, *other);
+                self.set_label(other, None);
                 self.start_thread(other);
             }
             Instruction::StopThread(other) => {
                 let other = self.sibling(actor, *other);
+                self.set_label(other, None);
                 self.stop_thread(other);
             }
             Instruction::Send(call) => {

@@ -9,8 +9,9 @@ use std::collections::BTreeSet;
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::{can_be_none, is_duration};
-use crate::declaration::{Constant, LocatedDiagnostic, ModelDecl, Parameter};
+use crate::declaration::{Constant, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
 use crate::program::{Program, Ticks, Type};
+use crate::properties::PropertyKind;
 use crate::rewrite::Part;
 use crate::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
 
@@ -31,12 +32,13 @@ impl DurationTable {
     }
 }
 
-/// Resolves a timed model. The times in `decl` are indexes into `declared`, which need not be sorted.
+/// Resolves a timed model. The times in the declarations are indexes into `declared`, which need not be sorted.
 ///
 /// # Errors
 /// All independent errors, in source order.
 pub fn resolve_timed(
     decl: &ModelDecl,
+    properties: &[PropertyDecl],
     declared: &Timing,
 ) -> Result<Program, Vec<LocatedDiagnostic>> {
     let mut known: BTreeSet<Nanos> = declared.durations.iter().copied().collect();
@@ -45,7 +47,8 @@ pub fn resolve_timed(
             timing: Timing::new(declared.step, known.iter().copied().collect()),
             missing: RefCell::default(),
         };
-        let result = super::resolve_once(&reindexed(decl, declared, &table), Some(&table));
+        let (decl, properties) = reindexed(decl, properties, declared, &table);
+        let result = super::resolve_once(&decl, &properties, Some(&table));
         let missing = table.missing.into_inner();
         if missing.is_empty() {
             return result
@@ -65,13 +68,23 @@ pub fn resolve_timed(
 
 /// The declarations with indexes into `table`, and with the step as a parameter. Clock offsets are left alone: only
 /// `now` can observe them.
-fn reindexed(decl: &ModelDecl, declared: &Timing, table: &DurationTable) -> ModelDecl {
-    let mut decl = decl.clone();
+fn reindexed(
+    decl: &ModelDecl,
+    properties: &[PropertyDecl],
+    declared: &Timing,
+    table: &DurationTable,
+) -> (ModelDecl, Vec<PropertyDecl>) {
+    let (mut decl, mut properties) = (decl.clone(), properties.to_vec());
+    let deadlines = properties.iter_mut().filter_map(|it| match &mut it.kind {
+        PropertyKind::Response(within) => within.as_mut(),
+        _ => None,
+    });
     let adversary = &mut decl.adversary;
     let delays = decl.services.iter_mut().flat_map(|it| &mut it.delay);
     let jumps = adversary.clocks.iter_mut().flat_map(|it| &mut it.jump);
     let times = delays
         .flat_map(|it| [&mut it.least, &mut it.most])
+        .chain(deadlines)
         .chain(jumps.flat_map(|(it, _)| [&mut it.ahead, &mut it.back]))
         .chain(adversary.pauses.iter_mut().flat_map(|it| &mut it.length))
         .chain(adversary.partition.iter_mut().flat_map(|it| &mut it.length));
@@ -87,7 +100,7 @@ fn reindexed(decl: &ModelDecl, declared: &Timing, table: &DurationTable) -> Mode
         place: u32::MAX,
         used: true,
     });
-    decl
+    (decl, properties)
 }
 
 /// Replaces the resolver's type of durations by that of programs, [`Type::is_duration`].

@@ -12,13 +12,14 @@ mod network;
 mod parameter;
 mod partition;
 mod program_text;
+mod property;
 mod reader;
 mod service;
 mod summary;
 
 use std::path::Path;
 
-use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl};
+use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl, PropertyDecl};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location};
 
@@ -35,6 +36,7 @@ pub(super) struct LongForm {
     pub times: Times,
     /// Whether a parameter that may be a duration is invalid. Its placeholder would cause errors wherever it is used.
     pub has_invalid_durations: bool,
+    pub properties: Vec<PropertyDecl>,
     pub sources: Vec<Source>,
     /// Indexed by location key.
     pub places: Vec<Location>,
@@ -82,6 +84,7 @@ pub(super) fn read(
     };
     let mut bounds = Vec::new();
     let mut has_invalid_durations = false;
+    let mut properties = Vec::new();
     if let Some(fields) = reader.fields("", root, &keys::model()) {
         bounds = reader.front_matter(&fields);
         reader.times = Times::read(&fields, reader.errors);
@@ -95,6 +98,7 @@ pub(super) fn read(
         adversary::read(&mut reader, &fields);
         network::read(&mut reader, &fields);
         clock::read(&mut reader, &fields);
+        properties = property::read_all(&mut reader, &fields);
     }
     bounds.extend(bounds::of(&reader.decl.adversary, &reader.times));
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
@@ -104,6 +108,7 @@ pub(super) fn read(
         decl: reader.decl,
         times: reader.times,
         has_invalid_durations,
+        properties,
         sources: reader.sources,
         places: reader.places,
         bounds,

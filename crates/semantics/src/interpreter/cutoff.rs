@@ -35,13 +35,15 @@ pub enum Cutoff {
     TimerIndex,
     /// In continuous time, a running timer is passed to a machine with another clock.
     MovedTimer,
+    /// It is not known which lock of a table a call asks for.
+    LockIndex,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 15] = [
+    pub const ALL: [Cutoff; 16] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -56,6 +58,7 @@ impl Cutoff {
         Cutoff::BufferedSnapshot,
         Cutoff::TimerIndex,
         Cutoff::MovedTimer,
+        Cutoff::LockIndex,
         Cutoff::LiveIds,
     ];
 
@@ -103,6 +106,9 @@ impl Cutoff {
             }
             Cutoff::MovedTimer => {
                 "a running timer is passed between clocks that drift or jump; start a new timer at the receiver"
+            }
+            Cutoff::LockIndex => {
+                "a call acquires a lock whose index is only known at run time; pass a constant index, or put a `want` before each try"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -91,8 +91,12 @@ impl Run<'_> {
                     job,
                 });
             }
-            Instruction::StartThread(number) => self.start_thread(frame.executor, *number)?,
+            Instruction::StartThread(number) => {
+                self.leave_label(self.sibling(frame.executor, *number));
+                self.start_thread(frame.executor, *number)?;
+            }
             Instruction::StopThread(number) => {
+                self.leave_label(self.sibling(frame.executor, *number));
                 if let Some(thread) = self.sibling(frame.executor, *number) {
                     self.stop(thread);
                 }
@@ -285,11 +289,11 @@ impl Run<'_> {
         };
         let most = match &place.ty {
             Type::Queue(of, most) => {
-                members.push(self.coerce(of, value)?);
+                members.push(self.coerce(of, value, false)?);
                 *most
             }
             Type::Set(of, most) => {
-                let value = self.coerce(of, value)?;
+                let value = self.coerce(of, value, false)?;
                 if let Err(at) = members.binary_search(&value) {
                     members.insert(at, value);
                 }

@@ -12,6 +12,7 @@ mod belief_overlap;
 
 mod applicability;
 mod beliefs;
+mod call_marks;
 pub mod carrier;
 mod client_flags;
 mod context;
@@ -27,6 +28,7 @@ mod foreign_release;
 mod ghost_state;
 mod grant_overlap;
 mod id;
+mod info;
 mod jobs;
 mod late_calls;
 mod layout;
@@ -46,9 +48,11 @@ mod token_order;
 mod unlocked_write;
 mod uses;
 
+pub use beliefs::belief_change;
 pub use control_flow::can_come_twice;
 pub use facts::MOST_FACTS;
 pub use id::PropertyId;
+pub use info::PropertyInfo;
 pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
