@@ -44,7 +44,7 @@ pub(super) fn is_violated(
         let is_false = |state: usize| condition[state].get(instance) == Some(&false);
         match within {
             Some(ticks) => {
-                let deadline = history.tick(positions[state]) + u64::from(ticks);
+                let deadline = history.tick(positions[state]) + history.duration(ticks);
                 let mut in_time = (state..positions.len())
                     .take_while(|it| history.tick(positions[*it]) <= deadline);
                 history.now > deadline && in_time.all(is_false)

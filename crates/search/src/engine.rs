@@ -71,7 +71,12 @@ pub trait Engine {
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
         let mut outcome = self.explore(&task.with(liveness), limits)?;
-        let is_open = |property: &Property| outcome.violations.contains_key(property);
+        let is_open = |property: &Property| {
+            outcome.violations.contains_key(property)
+                || outcome
+                    .bounds
+                    .contains(&crate::zones::unconfirmed(*property))
+        };
         let ruled_out = match outcome.is_whole() {
             true => liveness.iter().filter(|it| !is_open(it)).collect(),
             false => PropertySet::EMPTY,

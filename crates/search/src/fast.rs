@@ -48,7 +48,7 @@ impl Default for Fast {
 
 impl Engine for Fast {
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        if task.program.has_ambiguous_snapshots() {
+        if task.program.has_ambiguous_snapshots() || task.program.timing.is_some() {
             return Reference.explore(task, limits);
         }
         let parallel = self.parallel(self.reductions);
@@ -71,7 +71,7 @@ impl Engine for Fast {
         liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
-        if task.program.has_ambiguous_snapshots() {
+        if task.program.has_ambiguous_snapshots() || task.program.timing.is_some() {
             return Reference.explore_and_rule_out(task, liveness, limits);
         }
         let parallel = self.parallel(self.reductions);

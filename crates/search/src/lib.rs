@@ -190,7 +190,7 @@ fn all_passes(
     limits: &Limits,
 ) -> Result<Outcome, Failure> {
     if task.program.timing.is_some() {
-        return zones::explore(task, limits);
+        return Reference.explore(task, limits);
     }
     let mut walks = walks(task.asked).into_iter();
     let of = |asked| Task {

@@ -22,6 +22,9 @@ pub struct Reference;
 
 impl Engine for Reference {
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
+        if task.program.timing.is_some() {
+            return Ok(task.qualify(crate::zones::explore(task, limits)?));
+        }
         let space = InterpretedSpace::new(Product::new(&task.program, task.asked));
         let mut outcome = walk(&space, task.asked, limits)?;
         outcome.lagged = space.lagged();

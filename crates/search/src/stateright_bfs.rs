@@ -34,7 +34,10 @@ pub struct StaterightBfs {
 
 impl Engine for StaterightBfs {
     fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        if task.asked.is_empty() || task.asked.iter().any(Property::is_about_loops) {
+        if task.asked.is_empty()
+            || task.program.timing.is_some()
+            || task.asked.iter().any(Property::is_about_loops)
+        {
             return Reference.explore(task, limits);
         }
         self.walk(task, PropertySet::EMPTY, limits)
@@ -47,7 +50,7 @@ impl Engine for StaterightBfs {
         liveness: PropertySet,
         limits: &Limits,
     ) -> Result<(Outcome, PropertySet), Failure> {
-        if task.asked.is_empty() {
+        if task.asked.is_empty() || task.program.timing.is_some() {
             return Reference.explore_and_rule_out(task, liveness, limits);
         }
         let outcome = self.walk(task, liveness, limits)?;

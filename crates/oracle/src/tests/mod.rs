@@ -3,6 +3,7 @@
 mod explore;
 mod laws;
 mod protocols;
+mod thresholds;
 mod timed;
 mod user_properties;
 

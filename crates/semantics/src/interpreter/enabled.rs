@@ -17,6 +17,9 @@ use super::time::stopped_by;
 use super::{Interpreter, Observation, Successor};
 use crate::cancel;
 
+/// The result of an event, and its signals with the number of observations before each.
+pub(super) type Executed = (Successor, Vec<(usize, Signal)>);
+
 impl State {
     /// Whether a thread must take a step before the tick can end.
     #[must_use]
@@ -240,17 +243,50 @@ impl Interpreter {
         list.events
     }
 
-    /// An event with each combination of its choices.
-    pub(super) fn with_choices(
+    /// Executes an event once per combination of its choices, except those that exceed a bound. Returns whether a
+    /// fault-free one did.
+    pub(super) fn each_outcome(
         &self,
         state: &State,
+        event: &Event,
         highest: &[u16],
         cutoffs: &Cutoffs,
-        event: &Event,
-    ) -> Vec<Event> {
-        let mut list = EventList::new(self, state, highest, Some(cutoffs));
-        list.with_choices(event);
-        list.events
+        visit: &mut impl FnMut(Event, Fallible<Executed>, &[Observation]),
+    ) -> bool {
+        let (mut script, mut is_cut) = (Some(Choices::new()), false);
+        while let Some(next) = script {
+            cancel::checkpoint();
+            let (mut state, mut seen) = (state.clone(), Vec::new());
+            let mut run = Run::new(self, &mut state, &mut seen, next, highest);
+            let result = run.dispatch(event);
+            run.cutoff.into_iter().for_each(|it| cutoffs.note(it));
+            is_cut |= run.is_pruned && run.faults == 0;
+            script = run.chooser.next();
+            let Run {
+                is_pruned,
+                chooser,
+                faults,
+                lagged,
+                taken,
+                signals,
+                ..
+            } = run;
+            if !is_pruned {
+                let executed = result.map(|()| {
+                    (
+                        Successor {
+                            state,
+                            faults,
+                            lagged,
+                            taken,
+                        },
+                        signals,
+                    )
+                });
+                visit(event.clone().with(chooser.chosen), executed, &seen);
+            }
+        }
+        is_cut
     }
 
     /// Executes an event and appends its observations to `seen`. `highest` holds the maximum of
@@ -276,7 +312,7 @@ impl Interpreter {
         highest: &[u16],
         latest_id: &mut u16,
         seen: &mut Vec<Observation>,
-    ) -> Result<(Successor, Vec<(usize, Signal)>), ModelError> {
+    ) -> Fallible<Executed> {
         let mut next = state.clone();
         let (faults, lagged, taken, signals) = {
             let script = event.choices().cloned().unwrap_or_default();
@@ -379,7 +415,7 @@ impl Event {
             },
             Event::Part { .. } => Event::Part { choices: chosen },
             Event::Begin { .. } => Event::Begin { choices: chosen },
-            Event::Jump { rule, clock, .. } => Event::Jump {
+            Event::Jump { rule, clock, .. } if self.as_time().is_none() => Event::Jump {
                 rule,
                 clock,
                 choices: chosen,
@@ -540,22 +576,17 @@ impl<'a> EventList<'a> {
         let Some(cutoffs) = self.cutoffs else {
             return self.events.push(event.clone());
         };
-        let mut script = Some(Choices::new());
-        while let Some(next) = script {
-            cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
-            let mut state = self.state.clone();
-            let mut seen = Vec::new();
-            let mut run = Run::new(self.world, &mut state, &mut seen, next, self.highest);
-            // A failing event is listed like any other; applying it reports the error.
-            let _ = run.dispatch(&event.clone().with(run.chooser.script.clone()));
-            run.cutoff.into_iter().for_each(|it| cutoffs.note(it));
-            if !run.is_pruned {
-                self.events
-                    .push(event.clone().with(run.chooser.chosen.clone()));
-            }
-            self.is_cut |= run.is_pruned && run.faults == 0;
-            script = run.chooser.next();
-        }
+        // A failing event is listed like any other; applying it reports the error.
+        self.is_cut |= self.world.each_outcome(
+            self.state,
+            event,
+            self.highest,
+            cutoffs,
+            &mut |event, _, _| {
+                cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
+                self.events.push(event);
+            },
+        );
     }
 
     fn instances(&self, of: impl Fn(&Program, u8) -> Vec<Instance>) -> Vec<Instance> {

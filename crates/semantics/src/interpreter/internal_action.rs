@@ -102,6 +102,13 @@ impl Run<'_> {
     pub(super) fn count_down(&mut self) -> Fallible<()> {
         for service in 0..self.state.services.len() {
             let id = u8::try_from(service).unwrap_or(u8::MAX);
+            if self.program().services[service]
+                .acts
+                .iter()
+                .all(|it| it.within == 0)
+            {
+                continue;
+            }
             let all: Vec<_> = acts(self.program(), id).collect();
             for (at, instance) in all.iter().enumerate() {
                 let it = &self.program().services[service].acts[usize::from(instance.number)];

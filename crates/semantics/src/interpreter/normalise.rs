@@ -97,6 +97,17 @@ impl State {
 
     pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
         let mut highest = vec![0; program.classes.len()];
+        if let [most] = &mut highest[..] {
+            // With one class the types are not needed, nor a copy of the state.
+            self.visit_values(&mut |value| {
+                if let Value::Counter(number) = value {
+                    *most = (*most).max(*number);
+                }
+            });
+        }
+        if highest.len() <= 1 {
+            return highest;
+        }
         self.clone().for_each(program, &mut |ty, value| {
             if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
                 let most = &mut highest[usize::from(*class)];

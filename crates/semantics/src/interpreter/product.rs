@@ -99,6 +99,8 @@ impl Product {
             if monitor.examine(&node.state, &mut memory) == Ok(true) {
                 node.violated = self.user_violation();
             }
+            node.state
+                .track_deadlines(&self.world.program, &vec![0; memory.len()], &memory);
             node.memory.extend(memory);
         }
         self.rename(&mut node);
@@ -210,9 +212,48 @@ impl Product {
         seen: &mut Vec<Observation>,
     ) -> Result<ObservedStep, ModelError> {
         let before = seen.len();
-        let (mut successor, signals) =
-            self.world
-                .execute(&node.state, event, &self.highest(node), &mut 0, seen)?;
+        let executed = self
+            .world
+            .execute(&node.state, event, &self.highest(node), &mut 0, seen)?;
+        self.monitor(node, event, executed, seen, before)
+    }
+
+    /// [`Product::told`] for an event with each combination of its choices. Notes the guards that trip.
+    pub fn outcomes(
+        &self,
+        node: &ProductState,
+        event: &Event,
+        cutoffs: &Cutoffs,
+    ) -> Vec<(Event, Result<ObservedStep, ModelError>)> {
+        let mut outcomes = Vec::new();
+        self.world.each_outcome(
+            &node.state,
+            event,
+            &self.highest(node),
+            cutoffs,
+            &mut |event, executed, seen| {
+                let told = executed.and_then(|executed| {
+                    let mut told = self.monitor(node, &event, executed, seen, 0)?;
+                    told.lines.extend(self.triggered(node)?);
+                    told.lines.extend(self.triggered(&told.node)?);
+                    self.rename(&mut told.node);
+                    Ok(told)
+                });
+                outcomes.push((event, told));
+            },
+        );
+        outcomes
+    }
+
+    /// Runs the monitors on an executed event, whose observations start at `before`.
+    fn monitor(
+        &self,
+        node: &ProductState,
+        event: &Event,
+        (mut successor, signals): super::enabled::Executed,
+        seen: &[Observation],
+        before: usize,
+    ) -> Result<ObservedStep, ModelError> {
         let mut memory = node.memory.clone();
         let mut violated = PropertySet::EMPTY;
         let mut marks = 0;
@@ -265,6 +306,10 @@ impl Product {
                 }
                 _ => monitor.examine(&successor.state, memory)?,
             };
+            fails |= node.state.misses_deadline(event);
+            successor
+                .state
+                .track_deadlines(&self.world.program, self.user_memory(node), memory);
         }
         if fails {
             violated = violated.union(self.user_violation());

@@ -1,0 +1,143 @@
+//! Timed protocols whose verdicts turn at durations that can be derived by hand. The step is 10 ms, and a message
+//! takes 1 to 50 ms.
+
+use fencepost_loader::{ModelFile, Override};
+use fencepost_search::{Fast, Limits, Outcome, explore_widened};
+use fencepost_semantics::property::{Property, PropertyId, carrier};
+
+const SINGLE: &str = include_str!("../../../../tests/timed/single.toml");
+const SESSION: &str = include_str!("../../../../tests/timed/session.toml");
+const ELECTION: &str = include_str!("../../../../tests/timed/election.toml");
+
+/// The outcome and the verdict. The oracle has confirmed the counterexample.
+fn check(text: &str, property: &str, settings: &[&str]) -> (Outcome, &'static str) {
+    let settings: Vec<_> = settings
+        .iter()
+        .map(|it| Override::parse(it).unwrap())
+        .collect();
+    let model = ModelFile::parse("test.toml", text).and_then(|it| it.model(None, &settings));
+    let mut program = model
+        .unwrap_or_else(|errors| panic!("{}", errors[0]))
+        .program;
+    let property = Property::from_name(property).unwrap_or_else(|| {
+        program = PropertyId::stated_in(&program)[0].select(&program);
+        carrier::of(&program).unwrap()
+    });
+    let (outcome, program) = explore_widened(
+        &Fast::default(),
+        &program,
+        [property].into_iter().collect(),
+        &Limits::default(),
+    )
+    .unwrap();
+    assert_eq!(crate::confirm_all(&program, &outcome), Ok(()));
+    let verdict = outcome.verdict(property, &[]).word();
+    (outcome, verdict)
+}
+
+#[track_caller]
+fn assert_turns(text: &str, property: &str, common: &[&str], safe: &str, violated: &str) {
+    let verdicts = [safe, violated].map(|it| check(text, property, &[common, &[it]].concat()).1);
+    assert_eq!(verdicts, ["proved", "violated"]);
+}
+
+/// Violated if longest delay + 2 steps + work ≥ lease + shortest delay.
+#[test]
+fn work_must_end_within_the_lease() {
+    assert_turns(
+        SINGLE,
+        "belief-overlap",
+        &[],
+        "work=29930ms",
+        "work=29931ms",
+    );
+}
+
+/// Violated if margin ≤ longest delay + step - shortest delay.
+#[test]
+fn a_deadline_from_the_answer_needs_a_margin() {
+    assert_turns(SESSION, "belief-overlap", &[], "margin=60ms", "margin=59ms");
+}
+
+/// Violated if the answer takes lease - deadline - period = 3 s. That includes the step in which the leader takes it.
+#[test]
+fn a_slow_answer_extends_the_leaders_deadline() {
+    assert_turns(
+        ELECTION,
+        "belief-overlap",
+        &[],
+        "latency=2989ms",
+        "latency=2990ms",
+    );
+}
+
+/// The work of 5 s leaves 24.931 s. The thread has another step's time after the pause.
+#[test]
+fn a_pause_adds_to_the_work() {
+    let pause = |length| format!("adversary.pauses={{ count = 1, length = \"{length}\" }}");
+    assert_turns(
+        SINGLE,
+        "belief-overlap",
+        &[],
+        &pause("24920ms"),
+        &pause("24921ms"),
+    );
+}
+
+/// Both end the lease after 24 s, which is 6 s early.
+#[test]
+fn a_fast_clock_or_a_jump_shortens_the_lease() {
+    for fault in [
+        r#"clock.lock.rate=["1", "5/4"]"#,
+        r#"clock.lock.jump={ ahead = "6s", times = 1 }"#,
+    ] {
+        assert_turns(
+            SINGLE,
+            "belief-overlap",
+            &[fault],
+            "work=23930ms",
+            "work=23931ms",
+        );
+        assert_eq!(check(SINGLE, "grant-overlap", &[fault]).1, "violated");
+    }
+}
+
+/// The holder drops the lock after its work and one step.
+#[test]
+fn a_response_may_take_exactly_its_deadline() {
+    let text = format!(
+        "{SINGLE}[property.ends]\nwhenever = 'A holds'\neventually = 'not A holds'\nwithin = '6s'"
+    );
+    assert_turns(&text, "ends", &[], "work=5990ms", "work=5991ms");
+}
+
+/// A waiter can poll any number of times within a lease, but not for ever.
+#[test]
+fn progress_is_judged_on_runs_in_which_time_diverges() {
+    let (pauses, unlimited) = (
+        ["adversary.pauses=any"],
+        SINGLE.replace("owner = caller for ttl", "if ttl > 0\n    owner = caller"),
+    );
+    assert_eq!(check(SINGLE, "stuck-lock", &pauses).1, "proved");
+    assert_turns(
+        &unlimited,
+        "stuck-lock",
+        &[],
+        "adversary.pauses=none",
+        pauses[0],
+    );
+}
+
+#[test]
+fn the_number_of_zones_does_not_depend_on_the_scale() {
+    let zones = |settings: &[&str]| check(ELECTION, "belief-overlap", settings).0.states;
+    let scaled = [
+        "time.step=10s",
+        "lease=15000s",
+        "deadline=10000s",
+        "period=2000s",
+        "latency=50s",
+    ];
+    assert_eq!(zones(&[]), zones(&scaled));
+    assert!(zones(&["time.step=1ms"]) <= 3 * zones(&["time.step=100ms"]));
+}
