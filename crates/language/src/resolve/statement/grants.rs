@@ -110,6 +110,9 @@ impl Lower<'_, '_> {
     /// A lease length. Zero is rejected, because it would make proofs vacuous.
     pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.ticks(expr)?;
+        if self.env.growing.is_none() && !matches!(ticks.0, Expr::Value(_)) {
+            self.env.growing = Some((None, self.report.source, expr.span.clone()));
+        }
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
             let (zero, least) = match self.is_timed() {
                 true => ("0 s", "a positive duration"),
