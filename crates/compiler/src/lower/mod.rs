@@ -48,6 +48,9 @@ pub fn lower(
     asked: PropertySet,
     options: Options,
 ) -> Result<System, String> {
+    if program.timing.is_some() {
+        return Err("it sets `time.step`, and only models in ticks can be compiled".to_owned());
+    }
     let (program, weights) = match options.merges_servers {
         true => merge::merge_servers(program),
         false => (program.clone(), vec![1; program.services.len()]),

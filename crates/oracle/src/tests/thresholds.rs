@@ -20,7 +20,7 @@ fn check(text: &str, property: &str, settings: &[&str]) -> (Outcome, &'static st
         .unwrap_or_else(|errors| panic!("{}", errors[0]))
         .program;
     let property = Property::from_name(property).unwrap_or_else(|| {
-        program = PropertyId::stated_in(&program)[0].select(&program);
+        program = PropertyId::stated_in(&program)[0].select(&program).unwrap();
         carrier::of(&program).unwrap()
     });
     let (outcome, program) = explore_widened(

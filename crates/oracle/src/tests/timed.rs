@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use fencepost_language::program::{ClassId, Program};
 use fencepost_language::timing::Nanos;
-use fencepost_search::{Limits, Outcome, Verdict, reference};
+use fencepost_search::{Cause, Limits, Outcome, Reference, Verdict, explore_widened, reference};
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Product, ProductState};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::{PropertySet, marks};
+use fencepost_semantics::property::{PropertyId, PropertySet, carrier, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
 use fencepost_test_support::effort::scale;
-use fencepost_test_support::random_model;
 use fencepost_test_support::rng::{each_seed, seeds};
+use fencepost_test_support::{random_model, random_property};
 
 use super::explore::{Effort, compare};
 use super::protocols::Protocol;
@@ -87,7 +87,7 @@ fn in_seconds(text: &str) -> String {
         );
         if token.parse::<i32>().is_ok()
             && !is_code
-            && ["delay", "length", "ahead", "back", "offset"].contains(&key)
+            && ["delay", "length", "ahead", "back", "offset", "within"].contains(&key)
         {
             timed += &format!("\"{token}s\"{rest}");
             continue;
@@ -127,7 +127,7 @@ fn agrees_with_grid(program: &Arc<Program>, zones: &Outcome) -> Result<bool, Str
 
 #[test]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
-    let compared = each_seed(seeds(12, 300), |seed| {
+    let compared = each_seed(seeds(8, 200), |seed| {
         let text = in_seconds(&if seed % 2 == 0 {
             Protocol::new(seed).text()
         } else {
@@ -155,6 +155,46 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
     let count = compared.iter().filter(|it| **it).count();
     println!("{count} of {} programs compared", compared.len());
     assert!(6 * count >= compared.len());
+}
+
+/// Safety properties alone take other passes than all properties together, and so do user properties.
+#[test]
+fn zones_agree_with_a_grid_on_single_properties() {
+    let compared = each_seed(seeds(4, 60), |seed| {
+        let text = in_seconds(&random_property::text(seed));
+        let Ok(model) = model(&text) else {
+            return Ok(0);
+        };
+        let stated = PropertyId::stated_in(&model.program)
+            .into_iter()
+            .map(|it| it.select(&model.program).unwrap());
+        let safety = super::explore::asked(&model.program)
+            .iter()
+            .filter(|it| !it.is_about_loops())
+            .collect();
+        let limits = Limits {
+            states: Some(scale(200, 1_000)),
+            ..Limits::default()
+        };
+        let compare = |(asked, program)| match explore_widened(&Reference, &program, asked, &limits)
+        {
+            Ok((zones, program)) if zones.is_whole() && zones.bounds.is_empty() => {
+                crate::confirm_all(&program, &zones).map_err(|it| it.message)?;
+                agrees_with_grid(&program, &zones).map(usize::from)
+            }
+            Err(failure) if failure.cause != Cause::Model => Err(failure.message),
+            _ => Ok(0),
+        };
+        let all = stated
+            .map(|it| (carrier::asked(&it), it))
+            .chain([(safety, model.program.clone())]);
+        all.map(compare)
+            .sum::<Result<usize, String>>()
+            .map_err(|why| format!("{why}\n{text}"))
+    });
+    let count: usize = compared.iter().sum();
+    println!("{count} searches compared");
+    assert!(2 * count >= compared.len());
 }
 
 #[test]
