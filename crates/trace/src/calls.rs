@@ -178,7 +178,8 @@ pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
     let mut log: Vec<Tracked> = Vec::new();
     // The log entry of each request's latest stage.
     let mut latest = BTreeMap::new();
-    let mut requests = 0;
+    // That of each request's first stage.
+    let mut requests = Vec::new();
     for (position, step) in trace.steps.iter().enumerate() {
         let calls = of_step(trace, position);
         for at in 0..=step.seen.len() {
@@ -193,9 +194,9 @@ pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
                         call.arguments.clone_from(&earlier.call.arguments);
                         call.results.extend_from_slice(&earlier.call.results);
                     }
-                    None => requests += 1,
+                    None => requests.push(log.len()),
                 }
-                let id = earlier.map_or(requests, |it| it.id);
+                let id = earlier.map_or(requests.len(), |it| it.id);
                 let previous = earlier.map(|it| (it.position, it.call.stage));
                 log.push(Tracked {
                     call,
@@ -211,7 +212,7 @@ pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
             };
             for (key, entry) in latest.clone().into_iter().filter(|(key, _)| key.0 == from) {
                 // A copy continues from the sending, although its original has been executed.
-                let sent = log.iter().position(|it| is_copy && it.id == log[entry].id);
+                let sent = is_copy.then(|| requests[log[entry].id - 1]);
                 latest.insert((to, key.1), sent.unwrap_or(entry));
             }
         }

@@ -2,11 +2,11 @@
 //!
 //! The variables are `tick`, `event` (the incoming step), `servers`, `clients`, `resource`,
 //! `variables` (all of them, as text) and `violated`. Optional values are `Some` or `None`
-//! variants, as in Quint.
+//! variants, as in Quint. A timed trace has `time_ns` in place of `tick`.
 
 use serde_json::{Value, json};
 
-use super::snapshot::{ClientState, ResourceState, ServerState};
+use super::snapshot::{ClientState, ResourceState, ServerView};
 use super::view::{self, StepView};
 use super::{Metadata, Snapshot, Trace};
 
@@ -17,8 +17,8 @@ const BEGINNING: &str = "the beginning";
 #[must_use]
 pub fn draw(trace: &Trace, metadata: &Metadata) -> String {
     let mut document = json!({
-        "#meta": meta(metadata),
-        "vars": ["tick", "event", "servers", "clients", "resource", "variables", "violated"],
+        "#meta": meta(trace, metadata),
+        "vars": [time_variable(trace), "event", "servers", "clients", "resource", "variables", "violated"],
         "states": states(trace),
     });
     if let Some(from) = trace.loop_from {
@@ -29,11 +29,19 @@ pub fn draw(trace: &Trace, metadata: &Metadata) -> String {
     format!("{document:#}\n")
 }
 
+fn time_variable(trace: &Trace) -> &'static str {
+    trace
+        .program()
+        .timing
+        .as_ref()
+        .map_or("tick", |_| "time_ns")
+}
+
 /// The types of the variables, in the syntax of Apalache.
-fn var_types() -> Value {
+fn var_types(trace: &Trace) -> Value {
     let [int, text, list] = ["Int", "Str", "Seq(Str)"].map(|it| format!("None(UNIT) | Some({it})"));
     json!({
-        "tick": "Int",
+        time_variable(trace): "Int",
         "event": "Str",
         "servers": format!("Seq({{ server: Int, holder: {text}, remaining: {int}, token: Int }})"),
         "clients": format!("Seq({{ client: Str, status: Str, next: {text}, token: {int}, memory: {list} }})"),
@@ -44,11 +52,11 @@ fn var_types() -> Value {
 }
 
 /// Some ITF readers accept only strings for keys that the format does not define.
-fn meta(metadata: &Metadata) -> Value {
+fn meta(trace: &Trace, metadata: &Metadata) -> Value {
     json!({
         "format": "ITF",
         "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-        "varTypes": var_types(),
+        "varTypes": var_types(trace),
         "source": metadata.model,
         "description": metadata.explanation,
         "fencepost": env!("CARGO_PKG_VERSION"),
@@ -66,20 +74,20 @@ fn states(trace: &Trace) -> Vec<Value> {
     let led_by = std::iter::once(None).chain(steps);
     let led_by = led_by.zip(trace.snapshots()).enumerate();
     led_by
-        .map(|(index, (step, state))| self::state(index, step, &state))
+        .map(|(index, (step, state))| self::state(trace, index, step, &state))
         .collect()
 }
 
-fn state(index: usize, step: Option<StepView>, state: &Snapshot) -> Value {
+fn state(trace: &Trace, index: usize, step: Option<StepView>, state: &Snapshot) -> Value {
     let (event, violated) = match step {
         Some(step) => (step.event, step.violated),
         None => (BEGINNING.to_string(), Vec::new()),
     };
     json!({
         "#meta": { "index": index },
-        "tick": int(state.tick),
+        time_variable(trace): int(state.tick),
         "event": event,
-        "servers": state.servers.iter().map(server).collect::<Vec<_>>(),
+        "servers": trace.server_views(index).iter().map(server).collect::<Vec<_>>(),
         "clients": state.clients.iter().map(client).collect::<Vec<_>>(),
         "resource": resource(&state.resource),
         "variables": { "#map": state.variables.iter().collect::<Vec<_>>() },
@@ -87,7 +95,7 @@ fn state(index: usize, step: Option<StepView>, state: &Snapshot) -> Value {
     })
 }
 
-fn server(server: &ServerState) -> Value {
+fn server(server: &ServerView) -> Value {
     json!({
         "server": int(server.server),
         "holder": option(server.holder.as_ref().map(|name| json!(name))),

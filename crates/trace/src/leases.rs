@@ -7,6 +7,8 @@ use fencepost_language::program::{ClientId, LockId, Program, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, ObservedValue, Response};
 use fencepost_semantics::property::{Monitors, Property};
 
+use crate::time;
+
 /// One server's promise of a lock to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeaseInterval {
@@ -81,6 +83,8 @@ pub(super) struct LeaseTracker {
     /// Decides which calls end a promise; `memory` is its state.
     ledger: Monitors,
     memory: Vec<u16>,
+    /// The time of the last call of `end_promises`.
+    checked_at: u64,
     pub(super) intervals: Vec<LeaseInterval>,
 }
 
@@ -89,6 +93,7 @@ impl LeaseTracker {
         let ledger = Monitors::new(program, [Property::GrantOverlap].into_iter().collect());
         LeaseTracker {
             memory: ledger.initial(),
+            checked_at: 0,
             ledger,
             clients: (0..)
                 .take(program.threads_and_letters())
@@ -100,14 +105,34 @@ impl LeaseTracker {
     }
 
     /// Records the observations of one event.
-    pub(super) fn record_all(&mut self, tick: u64, seen: &[Observation]) {
+    pub(super) fn record_all(&mut self, program: &Program, tick: u64, seen: &[Observation]) {
+        if program.timing.is_some() && !seen.is_empty() {
+            self.end_promises(tick);
+        }
         let first = self.intervals.len();
         for observation in seen {
-            self.record(tick, first, observation);
+            self.record(program, tick, first, observation);
         }
     }
 
-    fn record(&mut self, tick: u64, first: usize, observation: &Observation) {
+    /// Ends the ledger's expired promises, which it cannot count down without ticks.
+    fn end_promises(&mut self, now: u64) {
+        for lease in self
+            .intervals
+            .iter()
+            .filter(|it| it.covers(self.checked_at) && !it.covers(now))
+        {
+            if let Some((runs, Some(left))) =
+                self.ledger.promise(lease.lock, lease.server, lease.client)
+            {
+                self.memory[usize::from(runs)] = 0;
+                self.memory[usize::from(left)] = 0;
+            }
+        }
+        self.checked_at = now;
+    }
+
+    fn record(&mut self, program: &Program, tick: u64, first: usize, observation: &Observation) {
         self.ledger.observe(&mut self.memory, observation);
         match observation {
             Observation::Granted {
@@ -117,7 +142,7 @@ impl LeaseTracker {
                 lease,
                 ..
             } => {
-                let end = lease.map(|ticks| tick + u64::from(ticks));
+                let end = lease.map(|ticks| tick + time::length(program, ticks));
                 self.granted(tick, *lock, *server, *client, end);
             }
             Observation::Joined {

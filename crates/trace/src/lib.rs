@@ -2,16 +2,17 @@
 //!
 //! A search keeps neither absolute times nor data values. [`Trace::replay`] recovers them by
 //! running a path through the interpreter. Renderers read only the resulting [`Trace`], so they
-//! work for any model.
+//! work for any model. In a timed program, every absolute "tick" is a nanosecond.
 //!
 //! - Construction: `replay`, `leases`.
-//! - Analysis: `calls`, `rule`, `queries`.
+//! - Analysis: `calls`, `episodes`, `rule`, `queries`.
 //! - Wording: `narrate` for steps, `time` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
 //! - Machine-readable formats: [`json`] and [`itf`], built from `snapshot` and [`view`].
 
 mod calls;
 mod clocks;
+mod episodes;
 pub mod escape;
 pub mod explanation;
 mod faults;
@@ -30,7 +31,7 @@ mod snapshot;
 pub mod state_tables;
 mod state_text;
 pub mod svg;
-mod time;
+pub mod time;
 pub mod timeline;
 mod value;
 mod variables;

@@ -20,6 +20,7 @@ pub fn draw(trace: &Trace, property: Property) -> String {
         trace,
         text: "sequenceDiagram\n".to_string(),
         depth: 1,
+        skewed: clocks::skewed(trace),
     };
     diagram.title(property);
     diagram.participants();
@@ -42,6 +43,8 @@ struct Diagram<'a> {
     text: String,
     /// Block nesting depth.
     depth: usize,
+    /// The clocks that differ from true time.
+    skewed: Vec<usize>,
 }
 
 impl Diagram<'_> {
@@ -85,6 +88,9 @@ impl Diagram<'_> {
         }
         let at = |instant: u64| time::short(self.trace.program(), instant);
         let tick = match row.folded {
+            Some(length) if self.trace.program().timing.is_some() => {
+                format!("t={} to {}:", at(row.tick), at(row.tick + length))
+            }
             Some(ticks) if ticks > 1 => {
                 format!("t={} to {}:", at(row.tick), at(row.tick + ticks - 1))
             }
@@ -126,7 +132,7 @@ impl Diagram<'_> {
     fn clocks(&self, row: &Row) -> String {
         let now = &self.trace.steps[row.position].after;
         let shown = clocks::shown(self.trace.program(), now);
-        let differing = clocks::skewed(self.trace).into_iter();
+        let differing = self.skewed.iter().copied();
         let readings: Vec<_> = differing
             .map(|clock| format!("{} {}", shown[clock].0, shown[clock].1))
             .collect();

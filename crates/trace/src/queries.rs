@@ -26,10 +26,10 @@ pub(super) struct LeaseGroup {
 }
 
 impl Step {
-    /// The tick of the step's observations: the next one for an [`Event::Tick`].
+    /// The time of the step's observations: the end of a tick or delay.
     #[must_use]
     pub fn seen_at(&self) -> u64 {
-        self.tick + u64::from(self.event == Event::Tick)
+        self.tick + self.event.duration()
     }
 
     /// The thread that takes this step, if any.
@@ -60,6 +60,7 @@ impl Step {
             Event::Crash(machine)
             | Event::Restart { machine, .. }
             | Event::Recover { machine, .. } => first_client(program, machine),
+            Event::Jump { .. } if self.event.as_time().is_some() => None,
             Event::Jump { clock, .. } => {
                 let clock = &program.adversary.clocks.all[usize::from(clock)];
                 let clients = (0..).zip(&program.clients);
@@ -103,6 +104,12 @@ impl Trace {
         }
     }
 
+    /// The time of the state before a step.
+    #[must_use]
+    pub fn time_before(&self, position: usize) -> u64 {
+        self.steps[..position].last().map_or(0, Step::seen_at)
+    }
+
     /// The value before the step at this position.
     #[must_use]
     pub fn value_before(&self, position: usize, data: DataId) -> &[ClientId] {
@@ -124,7 +131,11 @@ impl Trace {
     #[must_use]
     pub fn written(&self, position: usize, thread: ThreadId, data: DataId) -> DataValue {
         let client = self.program().client_of(thread);
-        super::replay::appended(self.memory_before(position, thread, data), client)
+        super::value::appended(
+            self.program(),
+            self.memory_before(position, thread, data),
+            client,
+        )
     }
 
     /// The position of the first step that violates the property.
@@ -298,11 +309,11 @@ impl Trace {
                     | Observation::Joined { lock, server, client }
                     if (*lock, *server, *client) == (lease.lock, lease.server, lease.client))
             };
-            let step = self
-                .steps
+            let first = self.steps.partition_point(|it| it.seen_at() < lease.start);
+            let step = self.steps[first..]
                 .iter()
-                .position(|step| step.seen_at() == lease.start && step.seen.iter().any(grants));
-            (step.unwrap_or(0), lease)
+                .position(|it| it.seen.iter().any(grants));
+            (first + step.unwrap_or(0), lease)
         })
     }
 

@@ -7,7 +7,8 @@ use fencepost_semantics::interpreter::{
 };
 
 use super::leases::LeaseTracker;
-use super::{DataValue, Frame, Grant, LeaseInterval, Step, Trace};
+use super::value::appended;
+use super::{Frame, Grant, LeaseInterval, Step, Trace, time};
 
 impl Trace {
     /// Replays a path from the initial state. For a lasso, `loop_from` is where the cycle starts.
@@ -31,27 +32,39 @@ impl Trace {
         loop_from: Option<usize>,
     ) -> Result<Trace, ModelError> {
         let program = &model.world.program;
-        let initial = Frame::first(program, node);
-        let mut replay = Replay {
+        let replay = Replay {
             model,
             program,
-            now: initial.clone(),
+            now: Frame::first(program, node),
             tick: 0,
             leases: LeaseTracker::of(program),
         };
-        let steps = events
-            .iter()
-            .enumerate()
-            .map(|(position, event)| replay.step(position, event));
-        let steps = steps.collect::<Result<_, _>>()?;
-        Ok(Trace {
-            model: model.clone(),
-            initial,
-            steps,
-            // An empty cycle is not a lasso.
-            loop_from: loop_from.filter(|from| *from < events.len()),
-            leases: replay.leases.intervals,
-        })
+        replay.run(events, loop_from)
+    }
+
+    /// Replays other events after the first `length` steps. The result has only the new steps, so it can describe them
+    /// and their states, but not be drawn.
+    ///
+    /// # Errors
+    ///
+    /// If an event raises a model error.
+    pub fn branch(&self, length: usize, events: &[Event]) -> Result<Trace, ModelError> {
+        let replay = Replay {
+            model: &self.model,
+            program: self.program(),
+            now: self.before(length).clone(),
+            tick: self.time_before(length),
+            leases: self.leases_before(length),
+        };
+        replay.run(events, None)
+    }
+
+    fn leases_before(&self, position: usize) -> LeaseTracker {
+        let mut leases = LeaseTracker::of(self.program());
+        for step in &self.steps[..position] {
+            leases.record_all(self.program(), step.seen_at(), &step.seen);
+        }
+        leases
     }
 
     /// Replays a path of transition indices, stopping before a model error.
@@ -60,7 +73,7 @@ impl Trace {
         let mut events = Vec::with_capacity(choices.len());
         let mut node = model.initial();
         for choice in choices {
-            let Some(event) = model.events(&node).into_iter().nth(*choice) else {
+            let Some(event) = model.event(&node, *choice) else {
                 break;
             };
             let Ok(stepped) = model.step_for_people(&node, &event, &mut Vec::new()) else {
@@ -88,10 +101,7 @@ impl Trace {
     #[must_use]
     pub fn until(&self, position: usize) -> Trace {
         let steps = self.steps[..=position].to_vec();
-        let mut leases = LeaseTracker::of(self.program());
-        for step in &steps {
-            leases.record_all(step.seen_at(), &step.seen);
-        }
+        let leases = self.leases_before(position + 1);
         Trace {
             model: self.model.clone(),
             initial: self.initial.clone(),
@@ -114,11 +124,28 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
+    fn run(mut self, events: &[Event], loop_from: Option<usize>) -> Result<Trace, ModelError> {
+        let initial = self.now.clone();
+        let steps = events
+            .iter()
+            .enumerate()
+            .map(|(position, event)| self.step(position, event));
+        Ok(Trace {
+            steps: steps.collect::<Result<_, _>>()?,
+            model: self.model.clone(),
+            initial,
+            // An empty cycle is not a lasso.
+            loop_from: loop_from.filter(|from| *from < events.len()),
+            leases: self.leases.intervals,
+        })
+    }
+
     fn step(&mut self, position: usize, event: &Event) -> Result<Step, ModelError> {
         let tick = self.tick;
         let mut seen = Vec::new();
         let before = QUORUMS.map(|counts| self.holding(counts));
         self.move_clocks(event);
+        self.tick += event.duration();
         let stepped = self
             .model
             .step_for_people(&self.now.node, event, &mut seen)?;
@@ -135,7 +162,7 @@ impl Replay<'_> {
                 self.now.memory[usize::from(copy)] = known[usize::from(message_id)].clone();
             }
         }
-        self.leases.record_all(self.tick, &seen);
+        self.leases.record_all(self.program, self.tick, &seen);
         Ok(Step {
             tick,
             event: event.clone(),
@@ -149,13 +176,21 @@ impl Replay<'_> {
     }
 
     fn move_clocks(&mut self, event: &Event) {
-        if *event != Event::Tick {
+        if event.duration() == 0 {
             return;
         }
         let clocks = self.program.adversary.clocks.all.iter();
         let state = self.now.node.state.clocks.all.iter();
         for ((clock, state), shown) in clocks.zip(state).zip(&mut self.now.clocks) {
-            *shown += i64::from(clock.beats[usize::from(state.beat)].moves);
+            let beat = &clock.beats[usize::from(state.beat)];
+            // Rounding absolute readings keeps the error from accumulating.
+            let reading =
+                |time| i128::from(time) * i128::from(beat.rate.own) / i128::from(beat.rate.of);
+            let moves = match self.program.timing {
+                Some(_) => reading(self.tick + event.duration()) - reading(self.tick),
+                None => beat.moves.into(),
+            };
+            *shown = shown.saturating_add(moves.try_into().unwrap_or(i64::MAX));
         }
     }
 
@@ -218,12 +253,12 @@ impl Replay<'_> {
                 let memory = &now.memory[usize::from(thread)][usize::from(data)];
                 let client = self.program.client_of(thread);
                 let value = match from {
-                    Provenance::Nothing => appended(None, client),
-                    Provenance::LastRead => appended(memory.as_ref(), client),
+                    Provenance::Nothing => appended(self.program, None, client),
+                    Provenance::LastRead => appended(self.program, memory.as_ref(), client),
                     Provenance::Kept(true) => {
-                        appended(Some(&now.values[usize::from(data)]), client)
+                        appended(self.program, Some(&now.values[usize::from(data)]), client)
                     }
-                    Provenance::Kept(false) => appended(memory.as_ref(), client),
+                    Provenance::Kept(false) => appended(self.program, memory.as_ref(), client),
                 };
                 now.values[usize::from(data)] = value.clone();
                 now.memory[usize::from(thread)][usize::from(data)] = Some(value);
@@ -290,20 +325,14 @@ impl Replay<'_> {
                 now.tokens[usize::from(client)][usize::from(lock)] = None;
             }
             Observation::ClockSet { clock, ahead, .. } => {
-                now.clocks[usize::from(clock)] += i64::from(ahead);
+                now.clocks[usize::from(clock)] += time::signed(self.program, ahead);
             }
-            Observation::Jumped { clock, by } => now.clocks[usize::from(clock)] += i64::from(by),
+            Observation::Jumped { clock, by } => {
+                now.clocks[usize::from(clock)] += time::signed(self.program, by)
+            }
             Observation::Paused(of) => now.paused.push(of),
             Observation::Resumed(of) => now.paused.retain(|other| *other != of),
-            Observation::Ticked => self.tick += 1,
             _ => {}
         }
     }
-}
-
-/// The value that a client writes: its copy, if any, with itself appended.
-pub(super) fn appended(memory: Option<&DataValue>, client: ClientId) -> DataValue {
-    let mut value = memory.cloned().unwrap_or_default();
-    value.push(client);
-    value
 }

@@ -32,9 +32,18 @@ pub struct ServerState {
     pub server: u16,
     /// The holder of its lease.
     pub holder: Option<String>,
-    /// Ticks until expiry; `None` if there is no lease or it never expires.
+    /// Ticks until expiry; `None` if there is no lease, it never expires, or the program is timed.
     pub remaining: Option<Ticks>,
     /// The token of its latest grant, or 0.
+    pub token: u16,
+}
+
+/// A [`ServerState`] whose remaining time can be in nanoseconds.
+#[derive(Serialize)]
+pub(crate) struct ServerView {
+    pub server: u16,
+    pub holder: Option<String>,
+    pub remaining: Option<u64>,
     pub token: u16,
 }
 
@@ -97,10 +106,24 @@ impl Trace {
         let state = |(server, holder): (u8, &Option<ClientId>)| ServerState {
             server: u16::from(server) + 1,
             holder: holder.map(|holder| self.program().clients[usize::from(holder)].name.clone()),
-            remaining: variables::lease_left(self.program(), now, server),
+            remaining: variables::lease_left(self.program(), now, server)
+                .filter(|_| self.program().timing.is_none())
+                .and_then(|it| it.try_into().ok()),
             token: variables::count(self.program(), now, 0, server),
         };
         (0..).zip(holders).map(state).collect()
+    }
+
+    /// The servers before a step.
+    pub(crate) fn server_views(&self, position: usize) -> Vec<ServerView> {
+        let now = self.before(position);
+        let view = |(id, it): (u8, ServerState)| ServerView {
+            server: it.server,
+            holder: it.holder,
+            remaining: variables::lease_left(self.program(), now, id),
+            token: it.token,
+        };
+        (0..).zip(self.servers(now)).map(view).collect()
     }
 
     fn client(&self, now: &Frame, id: ClientId) -> ClientState {

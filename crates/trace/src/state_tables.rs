@@ -42,9 +42,14 @@ pub struct Row {
 impl Trace {
     /// The tables of the initial state and of the state after each step.
     pub fn situations(&self) -> Vec<StateTables> {
+        self.situations_after(0..self.steps.len())
+    }
+
+    /// The tables of the initial state and of the state after each of these steps.
+    pub fn situations_after(&self, positions: impl Iterator<Item = usize>) -> Vec<StateTables> {
         let mut before = (0, &self.initial);
         let mut situations = vec![self.tables_at(before, before)];
-        for step in &self.steps {
+        for step in positions.map(|it| &self.steps[it]) {
             let now = (step.seen_at(), &step.after);
             situations.push(self.tables_at(before, now));
             before = now;
@@ -149,7 +154,7 @@ impl Trace {
             Some(Some(ticks)) => {
                 format!(
                     "PAUSED until {}; {thread_status}",
-                    time::short(self.program(), tick + u64::from(ticks))
+                    time::short(self.program(), tick + ticks)
                 )
             }
             Some(None) => format!("PAUSED; {thread_status}"),

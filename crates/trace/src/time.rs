@@ -1,25 +1,70 @@
-//! Formats instants and durations. No other module knows the unit of time.
+//! Converts and formats instants and durations. They count ticks, or nanoseconds in a timed program.
 
 use fencepost_language::document::wording::counted;
-use fencepost_language::program::Program;
+use fencepost_language::duration::format;
+use fencepost_language::program::{Program, Ticks};
+use fencepost_language::timing::{MAX_DURATIONS, Nanos};
 
-/// An instant, clock reading or clock offset in a table: "10".
-pub(crate) fn short(_: &Program, time: impl Into<i128>) -> String {
-    time.into().to_string()
+use crate::Frame;
+
+/// The length of a time in the program or in an observation.
+pub(crate) fn length(program: &Program, time: Ticks) -> u64 {
+    program
+        .timing
+        .as_ref()
+        .map_or(time.into(), |it| it.duration(time).unsigned_abs())
 }
 
-/// An instant in a sentence: "tick 10".
-pub(crate) fn instant(program: &Program, time: u64) -> String {
-    format!("tick {}", short(program, time))
+/// Like [`length`], for a clock's offset or jump or a duration value.
+pub(crate) fn signed(program: &Program, time: i32) -> i64 {
+    match &program.timing {
+        Some(timing) => timing.durations[time.unsigned_abs() as usize] * i64::from(time.signum()),
+        None => time.into(),
+    }
 }
 
-/// "7 ticks".
-pub(crate) fn duration(_: &Program, length: impl Into<u64>) -> String {
-    counted(length.into(), "tick")
+/// The longest time that a countdown has left. It may have been started by the step after `now`.
+pub(crate) fn left(program: &Program, now: &Frame, countdown: Ticks) -> u64 {
+    match program.timing {
+        Some(_) if countdown > MAX_DURATIONS => {
+            now.node.state.time_left(program, countdown).unsigned_abs()
+        }
+        _ => length(program, countdown),
+    }
+}
+
+/// The unit of the times in machine-readable formats, unless it is the tick.
+pub fn unit(program: &Program) -> Option<&'static str> {
+    program.timing.as_ref().map(|_| "ns")
+}
+
+/// An instant, clock reading or clock offset in a table: "10", "30.001 s".
+pub fn short(program: &Program, time: impl Into<i128>) -> String {
+    let time = time.into();
+    match program.timing {
+        Some(_) => Nanos::try_from(time).map_or_else(|_| format!("{time} ns"), format),
+        None => time.to_string(),
+    }
+}
+
+/// An instant in a sentence: "tick 10", "30.001 s".
+pub fn instant(program: &Program, time: u64) -> String {
+    match program.timing {
+        Some(_) => short(program, time),
+        None => format!("tick {time}"),
+    }
+}
+
+/// "7 ticks", "50 ms".
+pub(crate) fn duration(program: &Program, length: u64) -> String {
+    match program.timing {
+        Some(_) => short(program, length),
+        None => counted(length, "tick"),
+    }
 }
 
 /// A half-open interval: "[0, 10)" or "[0, no end)".
-pub(crate) fn interval(program: &Program, start: u64, end: Option<u64>) -> String {
+pub fn interval(program: &Program, start: u64, end: Option<u64>) -> String {
     let end = end.map_or("no end".to_string(), |end| short(program, end));
     format!("[{}, {end})", short(program, start))
 }
@@ -27,7 +72,7 @@ pub(crate) fn interval(program: &Program, start: u64, end: Option<u64>) -> Strin
 /// Describes a step in which only time passes.
 pub(crate) fn passes(program: &Program, length: u64) -> String {
     match length {
-        1 => "a tick passes".to_string(),
+        1 if program.timing.is_none() => "a tick passes".to_string(),
         _ => format!("{} pass", duration(program, length)),
     }
 }
@@ -35,17 +80,20 @@ pub(crate) fn passes(program: &Program, length: u64) -> String {
 /// The period of a loop: "every 3 ticks".
 pub(crate) fn every(program: &Program, length: u64) -> String {
     match length {
-        1 => "every tick".to_string(),
+        1 if program.timing.is_none() => "every tick".to_string(),
         _ => format!("every {}", duration(program, length)),
     }
 }
 
 /// The title of the time column.
-pub(crate) fn title(_: &Program) -> &'static str {
-    "tick"
+pub fn title(program: &Program) -> &'static str {
+    program.timing.as_ref().map_or("tick", |_| "time")
 }
 
 /// The legend's entry for the time column.
-pub(crate) fn legend(_: &Program) -> &'static str {
-    "a running thread takes one step per tick"
+pub(crate) fn legend(program: &Program) -> String {
+    match &program.timing {
+        Some(timing) => format!("a step takes up to {}", format(timing.step)),
+        None => "a running thread takes one step per tick".to_string(),
+    }
 }

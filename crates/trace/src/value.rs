@@ -2,12 +2,35 @@
 
 use fencepost_language::program::{ClientId, Program};
 
-use super::Trace;
+use super::{DataValue, Trace};
 
 /// Longer values are abridged.
 const SHOWN_WHOLE: usize = 12;
 /// Writers kept at each end of an abridged value.
 const SHOWN_AT_AN_END: usize = 4;
+
+/// A timed trace keeps this many consecutive writes by one client. Keeping all would take quadratic memory.
+const LONGEST_RUN: usize = 4;
+
+/// The value that a client writes: its copy, if any, with itself appended.
+pub(super) fn appended(
+    program: &Program,
+    memory: Option<&DataValue>,
+    client: ClientId,
+) -> DataValue {
+    let mut value = memory.cloned().unwrap_or_default();
+    if program.timing.is_none() || !value.ends_with(&[client; LONGEST_RUN]) {
+        value.push(client);
+    }
+    value
+}
+
+fn ends_with_full_run(program: &Program, value: &[ClientId]) -> bool {
+    program.timing.is_some()
+        && value
+            .last()
+            .is_some_and(|it| value.ends_with(&[*it; LONGEST_RUN]))
+}
 
 impl Trace {
     /// Formats a value as `'AB'`, or `'w1+w2'` if client names are longer. Long values lose their
@@ -24,11 +47,14 @@ pub(super) fn show(program: &Program, value: &[ClientId]) -> String {
     }
     let begin = joined(program, &value[..SHOWN_AT_AN_END]);
     let end = joined(program, &value[value.len() - SHOWN_AT_AN_END..]);
-    format!("'{begin}…{end}' ({} appended)", value.len())
+    match program.timing {
+        Some(_) => format!("'{begin}…{end}'"),
+        None => format!("'{begin}…{end}' ({} appended)", value.len()),
+    }
 }
 
-pub(super) fn is_abridged(value: &[ClientId]) -> bool {
-    value.len() > SHOWN_WHOLE
+pub(super) fn is_abridged(program: &Program, value: &[ClientId]) -> bool {
+    value.len() > SHOWN_WHOLE || ends_with_full_run(program, value)
 }
 
 fn joined(program: &Program, value: &[ClientId]) -> String {
@@ -38,7 +64,13 @@ fn joined(program: &Program, value: &[ClientId]) -> String {
         .all(|client| client.name.chars().count() == 1);
     let names: Vec<_> = value
         .iter()
-        .map(|client| super::phrase::name(program, *client))
+        .enumerate()
+        .map(
+            |(at, client)| match ends_with_full_run(program, &value[..=at]) {
+                true => "…".to_string(),
+                false => super::phrase::name(program, *client),
+            },
+        )
         .collect();
     names.join(if one_letter_each { "" } else { "+" })
 }

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::{
     Base, ClientId, DataId, Domain, Expr, Instruction, LockId, Machine, Pc, Program, ServerId,
-    ServiceId, ThreadId, Ticks, Type, Variable, YieldPoint,
+    ServiceId, ThreadId, Type, Variable, YieldPoint,
 };
 use fencepost_semantics::interpreter::{ObservedValue, Value};
 
@@ -61,16 +61,17 @@ pub(super) fn has_acted(now: &Frame, thread: ThreadId) -> bool {
 }
 
 /// The remaining ticks of a pause; `Some(None)` if it is unbounded.
-pub(super) fn pause_left(
-    program: &Program,
-    now: &Frame,
-    thread: ThreadId,
-) -> Option<Option<Ticks>> {
-    now.node.state.pause_of(program, thread)
+pub(super) fn pause_left(program: &Program, now: &Frame, thread: ThreadId) -> Option<Option<u64>> {
+    let left = now.node.state.pause_of(program, thread)?;
+    Some(left.map(|it| time::left(program, now, it)))
 }
 
 pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) -> String {
-    let left = now.node.state.threads[usize::from(thread)].left;
+    let left = time::left(
+        program,
+        now,
+        now.node.state.threads[usize::from(thread)].left,
+    );
     let next = label(program, now, thread);
     let client = program.threads[usize::from(thread)].client;
     let node = program.clients[usize::from(client)].node;
@@ -84,7 +85,8 @@ pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) ->
             format!("arrives in {}", time::duration(program, left))
         }
         Some(Instruction::Wait { .. }) if left > 0 => {
-            let waits = format!("waits {}", time::duration(program, left));
+            let at_most = program.timing.as_ref().map_or("", |_| "at most ");
+            let waits = format!("waits {at_most}{}", time::duration(program, left));
             next.map_or(waits.clone(), |label| format!("{waits}, next: {label}"))
         }
         Some(Instruction::WaitUntil(_)) => match next {
@@ -116,7 +118,8 @@ pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
         ObservedValue::Id(id) => format!("id {id}"),
         ObservedValue::Counter(number) => number.to_string(),
         ObservedValue::Timer(0) => "over".to_string(),
-        ObservedValue::Timer(left) => format!("{} left", time::duration(program, left)),
+        ObservedValue::Timer(_) if program.timing.is_some() => "running".to_string(),
+        ObservedValue::Timer(left) => format!("{} left", time::duration(program, left.into())),
         ObservedValue::Snapshot(true) => "current".to_string(),
         ObservedValue::Snapshot(false) => "replaced".to_string(),
         ObservedValue::Whole => "…".to_string(),
@@ -170,7 +173,10 @@ pub(super) fn describe(
         ) => {
             let name = phrase::name(program, *client);
             match left {
-                Some(left) => format!("{name} ({} left)", time::duration(program, *left)),
+                Some(left) => format!(
+                    "{name} ({} left)",
+                    time::duration(program, time::left(program, now, *left))
+                ),
                 None => format!("{name} (no end)"),
             }
         }
@@ -198,6 +204,13 @@ pub(super) fn describe(
                 format!("{} {value}", describe_index(program, domain, index))
             });
             parts.collect::<Vec<_>>().join(", ")
+        }
+        (_, Value::Timer(left @ 1..)) => format!(
+            "{} left",
+            time::duration(program, time::left(program, now, *left))
+        ),
+        (_, Value::Number(index)) if ty.is_duration() => {
+            time::short(program, time::signed(program, *index))
         }
         (_, Value::Instant(offset)) => time::short(program, *offset),
         (Type::Client, Value::None) => "nobody".to_string(),
@@ -295,7 +308,7 @@ pub(super) fn cells(
                 match left {
                     Some(left) => format!(
                         "held by {holder} until {}",
-                        time::short(program, tick + u64::from(*left))
+                        time::short(program, tick + time::left(program, now, *left))
                     ),
                     None => format!("held by {holder}, without end"),
                 }
@@ -494,11 +507,11 @@ pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
 }
 
 /// The remaining time of a server's lease of the first lock.
-pub(super) fn lease_left(program: &Program, now: &Frame, server: ServerId) -> Option<Ticks> {
+pub(super) fn lease_left(program: &Program, now: &Frame, server: ServerId) -> Option<u64> {
     let fields = fields(program, now, program.locks.first()?.service, server);
     let mut entries = fields.flat_map(|(it, value)| leaves(program, String::new(), &it.ty, value));
     match entries.find(|(_, ty, _)| **ty == Type::Grant(0))? {
-        (.., Value::Grant { to: Some(_), left }) => *left,
+        (.., Value::Grant { to: Some(_), left }) => left.map(|it| time::left(program, now, it)),
         _ => None,
     }
 }

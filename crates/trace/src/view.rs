@@ -4,7 +4,7 @@ use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId
 use fencepost_semantics::interpreter::{Observation, Response};
 use serde::Serialize;
 
-use super::{LeaseInterval, Trace, clocks, describe_event};
+use super::{LeaseInterval, Trace, clocks, describe_event, time};
 
 /// A summary of one step.
 #[derive(Clone, Debug, Serialize)]
@@ -47,12 +47,12 @@ pub struct ObservationView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<u16>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    lease: Option<u16>,
+    lease: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<bool>,
     /// A clock's offset or jump.
     #[serde(skip_serializing_if = "Option::is_none")]
-    ticks: Option<i32>,
+    ticks: Option<i64>,
     /// A clock's rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     rate: Option<String>,
@@ -79,6 +79,30 @@ pub fn steps(trace: &Trace) -> Vec<StepView> {
             .collect(),
     };
     trace.steps.iter().enumerate().map(view).collect()
+}
+
+/// A step with, in a timed trace, its time as text.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct StepWithTime {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time: Option<String>,
+    #[serde(flatten)]
+    step: StepView,
+}
+
+/// The steps of a trace, as the JSON formats list them.
+#[must_use]
+pub fn steps_with_times(trace: &Trace) -> Vec<StepWithTime> {
+    let program = trace.program();
+    let with_time = |step: StepView| StepWithTime {
+        time: program
+            .timing
+            .as_ref()
+            .map(|_| time::short(program, step.tick)),
+        step,
+    };
+    steps(trace).into_iter().map(with_time).collect()
 }
 
 /// The leases of a trace, in the order of the grants.
@@ -155,7 +179,7 @@ impl<'a> ObservationView<'a> {
             } => about(
                 lock(*of_lock),
                 ObservationView {
-                    lease: *lease,
+                    lease: lease.map(|it| time::length(program, it)),
                     ..at("granted", *server, *client)
                 },
             ),
@@ -276,12 +300,12 @@ impl<'a> ObservationView<'a> {
                 about(&service.faults[usize::from(*fault)].name, alone("fault"))
             }
             Observation::ClockSet { clock, rate, ahead } => ObservationView {
-                ticks: Some(*ahead),
+                ticks: Some(time::signed(program, *ahead)),
                 rate: Some(rate.to_string()),
                 ..about(&clocks::clock(program, *clock), alone("clock-set"))
             },
             Observation::Jumped { clock, by } => ObservationView {
-                ticks: Some(*by),
+                ticks: Some(time::signed(program, *by)),
                 ..about(&clocks::clock(program, *clock), alone("jumped"))
             },
             Observation::Ticked => alone("ticked"),

@@ -33,11 +33,16 @@ pub struct Write {
 impl Trace {
     /// The writes, in order of arrival.
     pub fn writes(&self) -> Vec<Write> {
+        self.writes_at(0..self.steps.len())
+    }
+
+    /// The writes of these steps.
+    pub fn writes_at(&self, positions: impl Iterator<Item = usize>) -> Vec<Write> {
         let of_step = |position: usize| {
             let mut seen = self.steps[position].seen.iter();
             seen.find_map(move |seen| self.write(position, seen))
         };
-        (0..self.steps.len()).filter_map(of_step).collect()
+        positions.filter_map(of_step).collect()
     }
 
     fn write(&self, position: usize, seen: &Observation) -> Option<Write> {

@@ -42,7 +42,7 @@ impl Evidence {
             if !node.violated.is_empty() {
                 break;
             }
-            let event = product.events(node).into_iter().nth(*choice)?;
+            let event = product.event(node, *choice)?;
             let next = product
                 .step_for_people(node, &event, &mut Vec::new())
                 .ok()?

@@ -6,13 +6,14 @@
 mod conclusion;
 mod user;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::ClientId;
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 
+use crate::episodes::MIN_REPEATS;
 use crate::narrate::Narration;
 use crate::timeline::cell::NBSP;
 use crate::{Trace, phrase, queries, time};
@@ -74,20 +75,17 @@ fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
             Observation::Resumed(_) | Observation::Restarted(_) | Observation::Rejoined(_)
         )
     };
-    let mut clauses = Vec::new();
-    for (position, step) in trace.steps[..length].iter().enumerate() {
-        if chosen.contains(&position)
+    let told = (0..length).filter(|position| {
+        let step = &trace.steps[*position];
+        chosen.contains(position)
             || step.faults > 0
             || step.seen.iter().any(ends_fault)
             || matches!(step.event, Event::Begin { .. })
-        {
-            clauses.extend(
-                Narration::of(trace, position)
-                    .clauses
-                    .into_iter()
-                    .map(|it| (step.seen_at(), it)),
-            );
-        }
+    });
+    let mut clauses = Vec::new();
+    for (position, count) in without_repeats(trace, told) {
+        let own = Narration::of(trace, position).clauses.into_iter();
+        clauses.extend(own.map(|it| (trace.steps[position].seen_at(), it + &count)));
     }
     let sentence = |clauses: &[(u64, String)]| {
         let texts: Vec<_> = clauses.iter().map(|it| it.1.replace(NBSP, " ")).collect();
@@ -101,6 +99,25 @@ fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
         .chunk_by(|one, next| one.0 == next.0)
         .map(sentence)
         .collect()
+}
+
+/// The steps to tell, each with a suffix that counts the similar steps for which it stands in a timed trace.
+fn without_repeats(trace: &Trace, steps: impl Iterator<Item = usize>) -> BTreeMap<usize, String> {
+    let mut told = BTreeMap::new();
+    for mut class in trace.similar(steps) {
+        if trace.program().timing.is_some() && class.len() >= MIN_REPEATS {
+            // The conclusion usually refers to the last one, unless they are faults.
+            let count = class.len() - usize::from(trace.steps[class[0]].faults == 0);
+            let until = time::instant(trace.program(), trace.steps[class[count - 1]].seen_at());
+            told.insert(
+                class[0],
+                format!(" (the first of {count} times, until {until})"),
+            );
+            class.drain(..count);
+        }
+        told.extend(class.into_iter().map(|it| (it, String::new())));
+    }
+    told
 }
 
 /// The steps in which the witness's clients gain, lose or check a lock, from their last grants before the witness.

@@ -10,10 +10,10 @@ impl Trace {
     #[must_use]
     pub fn evidence(&self) -> Option<Evidence> {
         carrier::of_user_property(self.program())?;
-        let choices = self.steps.iter().enumerate().map(|(position, step)| {
-            let enabled = self.model.events(&self.before(position).node);
-            enabled.iter().position(|it| *it == step.event)
-        });
+        let choices =
+            self.steps.iter().enumerate().map(|(position, step)| {
+                self.model.choice(&self.before(position).node, &step.event)
+            });
         Evidence::of(
             &self.model.world.program,
             &choices.collect::<Option<Vec<_>>>()?,

@@ -3,7 +3,7 @@
 
 mod typed;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::declaration::{Constant, Parameter};
 use fencepost_semantics::interpreter::Observation;
@@ -12,8 +12,9 @@ use serde::Serialize;
 use serde_json::{Value as Json, json};
 
 use super::rule::Rule;
-use super::view::{self, LeaseView, ObservationView, StepView};
-use super::{Metadata, Snapshot, Trace, calls, explanation};
+use super::snapshot::{ClientState, ResourceState, ServerView};
+use super::view::{self, LeaseView, ObservationView, StepWithTime};
+use super::{Metadata, Trace, calls, explanation, time};
 
 /// The format version. Removing or redefining a field increments it; adding one does not.
 pub const FORMAT: u32 = 1;
@@ -55,7 +56,11 @@ fn document(
     let mut states = trace.snapshots().enumerate().map(|(position, snapshot)| {
         let values = program.data.iter().zip(&trace.before(position).values);
         State {
-            snapshot,
+            tick: snapshot.tick,
+            servers: trace.server_views(position),
+            clients: snapshot.clients,
+            resource: snapshot.resource,
+            variables: snapshot.variables,
             values: values
                 .map(|(it, value)| (&it.name, trace.client_names(value)))
                 .collect(),
@@ -67,6 +72,7 @@ fn document(
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),
         metadata,
+        time_unit: time::unit(program),
         parameters,
         services: program
             .services
@@ -88,6 +94,8 @@ struct Document<'a> {
     fencepost: &'static str,
     #[serde(flatten)]
     metadata: &'a Metadata,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time_unit: Option<&'static str>,
     parameters: Option<Json>,
     services: Json,
     loop_from: Option<usize>,
@@ -100,7 +108,7 @@ struct Document<'a> {
 #[derive(Serialize)]
 struct FullStep<'a> {
     #[serde(flatten)]
-    step: StepView,
+    step: StepWithTime,
     seen: Vec<ObservationView<'a>>,
     calls: Json,
     rule: Option<Json>,
@@ -110,8 +118,11 @@ struct FullStep<'a> {
 
 #[derive(Serialize)]
 struct State {
-    #[serde(flatten)]
-    snapshot: Snapshot,
+    tick: u64,
+    servers: Vec<ServerView>,
+    clients: Vec<ClientState>,
+    resource: ResourceState,
+    variables: BTreeMap<String, String>,
     values: Json,
 }
 
@@ -127,7 +138,9 @@ fn steps(trace: &Trace, after: impl Iterator<Item = State>) -> Vec<FullStep<'_>>
             }
             _ => true,
         });
-        let calls = calls.iter().filter(|it| it.position == position);
+        let calls = calls[calls.partition_point(|it| it.position < position)..]
+            .iter()
+            .take_while(|it| it.position == position);
         FullStep {
             step: view,
             seen: seen.map(|it| ObservationView::of(program, it)).collect(),
@@ -139,7 +152,7 @@ fn steps(trace: &Trace, after: impl Iterator<Item = State>) -> Vec<FullStep<'_>>
             state,
         }
     };
-    view::steps(trace)
+    view::steps_with_times(trace)
         .into_iter()
         .zip(after)
         .enumerate()

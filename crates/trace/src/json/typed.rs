@@ -6,6 +6,7 @@ use serde_json::{Value as Json, json};
 
 use crate::calls::{Stage, Tracked};
 use crate::rule::Rule;
+use crate::time;
 
 pub(super) fn service(program: &Program, service: &Service) -> Json {
     let operation = |it: &Operation| {
@@ -99,8 +100,10 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
             .collect(),
         _ => match value.shown() {
             ObservedValue::YesNo(flag) | ObservedValue::Snapshot(flag) => json!(flag),
+            ObservedValue::Number(index) if ty.is_duration() => json!(time::signed(program, index)),
             ObservedValue::Number(number) => json!(number),
             ObservedValue::Id(it) | ObservedValue::Counter(it) => json!(it),
+            ObservedValue::Timer(left) if program.timing.is_some() => json!(left > 0),
             ObservedValue::Timer(left) => json!(left),
             ObservedValue::Client(client) => json!(program.clients[usize::from(client)].name),
             ObservedValue::Server(index) | ObservedValue::Choice(index) => {
@@ -114,6 +117,7 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
 fn type_name(ty: &Type) -> &'static str {
     match ty {
         Type::YesNo => "yes/no",
+        Type::Number { .. } if ty.is_duration() => "duration",
         Type::Number { .. } => "number",
         Type::Choice { .. } => "choice",
         Type::Client | Type::Grant(_) => "client",

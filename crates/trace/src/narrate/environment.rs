@@ -3,6 +3,7 @@
 use fencepost_language::clocks::{ClockOwner, Rate};
 use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::{Machine, PauseTarget};
+use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::{Narration, Narrator, grouped};
@@ -38,6 +39,21 @@ impl Narrator<'_> {
         }
         self.partition(out, &cut_off, ["is cut off from", "are cut off from"], "");
         self.partition(out, &rejoined, ["reaches", "reach"], " again");
+    }
+
+    /// A timer of a timed program ends.
+    pub(super) fn expiry(&self, out: &mut Narration, timer: usize) {
+        let (program, timer) = (self.program, &self.before.node.state.timers[timer]);
+        let age = time::short(program, timer.age);
+        out.summary.push(match timer.site {
+            // The observations name the holder.
+            Site::Lease(_) => return,
+            Site::Wait(it) => format!("{} has waited {age}", phrase::thread(program, it)),
+            Site::Operation(it, _) => {
+                format!("{}'s call has waited {age}", phrase::thread(program, it))
+            }
+            _ => format!("a timer expires after {age}"),
+        });
     }
 
     fn pause(&self, out: &mut Narration, target: PauseTarget, verb: &str) {
@@ -182,7 +198,10 @@ impl Narrator<'_> {
     pub(super) fn clocks(&self, out: &mut Narration) {
         let offset = |by: i32| {
             let direction = if by < 0 { "back" } else { "ahead" };
-            format!("{} {direction}", time::short(self.program, by.abs()))
+            format!(
+                "{} {direction}",
+                time::short(self.program, time::signed(self.program, by).abs())
+            )
         };
         let mut changes = Vec::new();
         for seen in &self.step.seen {

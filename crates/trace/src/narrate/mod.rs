@@ -13,6 +13,7 @@ mod service;
 mod thread;
 
 use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
+use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 
 use crate::calls::{self, Call};
@@ -134,7 +135,13 @@ impl Narrator<'_> {
             Event::Restart { machine, .. } => self.crash(out, machine, "restarts"),
             Event::Recover { machine, .. } => self.crash(out, machine, "comes back"),
             Event::Begin { .. } => self.begin(out),
-            Event::Jump { .. } => self.clocks(out),
+            Event::Jump { .. } => match step.event.as_time() {
+                None => self.clocks(out),
+                Some(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
+                Some(_) => out
+                    .summary
+                    .push(time::passes(program, step.event.duration())),
+            },
             Event::Tick => out
                 .summary
                 .push(time::passes(program, step.seen_at() - step.tick)),

@@ -154,6 +154,8 @@ impl Guard<'_> {
         );
         let text = match value.shown() {
             ObservedValue::Whole => return None,
+            // The other operand may be an untyped index into the durations.
+            _ if variable.ty.is_duration() => return None,
             client @ ObservedValue::Client(_) => variables::shown(program, client),
             _ => variables::describe(self.trace, self.before, &variable.ty, value, call.server),
         };

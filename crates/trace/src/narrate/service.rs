@@ -35,7 +35,8 @@ impl Narrator<'_> {
                     lease,
                     ..
                 } => {
-                    let end = lease.map(|length| self.step.seen_at() + u64::from(length));
+                    let end = lease
+                        .map(|length| self.step.seen_at() + time::length(self.program, length));
                     (lock, server, client, LeaseChange::Until(end))
                 }
                 Observation::Joined {

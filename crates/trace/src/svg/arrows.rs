@@ -120,6 +120,11 @@ fn draw_within_lane(canvas: &mut Canvas, message: &Message, from: Point, to: Poi
 
 /// An arrow's endpoints; `None` if a lane is not drawn.
 fn ends(scene: &Scene<'_>, message: &Message) -> Option<(Point, Point)> {
+    if scene.slot_of(message.sent)?.row.is_repetition
+        && scene.slot_of(message.ended)?.row.is_repetition
+    {
+        return None;
+    }
     let lane = scene
         .clients
         .iter()

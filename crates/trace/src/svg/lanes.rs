@@ -3,10 +3,10 @@
 use fencepost_language::program::ClientId;
 
 use super::paint::{Canvas, Colour, LINE, Point, text_width};
-use super::scene::{HEAD, LEFT, Scene, Slot, TOP, fold_label};
+use super::scene::{HEAD, LEFT, Scene, Slot, TOP, fold_label, time_label};
+use crate::phrase;
 use crate::timeline::cell::TextStyle;
 use crate::timeline::row::Row;
-use crate::{phrase, time};
 
 /// The grid, ticks and violation highlights.
 pub(super) fn draw_background(scene: &Scene<'_>, canvas: &mut Canvas) {
@@ -47,7 +47,7 @@ fn draw_ticks(scene: &Scene<'_>, canvas: &mut Canvas, slot: &Slot, last: Option<
             Colour::FAINT,
         );
     } else if last != Some(slot.row.tick) {
-        let label = format!("t={}", time::short(scene.trace.program(), slot.row.tick));
+        let label = time_label(scene.trace, slot.row.tick);
         canvas.text(slot.left + 4.0, y + 18.0, &label, Colour::TEXT);
     }
     for (label, line) in slot.clocks.iter().zip(1_u8..) {

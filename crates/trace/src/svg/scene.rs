@@ -236,7 +236,11 @@ impl<'a> Scene<'a> {
         } else {
             ""
         };
-        let text = format!("{ENTRIES}{down}{messages}{clocks}");
+        let repeats = match self.slots.iter().any(|slot| slot.row.is_repetition) {
+            true => " or repeated steps (×N)",
+            false => "",
+        };
+        let text = format!("{ENTRIES}{repeats}{down}{messages}{clocks}");
         let lines = textwrap::wrap(&text, columns);
         lines.into_iter().map(String::from).collect()
     }
@@ -248,10 +252,10 @@ impl<'a> Scene<'a> {
     }
 
     pub(super) fn slot_of(&self, position: usize) -> Option<&Slot> {
-        self.slots
-            .iter()
-            .rfind(|slot| slot.row.position <= position)
-            .or(self.slots.first())
+        let after = self
+            .slots
+            .partition_point(|slot| slot.row.position <= position);
+        self.slots.get(after.saturating_sub(1))
     }
 }
 
@@ -309,11 +313,13 @@ fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, l
     let lock = lock_mark.as_deref().map_or(0.0, text_width);
     let leases = lease_labels(trace, &row);
     let width = widest.max(lock).max(leases) + 14.0;
-    let folded = row
-        .folded
-        .map_or(0.0, |ticks| text_width(&fold_label(trace, ticks)) + 14.0);
+    let axis = match row.folded {
+        Some(length) => text_width(&fold_label(trace, length)) + 14.0,
+        None if trace.program().timing.is_some() => text_width(&time_label(trace, row.tick)) + 14.0,
+        None => 0.0,
+    };
     Slot {
-        right: left + width.max(folded).max(NARROWEST_SLOT),
+        right: left + width.max(axis).max(NARROWEST_SLOT),
         left,
         labels,
         services: lanes,
@@ -322,6 +328,10 @@ fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, l
         clocks: Vec::new(),
         row,
     }
+}
+
+pub(super) fn time_label(trace: &Trace, instant: u64) -> String {
+    format!("t={}", time::short(trace.program(), instant))
 }
 
 pub(super) fn fold_label(trace: &Trace, ticks: u64) -> String {

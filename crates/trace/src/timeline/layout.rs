@@ -5,7 +5,7 @@
 
 use fencepost_language::program::ClientId;
 
-use super::cell::{Cell, TextStyle, padded, width};
+use super::cell::{Cell, TextStyle, non_breaking, padded, width};
 use super::row::Row;
 use super::rows::Line;
 use crate::{Trace, clocks, phrase, time};
@@ -98,9 +98,11 @@ impl Layout {
     }
 
     fn cells(&self, trace: &Trace, row: &Row) -> Vec<Cell> {
+        let at = |instant: u64| non_breaking(&time::short(trace.program(), instant));
         let tick = match row.folded {
+            Some(length) if row.is_repetition => format!("to {}", at(row.tick + length)),
             Some(_) => "⋮".to_string(),
-            None => time::short(trace.program(), row.tick),
+            None => at(row.tick),
         };
         let mut cells = vec![Cell::plain(tick)];
         let shown = &trace.steps[row.position].after.clocks;

@@ -19,7 +19,7 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
         trace.steps.iter().any(|step| step.seen.iter().any(wanted))
     };
     let program = trace.program();
-    let mut entries = vec![time::legend(program).to_string()];
+    let mut entries = vec![time::legend(program)];
     if let Some(lease) = trace.leases.first() {
         let interval = time::interval(program, lease.start, lease.at_first);
         entries.push(match lease.at_first {
@@ -37,9 +37,16 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
     if lines.iter().any(is_down) {
         entries.push("down: crashed".to_string());
     }
-    let folds = |line: &Line| matches!(line, Line::Row(row) if row.folded.is_some());
+    let folds =
+        |line: &Line| matches!(line, Line::Row(row) if row.folded.is_some() && !row.is_repetition);
     if lines.iter().any(folds) {
         entries.push("⋮: idle time".to_string());
+    }
+    if lines
+        .iter()
+        .any(|line| matches!(line, Line::Row(row) if row.is_repetition))
+    {
+        entries.push("×N: N similar steps, with the values of the last".to_string());
     }
     if trace.grants().any(|grant| grant.token.is_some()) {
         entries.push("token: the number of a grant".to_string());
@@ -51,7 +58,7 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
         .steps
         .iter()
         .flat_map(|step| &step.after.values)
-        .any(|value| is_abridged(value))
+        .any(|value| is_abridged(program, value))
     {
         entries.push("…: part of a long value".to_string());
     }

@@ -7,6 +7,7 @@ mod layout;
 mod legend;
 pub(super) mod row;
 pub(super) mod rows;
+mod timed;
 
 use fencepost_semantics::property::{Property, PropertySet};
 

@@ -15,6 +15,8 @@ pub(crate) struct Row {
     pub tick: u64,
     /// The length of the idle time folded into it.
     pub folded: Option<u64>,
+    /// Whether it stands for repeated steps, which take the time `folded`.
+    pub is_repetition: bool,
     /// Whether a write is accepted in it.
     pub is_write: bool,
     /// Whether a client sends a message that arrives later.

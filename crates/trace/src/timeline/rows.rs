@@ -9,6 +9,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use super::cell::{Cell, TextStyle, non_breaking};
 use super::row::Row;
+use super::timed;
 use crate::narrate::Narration;
 use crate::{Trace, phrase, queries, time};
 
@@ -19,19 +20,43 @@ pub(crate) enum Line {
     Remark(String),
 }
 
+pub(super) const LOOP_START: &str = "what follows repeats for ever";
+
 pub(crate) fn rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
-    let row = |position| {
-        let mut row = Narration::of(trace, position).row;
-        for property in trace.steps[position]
-            .violated
-            .iter()
-            .filter(|it| marked.contains(*it))
-        {
-            mark(trace, &mut row, property);
-        }
-        row
+    let mut lines = match &trace.program().timing {
+        Some(timing) => timed::rows(trace, timing, marked),
+        None => tick_rows(trace, marked),
     };
-    let rows: Vec<Row> = (0..trace.steps.len()).map(row).collect();
+    if let Some(from) = trace.loop_from {
+        lines.push(Line::Remark(
+            match trace.last_tick() - trace.steps[from].tick {
+                0 => "and so on, for ever".to_string(),
+                period => format!(
+                    "and so on {}, for ever",
+                    time::every(trace.program(), period)
+                ),
+            },
+        ));
+    }
+    lines
+}
+
+pub(super) fn marked_row(trace: &Trace, position: usize, marked: PropertySet) -> Row {
+    let mut row = Narration::of(trace, position).row;
+    for property in trace.steps[position]
+        .violated
+        .iter()
+        .filter(|it| marked.contains(*it))
+    {
+        mark(trace, &mut row, property);
+    }
+    row
+}
+
+fn tick_rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
+    let rows: Vec<Row> = (0..trace.steps.len())
+        .map(|it| marked_row(trace, it, marked))
+        .collect();
     let eventful: BTreeSet<u64> = rows
         .iter()
         .filter(|it| !it.is_empty() && !it.is_poll)
@@ -41,7 +66,7 @@ pub(crate) fn rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
     for (row, step) in rows.iter().zip(&trace.steps) {
         if trace.loop_from == Some(row.position) {
             lines.extend(fold(trace, &mut idle));
-            lines.push(Line::Remark("what follows repeats for ever".to_string()));
+            lines.push(Line::Remark(LOOP_START.to_string()));
         }
         if !eventful.contains(&step.tick) && (row.is_poll || step.event == Event::Tick) {
             idle.push(row);
@@ -54,17 +79,6 @@ pub(crate) fn rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
         }
     }
     lines.extend(fold(trace, &mut idle));
-    if let Some(from) = trace.loop_from {
-        lines.push(Line::Remark(
-            match trace.last_tick() - trace.steps[from].tick {
-                0 => "and so on, for ever".to_string(),
-                period => format!(
-                    "and so on {}, for ever",
-                    time::every(trace.program(), period)
-                ),
-            },
-        ));
-    }
     lines
 }
 
@@ -92,6 +106,12 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
         };
         row.act(client, &format!("{text}{times}"), TextStyle::Refused);
     }
+    Some(idle_line(trace, row))
+}
+
+/// Adds the length of an idle row and the holders of the locks.
+pub(super) fn idle_line(trace: &Trace, mut row: Row) -> Line {
+    let (program, now) = (trace.program(), trace.before(row.position));
     let style = row.folded.map_or(TextStyle::Plain, |_| TextStyle::Idle);
     let first = program.locks.first().map_or(0, |lock| lock.service);
     for (service, cell) in (0..).zip(&mut row.services) {
@@ -109,11 +129,11 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
             style,
         );
     }
-    Some(Line::Row(row))
+    Line::Row(row)
 }
 
 /// Merges a delivery into the previous row if only the server differs. Returns whether it did.
-fn merge(program: &Program, last: Option<&mut Line>, row: &Row) -> bool {
+pub(super) fn merge(program: &Program, last: Option<&mut Line>, row: &Row) -> bool {
     let (Some(Line::Row(last)), Some(new)) = (last, &row.delivery) else {
         return false;
     };

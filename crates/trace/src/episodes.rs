@@ -1,0 +1,149 @@
+//! Condenses a timed trace, in which a busy loop can run for thousands of rounds.
+//!
+//! Loops with different periods interleave irregularly, so rounds are not matched as sequences. Instead, steps are
+//! classified by what they do. The first and last step of each class stand alone, and those in between are counted.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::mem::discriminant;
+use std::ops::Range;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::{Event, Observation};
+
+use crate::{Step, Trace, describe_event, time};
+
+/// Fewer similar steps are shown one by one.
+pub(crate) const MIN_REPEATS: usize = 4;
+
+impl Step {
+    /// Whether this is a delay or the expiry of a timer, without a visible effect.
+    fn is_silent(&self) -> bool {
+        self.event.as_time().is_some() && self.seen.is_empty() && self.violated.is_empty()
+    }
+
+    /// Equal for steps that differ only in times and values.
+    fn class(&self, program: &Program) -> impl Eq + Hash {
+        let (link, event) = match &self.event {
+            Event::Deliver { letter, .. } => (program.network.link_of(*letter), None),
+            event => (None, event.as_time().is_none().then_some(event)),
+        };
+        let seen = self.seen.iter().filter_map(|seen| match *seen {
+            Observation::Gone(_) | Observation::Renumbered { .. } | Observation::Forgot(..) => None,
+            Observation::Expired { client, lock, .. }
+            | Observation::Believes { client, lock, .. } => {
+                Some((discriminant(seen), Some((client, lock))))
+            }
+            _ => Some((discriminant(seen), None)),
+        });
+        (
+            link,
+            event,
+            &self.lines,
+            seen.collect::<Vec<_>>(),
+            self.faults,
+            self.began.len(),
+            self.violated,
+        )
+    }
+}
+
+impl Trace {
+    /// Partitions the steps into ranges that are each shown as one: a single step, a wait, or repeated steps. None
+    /// spans the start of the loop. A tick trace has only single steps.
+    #[must_use]
+    pub fn episodes(&self) -> Vec<Range<usize>> {
+        let positions: Vec<_> = (0..self.steps.len()).collect();
+        let mut stands_alone = vec![self.program().timing.is_none(); positions.len()];
+        for class in self.similar(positions.iter().copied()) {
+            for (index, position) in class.iter().enumerate() {
+                stands_alone[*position] |=
+                    class.len() < MIN_REPEATS || index == 0 || index == class.len() - 1;
+            }
+        }
+        let is_silent = |position: &usize| self.steps[*position].is_silent();
+        let mut episodes = Vec::new();
+        for run in positions.chunk_by(|one, next| {
+            !stands_alone[*one] && !stands_alone[*next] && self.loop_from != Some(*next)
+        }) {
+            let visible: Vec<_> = run.iter().copied().filter(|it| !is_silent(it)).collect();
+            let repeated = match visible.len() {
+                ..MIN_REPEATS => 0..0,
+                count => visible[0]..visible[count - 1],
+            };
+            let parts = run
+                .chunk_by(|one, next| repeated.contains(one) || is_silent(one) && is_silent(next));
+            episodes.extend(parts.map(|it| it[0]..it[0] + it.len()));
+        }
+        episodes
+    }
+
+    /// Groups the visible steps at these positions by class, in order of first occurrence.
+    pub(crate) fn similar(&self, positions: impl Iterator<Item = usize>) -> Vec<Vec<usize>> {
+        let mut classes = HashMap::<_, Vec<usize>>::new();
+        for position in positions.filter(|it| !self.steps[*it].is_silent()) {
+            classes
+                .entry(self.steps[position].class(self.program()))
+                .or_default()
+                .push(position);
+        }
+        let mut classes: Vec<_> = classes.into_values().collect();
+        classes.sort_unstable();
+        classes
+    }
+
+    /// The repeated steps worth naming, each as the last position and the size of its class. Ordinary deliveries are
+    /// implied by the calls.
+    pub(crate) fn repeated(&self, episode: Range<usize>) -> Vec<(usize, usize)> {
+        let mut classes = self.similar(episode);
+        let is_named = |class: &Vec<usize>| {
+            let step = &self.steps[class[0]];
+            step.faults > 0
+                || !step.began.is_empty()
+                || !matches!(step.event, Event::Deliver { .. } | Event::Proceed { .. })
+        };
+        if classes.iter().any(is_named) {
+            classes.retain(is_named);
+        }
+        classes
+            .iter()
+            .map(|it| (it[it.len() - 1], it.len()))
+            .collect()
+    }
+
+    /// One of the [`Trace::episodes`] in one line.
+    #[must_use]
+    pub fn describe_episode(&self, episode: Range<usize>) -> String {
+        if episode.len() == 1 {
+            return describe_event(self, episode.start);
+        }
+        let (start, end) = (
+            self.steps[episode.start].tick,
+            self.steps[episode.end - 1].seen_at(),
+        );
+        let repeated = self.repeated(episode).into_iter();
+        let texts: Vec<_> = repeated
+            .map(|(last, count)| format!("{} ×{count}", describe_event(self, last)))
+            .collect();
+        match texts.is_empty() {
+            true if start == end => "timers expire".to_string(),
+            true => time::passes(self.program(), end - start),
+            false => format!(
+                "until {}: {}",
+                time::instant(self.program(), end),
+                texts.join("; ")
+            ),
+        }
+    }
+
+    /// Like [`Trace::describe_episode`]. In a timed trace, the line starts with its time.
+    #[must_use]
+    pub fn describe_with_time(&self, episode: Range<usize>) -> String {
+        let start = time::instant(self.program(), self.steps[episode.start].tick);
+        let text = self.describe_episode(episode);
+        match self.program().timing {
+            Some(_) => format!("at {start}, {text}"),
+            None => text,
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! The rows of a timed trace: one per visible episode, and one per long wait.
+
+use std::ops::Range;
+
+use fencepost_language::timing::Timing;
+use fencepost_semantics::property::PropertySet;
+
+use super::cell::NBSP;
+use super::row::Row;
+use super::rows::{LOOP_START, Line, idle_line, marked_row, merge};
+use crate::Trace;
+use crate::narrate::Narration;
+
+/// A wait gets a row if it is longer than a step and than the trace's duration divided by this.
+const MAX_WAITS: u64 = 20;
+
+pub(super) fn rows(trace: &Trace, timing: &Timing, marked: PropertySet) -> Vec<Line> {
+    let long = timing
+        .step
+        .unsigned_abs()
+        .max(trace.last_tick() / MAX_WAITS);
+    let wait = |position: usize, until: u64, longer_than: u64| {
+        let start = trace.time_before(position);
+        (until - start > longer_than).then(|| {
+            let mut row = Row::new(trace.program(), position, start, trace.before(position));
+            row.folded = Some(until - start);
+            idle_line(trace, row)
+        })
+    };
+    // `shown` is the position after the last row.
+    let (mut lines, mut shown) = (Vec::new(), 0);
+    for episode in trace.episodes() {
+        if trace.loop_from == Some(episode.start) {
+            lines.extend(wait(shown, trace.time_before(episode.start), long));
+            lines.push(Line::Remark(LOOP_START.to_string()));
+            shown = episode.start;
+        }
+        let row = match episode.len() {
+            1 => marked_row(trace, episode.start, marked),
+            _ => repetition(trace, episode.clone()),
+        };
+        if row.is_empty() {
+            continue;
+        }
+        lines.extend(wait(shown, row.tick, long));
+        shown = episode.end;
+        if !merge(trace.program(), lines.last_mut(), &row) {
+            lines.push(Line::Row(row));
+        }
+    }
+    lines.extend(wait(shown, trace.last_tick(), 0));
+    lines
+}
+
+fn repetition(trace: &Trace, episode: Range<usize>) -> Row {
+    let start = trace.time_before(episode.start);
+    let mut row = Row::new(
+        trace.program(),
+        episode.start,
+        start,
+        trace.before(episode.start),
+    );
+    row.is_repetition = true;
+    row.folded = Some(trace.time_before(episode.end) - start).filter(|it| *it > 0);
+    for (last, count) in trace.repeated(episode) {
+        let one = Narration::of(trace, last).row;
+        let counted = |text: &str| format!("{}{NBSP}×{count}", text.replace("; ", ", "));
+        for (client, text, style) in &one.actions {
+            row.act(*client, &counted(text), *style);
+        }
+        if one.actions.is_empty() || trace.steps[last].faults > 0 {
+            for (all, cell) in row.services.iter_mut().zip(&one.services) {
+                all.0
+                    .extend(cell.0.iter().map(|(text, style)| (counted(text), *style)));
+            }
+        }
+    }
+    row
+}
