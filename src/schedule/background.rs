@@ -83,7 +83,7 @@ impl Executor<'_> {
             !matches!(
                 event,
                 Event::Act { .. } | Event::Pause(_) | Event::Resume(_) | Event::Tick
-            )
+            ) && event.as_time().is_none()
         };
         let events = self.enabled().into_iter().filter(is_no_step);
         events
@@ -95,7 +95,7 @@ impl Executor<'_> {
     }
 
     /// Whether the schedule delivers or loses this message in a later tick.
-    fn is_scheduled_later(&self, event: &Event) -> bool {
+    pub(super) fn is_scheduled_later(&self, event: &Event) -> bool {
         let later = |entry: &&ScheduledEvent| entry.tick > self.tick;
         let mut later = self.plan.happens.iter().filter(later).peekable();
         if later.peek().is_none() {
@@ -108,7 +108,7 @@ impl Executor<'_> {
     }
 
     /// Prefers the initial state with accurate clocks and each variable's first value.
-    fn true_time(&self, enabled: &[Event]) -> Option<Event> {
+    pub(super) fn true_time(&self, enabled: &[Event]) -> Option<Event> {
         let is_true = |event: &&Event| {
             let wordings = event_wordings(&self.product, &self.node, event);
             wordings

@@ -4,13 +4,14 @@ use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, SpecError};
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, Program};
 use fencepost_loader::{Arrival, Model};
+use fencepost_trace::time::{instant, interval, short};
 
 use super::keys;
 use super::locations::ClientLocations;
 use super::plan::{ClientSchedule, FreeRunning, Pause};
-use super::step::{self, MAX_SCHEDULED_TICK};
+use super::{step, time};
 
 pub(super) struct ParsedClient {
     pub client: ClientId,
@@ -28,7 +29,13 @@ pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<Pa
     let fields = fields.renamed(format!("client.{}", model.client_name(client)));
     let (schedule, locations) = match fields.optional("steps") {
         Some(steps) => written_steps(&fields, &steps, locations, model, client, errors),
-        None => free(&fields, model.arrives(client), locations, errors),
+        None => free(
+            &fields,
+            &model.program,
+            model.arrives(client),
+            locations,
+            errors,
+        ),
     };
     Some(ParsedClient {
         client,
@@ -83,22 +90,23 @@ fn written_steps(
 
 fn free(
     fields: &Fields<'_>,
+    program: &Program,
     arrival: Arrival,
     mut locations: ClientLocations,
     errors: &mut Errors,
 ) -> (ClientSchedule, ClientLocations) {
     let arrives = match (fields.optional("arrives"), arrival) {
-        (None, Arrival::At(tick)) => Some(tick),
+        (None, Arrival::At(tick)) => Some(tick.into()),
         _ => errors.take(fields.required("arrives")).and_then(|field| {
             locations.client = field.node.place.clone();
-            errors.take(field.whole(0..=MAX_SCHEDULED_TICK))
+            errors.take(time::read(&field, 0, program))
         }),
     };
     let rounds = fields.optional("rounds");
     let rounds = errors.take(rounds.map_or(Ok(1), |field| field.whole(1..=100)));
-    let arrives = arrives.map_or(0, u64::from);
+    let arrives = arrives.unwrap_or(0);
     let pauses = fields.optional("pauses");
-    let pauses = pauses.map(|field| pauses_of(&field, arrives, &mut locations, errors));
+    let pauses = pauses.map(|field| pauses_of(&field, program, arrives, &mut locations, errors));
     let free = FreeRunning {
         arrives,
         rounds: rounds.unwrap_or(1),
@@ -109,6 +117,7 @@ fn free(
 
 fn pauses_of(
     field: &Field<'_>,
+    program: &Program,
     arrives: u64,
     locations: &mut ClientLocations,
     errors: &mut Errors,
@@ -116,27 +125,28 @@ fn pauses_of(
     let mut pauses: Vec<Pause> = Vec::new();
     let nodes = errors.take(field.list("pauses, as in `[{ from = 2, to = 16 }]`"));
     for node in nodes.unwrap_or_default() {
-        let Some(stop) = pause(&field.path, node, errors) else {
+        let Some(stop) = pause(&field.path, node, program, errors) else {
             continue;
         };
         if stop.from < arrives {
             let title = format!(
-                "a pause at tick {}, but the client arrives at tick {arrives}",
-                stop.from
+                "a pause at {}, but the client arrives at {}",
+                instant(program, stop.from),
+                instant(program, arrives)
             );
             errors.push(SpecError::at(&node.place, title, "before its arrival"));
         }
         if let Some(before) = pauses.last().filter(|before| !is_after(stop, **before)) {
             let title = format!(
                 "{} and {} overlap or touch",
-                interval(*before),
-                interval(stop)
+                interval(program, before.from, before.to),
+                interval(program, stop.from, stop.to)
             );
             let other = &locations.pauses[pauses.len() - 1];
             errors.push(
                 SpecError::at(&node.place, title, "this pause")
                     .beside(other, "and the one before")
-                    .note("list pauses in time order, at least one tick apart"),
+                    .note("list pauses in time order, with a gap between them"),
             );
         }
         pauses.push(stop);
@@ -145,40 +155,28 @@ fn pauses_of(
     pauses
 }
 
-fn pause(path: &str, node: &Node, errors: &mut Errors) -> Option<Pause> {
+fn pause(path: &str, node: &Node, program: &Program, errors: &mut Errors) -> Option<Pause> {
     let fields = errors.fields(path, "", node, keys::PAUSE)?;
     let from = fields.required("from");
-    let from = errors.take(from.and_then(|field| field.whole(0..=MAX_SCHEDULED_TICK)));
+    let from = errors.take(from.and_then(|field| time::read(&field, 0, program)));
     let Some(field) = fields.optional("to") else {
-        return from.map(|from| Pause {
-            from: from.into(),
-            to: None,
-        });
+        return from.map(|from| Pause { from, to: None });
     };
-    let to = errors.take(field.whole(0..=MAX_SCHEDULED_TICK));
+    let to = errors.take(time::read(&field, 0, program));
     let (from, to) = (from?, to?);
     if to <= from {
+        let [from, to] = [from, to].map(|it| short(program, it));
         let title = format!("a pause from {from} to {to} is empty");
         errors.push(
             SpecError::at(&field.node.place, title, format!("later than {from}"))
-                .note("in tick `from` the client stops, in tick `to` it acts again"),
+                .note("the client stops at `from` and acts again at `to`"),
         );
         return None;
     }
-    Some(Pause {
-        from: from.into(),
-        to: Some(to.into()),
-    })
+    Some(Pause { from, to: Some(to) })
 }
 
 /// The client must get to act between two pauses.
 fn is_after(stop: Pause, before: Pause) -> bool {
     before.to.is_some_and(|to| to < stop.from)
-}
-
-fn interval(stop: Pause) -> String {
-    match stop.to {
-        Some(to) => format!("[{}, {to})", stop.from),
-        None => format!("[{}, no end)", stop.from),
-    }
 }

@@ -19,6 +19,8 @@ const MAX_TICKS: u64 = 50_000;
 /// acquire reaches every server. A client's first thread follows the plan; the others run as early as
 /// possible.
 ///
+/// In a timed model, a thread steps as soon as it is ready, but at most once per `time.step`.
+///
 /// # Errors
 /// If the model does not allow the plan, or the run does not terminate.
 pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
@@ -34,10 +36,14 @@ pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
         alternatives: Vec::new(),
         was_paused: vec![false; model.program.clients.len()],
         events: Vec::new(),
+        stepped_at: vec![None; model.program.threads.len()],
+        has_failed: false,
     };
-    executor
-        .run()
-        .map_err(|obstacle| executor.stopped_time().unwrap_or(obstacle))?;
+    let result = match &model.program.timing {
+        Some(timing) => executor.run_timed(timing.step.unsigned_abs()),
+        None => executor.run(),
+    };
+    result.map_err(|obstacle| executor.stopped_time().unwrap_or(obstacle))?;
     Ok(executor.events)
 }
 
@@ -77,7 +83,7 @@ impl Executor<'_> {
         })
     }
 
-    fn wake(&mut self, client: ClientId) {
+    pub(super) fn wake(&mut self, client: ClientId) {
         let is_awake = matches!(self.intent(client), Intent::Act | Intent::Take(..));
         let resume = Event::Resume(self.node_of(client));
         if is_awake && self.is_enabled(&resume) {
@@ -85,7 +91,7 @@ impl Executor<'_> {
         }
     }
 
-    fn turn(&mut self, client: ClientId) -> Result<(), Obstacle> {
+    pub(super) fn turn(&mut self, client: ClientId) -> Result<(), Obstacle> {
         let is_away = matches!(
             self.status(client),
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done
@@ -117,7 +123,7 @@ impl Executor<'_> {
     }
 
     /// Fails if the model requires the idle client to act.
-    fn absent(&self, client: ClientId) -> Result<(), Obstacle> {
+    pub(super) fn absent(&self, client: ClientId) -> Result<(), Obstacle> {
         if !self.is_due(client) {
             return Ok(());
         }
@@ -162,7 +168,7 @@ impl Executor<'_> {
         }
     }
 
-    fn no_pause(&self, client: ClientId) -> Reason {
+    pub(super) fn no_pause(&self, client: ClientId) -> Reason {
         match self.status(client) {
             ThreadStatus::Away | ThreadStatus::Coming(_)
                 if self.rounds_done[usize::from(client)] == 0 =>
@@ -197,7 +203,7 @@ impl Executor<'_> {
         }
     }
 
-    fn continue_after_reply(&mut self, client: ClientId) {
+    pub(super) fn continue_after_reply(&mut self, client: ClientId) {
         let own = self.thread_of(client);
         let mut enabled = self.enabled().into_iter();
         let act =
@@ -239,15 +245,25 @@ impl Executor<'_> {
         }
     }
 
-    fn no_act(&self, client: ClientId) -> Reason {
+    pub(super) fn no_act(&self, client: ClientId) -> Reason {
         match self.status(client) {
-            ThreadStatus::Coming(ticks) => Reason::ArrivesLater(self.tick + u64::from(ticks)),
+            ThreadStatus::Coming(ticks) => Reason::ArrivesLater(self.end_of(ticks)),
             ThreadStatus::Next(_) if self.is_in_a_call(client) => Reason::Waits,
             ThreadStatus::Next(_) if self.waits(client) > 0 => {
-                Reason::WaitsUntil(self.tick + u64::from(self.waits(client)))
+                Reason::WaitsUntil(self.end_of(self.waits(client)))
             }
             _ => Reason::RoundsAreOver,
         }
+    }
+
+    /// The latest time at which a countdown ends.
+    fn end_of(&self, countdown: Ticks) -> u64 {
+        let program = &self.model.program;
+        self.tick
+            + match program.timing {
+                Some(_) => self.node.state.time_left(program, countdown).unsigned_abs(),
+                None => countdown.into(),
+            }
     }
 
     fn is_next(&self, client: ClientId, position: usize) -> Result<(), Obstacle> {
@@ -292,7 +308,7 @@ impl Executor<'_> {
     }
 
     /// The scheduled step that precedes the current gap.
-    fn gap(&self, client: ClientId) -> SchedulePart {
+    pub(super) fn gap(&self, client: ClientId) -> SchedulePart {
         let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return SchedulePart::Client;
         };
@@ -302,7 +318,7 @@ impl Executor<'_> {
             .map_or(SchedulePart::Client, SchedulePart::Step)
     }
 
-    fn is_over(&self) -> bool {
+    pub(super) fn is_over(&self) -> bool {
         let mut clients = self.model.client_ids();
         clients.all(|client| self.has_finished(client))
             && self.fired.iter().all(|has| *has)
@@ -315,7 +331,7 @@ impl Executor<'_> {
             || schedule.is_over(self.tick + 1, self.rounds_done[usize::from(client)])
     }
 
-    fn no_end(&self) -> Obstacle {
+    pub(super) fn no_end(&self) -> Obstacle {
         let mut clients = self.model.client_ids();
         let client = clients.find(|client| !self.has_finished(*client));
         self.obstacle(
@@ -326,7 +342,7 @@ impl Executor<'_> {
     }
 
     /// Rejects pauses that start after the run ends, which would otherwise be ignored.
-    fn check_pauses_used(&self) -> Result<(), Obstacle> {
+    pub(super) fn check_pauses_used(&self) -> Result<(), Obstacle> {
         if self.plan.until.is_some() {
             return Ok(());
         }

@@ -20,6 +20,10 @@ pub(super) struct Executor<'a> {
     pub(super) alternatives: Vec<String>,
     pub(super) was_paused: Vec<bool>,
     pub(super) events: Vec<Event>,
+    /// When each thread last took a step.
+    pub(super) stepped_at: Vec<Option<u64>>,
+    /// Whether an event has raised a model error.
+    pub(super) has_failed: bool,
 }
 
 impl Executor<'_> {
@@ -95,6 +99,7 @@ impl Executor<'_> {
     pub(super) fn fire(&mut self, event: Event) {
         let client = match event {
             Event::Act { thread, .. } => {
+                self.stepped_at[usize::from(thread)] = Some(self.tick);
                 Some(self.model.program.threads[usize::from(thread)].client)
             }
             _ => None,
@@ -105,6 +110,8 @@ impl Executor<'_> {
         // The later replay reports any model error in this step.
         if let Ok(step) = self.product.step_for_people(&self.node, &event, &mut seen) {
             self.node = step.node;
+        } else {
+            self.has_failed = true;
         }
         let rests = |seen: &Observation| match seen {
             Observation::Rests(client) => Some(*client),
@@ -146,6 +153,7 @@ impl Executor<'_> {
             spot,
             reason,
             last: self.last_step(client),
+            is_timed: self.model.program.timing.is_some(),
         }
     }
 

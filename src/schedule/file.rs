@@ -9,14 +9,14 @@ use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{
     Errors, Location, Override, SpecError, file_kind, overrides, read, toml,
 };
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, Program};
 use fencepost_loader::{Arrival, Model, ModelFile};
+use fencepost_trace::time::{instant, short};
 
 use super::client::{self, ParsedClient};
 use super::locations::{ClientLocations, Locations};
 use super::plan::{ClientSchedule, Plan};
-use super::step::MAX_SCHEDULED_TICK;
-use super::{Execution, events, keys, model};
+use super::{Execution, events, keys, model, time};
 
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
@@ -92,14 +92,7 @@ impl ScheduleFile {
     /// # Errors
     /// If a setting is invalid for the model.
     pub fn in_model(&self, overrides: &[Override]) -> Result<Model, Vec<SpecError>> {
-        let model = self.model.of_schedule(&self.set, overrides)?;
-        if model.program.timing.is_some() {
-            let error = SpecError::new("a schedule cannot run on a timed model");
-            return Err(vec![error.help([
-                "leave out `time.step`, or step through the model with `fencepost explore`",
-            ])]);
-        }
-        Ok(model)
+        self.model.of_schedule(&self.set, overrides)
     }
 
     /// Builds the plan for a model from [`ScheduleFile::in_model`].
@@ -141,7 +134,7 @@ impl ScheduleFile {
         };
         let until = fields
             .optional("until")
-            .map(|field| field.whole(1..=MAX_SCHEDULED_TICK));
+            .map(|field| time::read(&field, 1, &model.program));
         let mut plan = Plan {
             order: order(fields.optional("first").as_ref(), model, &mut errors),
             courses: model
@@ -151,7 +144,7 @@ impl ScheduleFile {
                 .map(|_| ClientSchedule::Away)
                 .collect(),
             happens: Vec::new(),
-            until: errors.take(until.transpose()).flatten().map(u64::from),
+            until: errors.take(until.transpose()).flatten(),
         };
         // Absent clients have no location of their own.
         let nowhere = ClientLocations::new(&self.document.place);
@@ -160,7 +153,7 @@ impl ScheduleFile {
             happens: Vec::new(),
         };
         if let Some(field) = fields.optional("happens") {
-            let written = events::read_all(&field, &mut errors);
+            let written = events::read_all(&field, &model.program, &mut errors);
             (plan.happens, locations.happens) = written.into_iter().unzip();
         }
         let written = errors.take(fields.required("client"));
@@ -170,7 +163,7 @@ impl ScheduleFile {
             plan.courses[client] = written.schedule;
             locations.clients[client] = written.locations;
         }
-        check_until(&plan, &locations, &mut errors);
+        check_until(&model.program, &plan, &locations, &mut errors);
         errors.unless(|| (plan, locations))
     }
 }
@@ -254,14 +247,14 @@ fn order(field: Option<&Field<'_>>, model: &Model, errors: &mut Errors) -> Vec<C
 }
 
 /// Rejects entries at or after `until`, which would otherwise be ignored.
-fn check_until(plan: &Plan, locations: &Locations, errors: &mut Errors) {
+fn check_until(program: &Program, plan: &Plan, locations: &Locations, errors: &mut Errors) {
     let Some(until) = plan.until else {
         return;
     };
     let happens = plan.happens.iter().zip(&locations.happens);
     let late = happens.filter(|(entry, _)| entry.tick >= until);
     for (entry, place) in late {
-        errors.push(never_reached(entry.tick, until, place));
+        errors.push(never_reached(program, entry.tick, until, place));
     }
     for (schedule, locations) in plan.courses.iter().zip(&locations.clients) {
         let late = match schedule {
@@ -278,12 +271,16 @@ fn check_until(plan: &Plan, locations: &Locations, errors: &mut Errors) {
             }
         };
         if let Some((tick, place)) = late {
-            errors.push(never_reached(tick, until, place));
+            errors.push(never_reached(program, tick, until, place));
         }
     }
 }
 
-fn never_reached(tick: u64, until: u64, place: &Location) -> SpecError {
-    let title = format!("tick {tick} is not before the end of the run, `until = {until}`");
+fn never_reached(program: &Program, tick: u64, until: u64, place: &Location) -> SpecError {
+    let title = format!(
+        "{} is not before the end of the run, `until = {}`",
+        instant(program, tick),
+        short(program, until)
+    );
     SpecError::at(place, title, "never reached")
 }

@@ -19,6 +19,8 @@ mod model;
 mod obstacle;
 mod plan;
 mod step;
+mod time;
+mod timed;
 mod timeline_steps;
 
 pub use crate::compat::renamed::schedule::*;

@@ -3,11 +3,12 @@
 use std::fmt;
 
 use fencepost_language::document::wording::{counted, quoted};
+use fencepost_language::duration;
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, ModelError, Product};
 use fencepost_semantics::property::PropertySet;
-use fencepost_trace::{Trace, describe_event};
+use fencepost_trace::{Trace, describe_event, time};
 
 /// The reason why a schedule is not a path of its model.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,6 +22,7 @@ pub struct Obstacle {
     pub(super) reason: Reason,
     /// The client's last step.
     pub(super) last: Option<String>,
+    pub(super) is_timed: bool,
 }
 
 /// A reference to part of a schedule.
@@ -60,6 +62,8 @@ pub(super) enum Reason {
     /// The model ends the pause before the schedule does.
     TooLong,
     NoEnd,
+    /// A timed run has reached this limit.
+    TooManySteps(usize),
     Waits,
     WaitsUntil(u64),
     IsDown,
@@ -79,11 +83,17 @@ impl Obstacle {
             client: 0,
             tick: ticks
                 .ok()
-                .and_then(|trace| Some(trace.steps.last()?.tick))
+                .and_then(|trace| {
+                    Some(match model.program.timing {
+                        Some(_) => trace.last_tick(),
+                        None => trace.steps.last()?.tick,
+                    })
+                })
                 .unwrap_or(0),
             spot: SchedulePart::Client,
             reason: Reason::Model(error.to_string()),
             last: None,
+            is_timed: model.program.timing.is_some(),
         }
     }
 
@@ -96,8 +106,8 @@ impl Obstacle {
             .rposition(|step| step.is_step_of(&model.program, client))?;
         let description = describe_event(&trace, position);
         Some(format!(
-            "tick {}: {description}",
-            trace.steps[position].tick
+            "{}: {description}",
+            time::instant(&model.program, trace.steps[position].tick)
         ))
     }
 
@@ -105,59 +115,68 @@ impl Obstacle {
     #[must_use]
     pub fn title(&self, model: &Model) -> String {
         let name = model.client_name(self.client);
-        let tick = self.tick;
+        let now = time::instant(&model.program, self.tick);
         match &self.reason {
             Reason::NotNext { step, next } => format!(
-                "{name} cannot `{}` at tick {tick}: its next step is `{}`",
+                "{name} cannot `{}` at {now}: its next step is `{}`",
                 step, next
             ),
             Reason::DescriptionMismatch { what, next, .. } => format!(
-                "at tick {tick} it cannot happen that {name} {}: its next step is `{next}`",
+                "at {now} it cannot happen that {name} {}: its next step is `{next}`",
                 quoted(what)
             ),
             Reason::ArrivesLater(at) => {
-                format!("{name} cannot act at tick {tick}: in this model it arrives at tick {at}")
+                format!(
+                    "{name} cannot act at {now}: in this model it arrives at {}",
+                    time::instant(&model.program, *at)
+                )
             }
             Reason::HasArrived => {
-                format!("{name} has to act at tick {tick}: in this model it has arrived by then")
+                format!("{name} has to act at {now}: in this model it has arrived by then")
             }
-            Reason::BeginsAgain => format!(
-                "{name} has to act at tick {tick}: in this model it begins another round at once"
-            ),
+            Reason::BeginsAgain => {
+                format!("{name} has to act at {now}: in this model it begins another round at once")
+            }
             Reason::RoundsAreOver => {
-                format!("{name} cannot act at tick {tick}: it has finished all its rounds")
+                format!("{name} cannot act at {now}: it has finished all its rounds")
             }
             Reason::PausedBeforeArrival => {
-                format!("{name} cannot be paused at tick {tick}: it has not asked for the lock yet")
+                format!("{name} cannot be paused at {now}: it has not asked for the lock yet")
             }
             Reason::PausedAfterEnd => {
-                format!("{name} has finished by tick {tick}, before this pause begins")
+                format!("{name} has finished by {now}, before this pause begins")
             }
             Reason::NotPausable => {
-                format!("{name} cannot be paused at tick {tick}: in this model it never is")
+                format!("{name} cannot be paused at {now}: in this model it never is")
             }
             Reason::NoPausesLeft => {
-                format!("{name} cannot be paused at tick {tick}: this model allows no more pauses")
+                format!("{name} cannot be paused at {now}: this model allows no more pauses")
             }
             Reason::TooLong => {
                 format!(
-                    "{name} cannot be paused at tick {tick} any longer: {}",
+                    "{name} cannot be paused at {now} any longer: {}",
                     limit(model)
                 )
             }
             Reason::Waits => {
-                format!("{name} cannot act at tick {tick}: it waits for an answer")
+                format!("{name} cannot act at {now}: it waits for an answer")
             }
             Reason::WaitsUntil(at) => {
-                format!("{name} cannot act at tick {tick}: it waits until tick {at}")
+                format!(
+                    "{name} cannot act at {now}: it waits until {}",
+                    time::instant(&model.program, *at)
+                )
             }
-            Reason::IsDown => format!("{name} cannot act at tick {tick}: it has crashed"),
+            Reason::IsDown => format!("{name} cannot act at {now}: it has crashed"),
             Reason::NotEnabled { what, .. } => {
-                format!("at tick {tick} it cannot happen that {}", quoted(what))
+                format!("at {now} it cannot happen that {}", quoted(what))
             }
             Reason::Model(diagnostic) => format!("the model fails: {diagnostic}"),
+            Reason::TooManySteps(limit) => {
+                format!("the run has reached the limit of {limit} steps at {now}")
+            }
             Reason::NoEnd => {
-                format!("the run does not end: {name} has not finished by tick {tick}")
+                format!("the run does not end: {name} has not finished by {now}")
             }
         }
     }
@@ -171,6 +190,11 @@ impl Obstacle {
                 "the pause after this step is too long".to_string()
             }
             (Reason::TooLong, _) => "too long".to_string(),
+            (Reason::NotPausable | Reason::NoPausesLeft, SchedulePart::Step(_))
+                if self.is_timed =>
+            {
+                "no step follows within `time.step`, so it would be a pause".to_string()
+            }
             (Reason::NotPausable | Reason::NoPausesLeft, SchedulePart::Step(_)) => {
                 "nothing is written for the tick after this one, so it would be a pause".to_string()
             }
@@ -192,7 +216,7 @@ impl Obstacle {
             | Reason::Model(_) => None,
             Reason::DescriptionMismatch { next, others, .. } => Some(format!(
                 "write the label, `{} {next}`, or what {name} can do then: {}",
-                self.tick,
+                time::short(&model.program, self.tick),
                 first_of(others)
             )),
             Reason::NotEnabled { others, .. } if others.is_empty() => Some(
@@ -200,11 +224,14 @@ impl Obstacle {
                  and `[clock]`"
                     .to_string(),
             ),
-            Reason::NotEnabled { others, .. } => {
-                Some(format!("events enabled at that tick: {}", first_of(others)))
-            }
+            Reason::NotEnabled { others, .. } => Some(format!(
+                "events enabled at that {}: {}",
+                time::title(&model.program),
+                first_of(others)
+            )),
             Reason::ArrivesLater(at) => Some(format!(
-                "let it arrive at tick {at}, or set `\"client.{name}.arrives\" = \"any\"`"
+                "let it arrive at {}, or set `\"client.{name}.arrives\" = \"any\"`",
+                time::instant(&model.program, *at)
             )),
             Reason::HasArrived => Some(format!(
                 "let it arrive earlier, or set `\"client.{name}.arrives\" = \"any\"`"
@@ -217,6 +244,12 @@ impl Obstacle {
             Reason::NotPausable => Some(format!("set `\"client.{name}.pausable\" = true`")),
             Reason::NoPausesLeft | Reason::TooLong => {
                 Some("set `\"adversary.pauses\" = \"any\"`".to_string())
+            }
+            Reason::TooManySteps(_) => {
+                Some("stop it earlier with `until`, or raise `time.step`".to_string())
+            }
+            Reason::NoEnd if self.is_timed => {
+                Some("say where the run stops, for example `until = \"1m\"`".to_string())
             }
             Reason::NoEnd => Some("say where the run stops, for example `until = 100`".to_string()),
         }
@@ -241,17 +274,20 @@ fn limit(model: &Model) -> String {
             let most = counted(most, "tick");
             format!("in this model a pause lasts {most} at most")
         }
+        None if model.program.timing.is_some() => {
+            "the pause has reached the `length` that the model allows".to_string()
+        }
         None => "its pause has ended".to_string(),
     }
 }
 
 impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "the model does not allow the schedule at tick {}",
-            self.tick
-        )
+        let time = match i64::try_from(self.tick) {
+            Ok(nanos) if self.is_timed => duration::format(nanos),
+            _ => format!("tick {}", self.tick),
+        };
+        write!(f, "the model does not allow the schedule at {time}")
     }
 }
 

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::ClientId;
 
-/// A schedule for one model. Ticks are absolute, from 0.
+/// A schedule for one model. Ticks are absolute, from 0. In a timed model they are nanoseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
     /// The order in which clients act within a tick. Lists every client once.

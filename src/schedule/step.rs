@@ -1,14 +1,14 @@
 //! Parses a client's `steps` list. Ticks must be strictly increasing.
 
-use fencepost_language::document::fields::{Field, must_be};
+use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::{ClientId, Program};
+use fencepost_trace::time::{short, title};
 
 use super::plan::ScheduledStep;
-
-pub(super) const MAX_SCHEDULED_TICK: u16 = 10_000;
+use super::time;
 
 pub(super) fn read_all(
     field: &Field<'_>,
@@ -30,13 +30,18 @@ pub(super) fn read_all(
         let last = steps.last();
         if let Some((before, place)) = last.filter(|(before, _)| before.tick >= written.tick) {
             let title = format!(
-                "step ticks must increase, and {} comes after {}",
-                written.tick, before.tick
+                "step {}s must increase, and {} comes after {}",
+                title(program),
+                short(program, written.tick),
+                short(program, before.tick)
             );
             errors.push(
                 SpecError::at(&node.place, title, "not later")
                     .beside(place, "than this one")
-                    .note("a client takes one step in a tick"),
+                    .note(program.timing.as_ref().map_or(
+                        "a client takes one step in a tick",
+                        |_| "give each step its own time; 1 ns apart is enough",
+                    )),
             );
         }
         steps.push((written, node.place.clone()));
@@ -45,18 +50,10 @@ pub(super) fn read_all(
 }
 
 fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledStep, SpecError> {
-    let no_step = || must_be("a step", "a tick and a step, as in `\"16 write\"`", node);
-    let text = node.text().ok_or_else(no_step)?;
-    let (tick, name) = text.trim().split_once(' ').ok_or_else(no_step)?;
-    let tick: u64 = tick.parse().map_err(|_| no_step())?;
-    if tick > u64::from(MAX_SCHEDULED_TICK) {
-        let title =
-            format!("a tick must be a whole number from 0 to {MAX_SCHEDULED_TICK}, not {tick}");
-        return Err(SpecError::at(&node.place, title, ""));
-    }
+    let (tick, name) = time::entry(node, "a step", "16 write", program)?;
     Ok(ScheduledStep {
         tick,
-        step: step(name.trim(), node, program, client)?,
+        step: step(name, node, program, client)?,
     })
 }
 

@@ -36,7 +36,7 @@ impl Executor<'_> {
         description
     }
 
-    fn acts_of(&self, client: ClientId) -> Vec<Event> {
+    pub(super) fn acts_of(&self, client: ClientId) -> Vec<Event> {
         let own = self.thread_of(client);
         let enabled = self.enabled().into_iter();
         enabled

@@ -1,0 +1,78 @@
+//! Parses the times of a schedule: ticks, or durations since the start in a timed model.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::{Field, must_be};
+use fencepost_language::document::node::Node;
+use fencepost_language::duration;
+use fencepost_language::program::Program;
+
+const MAX_TICK: u16 = 10_000;
+
+/// Reads a time of at least `least`, which is 0 or 1.
+pub(super) fn read(field: &Field<'_>, least: u16, program: &Program) -> Result<u64, SpecError> {
+    if program.timing.is_none() {
+        let time = field.whole(least..=MAX_TICK).map(u64::from);
+        return time.map_err(|error| error.help(field.node.text().and_then(needs_step)));
+    }
+    let time = match (field.node.whole(), field.node.text()) {
+        (Some(number), _) => nanos(&number.to_string(), field.node)?,
+        (_, Some(text)) => nanos(text, field.node)?,
+        _ => return Err(field.must_be("a duration such as `\"30s\"`")),
+    };
+    match time < least.into() {
+        true => Err(field.must_be("longer than 0")),
+        false => Ok(time),
+    }
+}
+
+/// Splits an entry such as `"16 write"` or `"1.5 s write"`. The example has a tick.
+pub(super) fn entry<'a>(
+    node: &'a Node,
+    noun: &str,
+    example: &str,
+    program: &Program,
+) -> Result<(u64, &'a str), SpecError> {
+    let malformed = || {
+        let allowed = match program.timing {
+            Some(_) => format!(
+                "a time and {noun}, as in `\"{}\"`",
+                example.replacen(' ', "s ", 1)
+            ),
+            None => format!("a tick and {noun}, as in `\"{example}\"`"),
+        };
+        must_be(noun, &allowed, node)
+    };
+    let (time, what) = node.text().and_then(first_word).ok_or_else(malformed)?;
+    if program.timing.is_some() {
+        let with_space = first_word(what).filter(|it| {
+            !duration::has_unit(time) && ["ns", "us", "ms", "s", "m", "h", "d"].contains(&it.0)
+        });
+        let (unit, what) = with_space.unwrap_or(("", what));
+        return Ok((nanos(&format!("{time}{unit}"), node)?, what));
+    }
+    let tick: u64 = time
+        .parse()
+        .map_err(|_| malformed().help(needs_step(time)))?;
+    if tick > u64::from(MAX_TICK) {
+        let title = format!("a tick must be a whole number from 0 to {MAX_TICK}, not {tick}");
+        return Err(SpecError::at(&node.place, title, ""));
+    }
+    Ok((tick, what))
+}
+
+fn first_word(text: &str) -> Option<(&str, &str)> {
+    let (first, rest) = text.trim().split_once(' ')?;
+    Some((first, rest.trim()))
+}
+
+fn nanos(text: &str, node: &Node) -> Result<u64, SpecError> {
+    duration::parse(text)
+        .map(i64::unsigned_abs)
+        .map_err(|cause| SpecError::at(&node.place, cause, "a time in a timed model"))
+}
+
+fn needs_step(text: &str) -> Option<&'static str> {
+    duration::has_unit(text).then_some(
+        "units need a timed model: add `\"time.step\" = \"10ms\"` to the schedule's `set`",
+    )
+}

@@ -1,0 +1,261 @@
+//! Executes a plan in continuous time, as a discrete-event simulation.
+//!
+//! At each instant, planned events come first, then those that happen as early as possible or that a deadline forces,
+//! then the clients' steps. Time then advances to the next instant of the plan or of a timer.
+
+use fencepost_language::program::{ClientId, ThreadId};
+use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
+use fencepost_semantics::interpreter::{Event, State, ThreadStatus};
+
+use super::executor::Executor;
+use super::obstacle::{Obstacle, Reason, SchedulePart};
+use super::plan::{ClientSchedule, Intent};
+
+const MAX_STEPS: usize = 100_000;
+
+impl Executor<'_> {
+    /// Stops at a model error, which the replay reports.
+    pub(super) fn run_timed(&mut self, step: u64) -> Result<(), Obstacle> {
+        while !self.has_failed && self.plan.until != Some(self.tick) {
+            if self.events.len() >= MAX_STEPS {
+                return Err(Obstacle {
+                    reason: Reason::TooManySteps(MAX_STEPS),
+                    ..self.no_end()
+                });
+            }
+            if self.fire_next(step)? {
+                continue;
+            }
+            self.check_instant()?;
+            if self.is_over() {
+                return self.check_pauses_used();
+            }
+            let delay = self.next_delay(step).ok_or_else(|| self.no_end())?;
+            self.tick += delay.duration();
+            self.alternatives.clear();
+            self.fire(delay);
+        }
+        Ok(())
+    }
+
+    /// Returns whether anything was left to do at this instant.
+    fn fire_next(&mut self, step: u64) -> Result<bool, Obstacle> {
+        if self.fire_scheduled_event() {
+            return Ok(true);
+        }
+        let enabled = self.enabled();
+        let early = match enabled.first() {
+            Some(Event::Begin { .. }) => self.true_time(&enabled),
+            _ => self
+                .planned_pause(&enabled)
+                .or_else(|| enabled.iter().find(|it| self.is_early(it, step)).cloned()),
+        };
+        if let Some(event) = early.or_else(|| self.forced(&enabled)) {
+            self.fire(event);
+            return Ok(true);
+        }
+        let before = self.events.len();
+        for client in &self.plan.order {
+            self.wake(*client);
+            if self.events.len() == before {
+                self.timed_turn(*client, step)?;
+            }
+            if self.events.len() > before {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// The pause of a blocked client only becomes enabled when the client is ready.
+    fn planned_pause(&self, enabled: &[Event]) -> Option<Event> {
+        let clients = self
+            .plan
+            .order
+            .iter()
+            .filter(|it| matches!(self.intent(**it), Intent::Paused(_)));
+        clients
+            .map(|it| Event::Pause(self.node_of(*it)))
+            .find(|it| enabled.contains(it))
+    }
+
+    /// The client whose schedule governs the thread, if that is its first.
+    fn planned_client(&self, thread: ThreadId) -> Option<ClientId> {
+        Some(self.model.program.client_of(thread)).filter(|it| self.thread_of(*it) == thread)
+    }
+
+    fn may_step(&self, thread: ThreadId, step: u64) -> bool {
+        self.stepped_at[usize::from(thread)].is_none_or(|last| last + step <= self.tick)
+    }
+
+    /// Whether the event happens as soon as it is enabled.
+    fn is_early(&self, event: &Event, step: u64) -> bool {
+        match (event, event.as_time()) {
+            // A wait of variable length lasts until the client's next written step.
+            (_, Some(TimeEvent::Expiry(timer))) => match self.node.state.timers[timer].site {
+                Site::Wait(thread) => self.planned_client(thread).is_none_or(|it| {
+                    !matches!(self.intent(it), Intent::Gap | Intent::Absent)
+                        && !self.has_taken_written_step(it)
+                }),
+                _ => true,
+            },
+            (Event::Deliver { .. }, _) => !self.is_held_back(event),
+            (Event::Act { thread, .. }, _) => {
+                self.planned_client(*thread).is_none() && self.may_step(*thread, step)
+            }
+            _ => matches!(
+                event,
+                Event::Arrive { .. } | Event::Proceed { .. } | Event::Handle { .. }
+            ),
+        }
+    }
+
+    /// Whether a delivery must wait for an entry of `happens`.
+    fn is_held_back(&self, event: &Event) -> bool {
+        self.is_scheduled_later(event)
+            || self
+                .product
+                .told(&self.node, event)
+                .is_ok_and(|it| it.faults > 0)
+    }
+
+    fn has_taken_written_step(&self, client: ClientId) -> bool {
+        matches!(self.intent(client), Intent::Take(_)) && !self.may_step(self.thread_of(client), 1)
+    }
+
+    /// The timers that have reached their deadline.
+    fn due(&self, state: &State) -> Vec<Site> {
+        let rates = state.rates(&self.model.program);
+        state
+            .timers
+            .iter()
+            .filter(|it| it.age >= it.bounds(&rates).1)
+            .map(|it| it.site)
+            .collect()
+    }
+
+    /// An event outside the clients without which time cannot pass.
+    fn forced(&self, enabled: &[Event]) -> Option<Event> {
+        let due = self.due(&self.node.state).len();
+        let mut candidates = enabled.iter().filter(|it| {
+            matches!(
+                it,
+                Event::Serve { .. } | Event::Deliver { .. } | Event::Heal
+            ) || matches!(it.as_time(), Some(TimeEvent::Expiry(_)))
+        });
+        let is_urgent = !self.product.untimed_events(&self.node).1;
+        let meets_deadline = |event: &Event| {
+            due > 0
+                && self
+                    .product
+                    .step(&self.node, event)
+                    .map_or(true, |it| self.due(&it.state).len() < due)
+        };
+        candidates
+            .find(|it| is_urgent || meets_deadline(it) || self.awaits_due_timer(it))
+            .cloned()
+    }
+
+    /// Messages that are sent together share a timer, which outlives the first delivery.
+    fn awaits_due_timer(&self, event: &Event) -> bool {
+        let (program, state) = (&self.model.program, &self.node.state);
+        let timer = state
+            .awaited_timer(program, event)
+            .map(|it| &state.timers[it]);
+        timer.is_some_and(|it| it.age >= it.bounds(&state.rates(program)).1)
+    }
+
+    /// Fires at most one event of the client.
+    fn timed_turn(&mut self, client: ClientId, step: u64) -> Result<(), Obstacle> {
+        let thread = self.thread_of(client);
+        let is_ready = !self.acts_of(client).is_empty();
+        let is_due = self.due(&self.node.state).contains(&Site::Step(thread));
+        let pause = Event::Pause(self.node_of(client));
+        match self.intent(client) {
+            Intent::Act if is_ready && self.may_step(thread, step) => self.turn(client)?,
+            Intent::Take(_) if is_ready && !self.has_taken_written_step(client) => {
+                self.turn(client)?
+            }
+            Intent::Absent if is_due => self.absent(client)?,
+            Intent::Gap if is_due && self.is_in_a_call(client) => self.continue_after_reply(client),
+            Intent::Gap if is_due && self.is_enabled(&pause) => self.fire(pause),
+            Intent::Gap if is_due => {
+                return Err(self.obstacle(client, self.gap(client), self.no_pause(client)));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Fails if something that the plan prescribes for this instant has not happened.
+    fn check_instant(&mut self) -> Result<(), Obstacle> {
+        self.check_events_fired()?;
+        for client in self.plan.order.iter().copied() {
+            let must_resume = self
+                .due(&self.node.state)
+                .contains(&Site::Pause(self.node_of(client)));
+            let is_blocked = !self.is_up(client)
+                || !self.is_due(client) && matches!(self.status(client), ThreadStatus::Next(_));
+            let (spot, reason) = match self.intent(client) {
+                Intent::Take(_) if !self.has_taken_written_step(client) => {
+                    return self.turn(client);
+                }
+                Intent::Act
+                    if self.stepped_at[usize::from(self.thread_of(client))].is_none()
+                        && matches!(self.status(client), ThreadStatus::Coming(_)) =>
+                {
+                    (SchedulePart::Client, self.no_act(client))
+                }
+                Intent::Paused(at) if must_resume => (SchedulePart::Pause(at), Reason::TooLong),
+                Intent::Paused(at) if !self.is_paused(client) && !is_blocked => {
+                    (SchedulePart::Pause(at), self.no_pause(client))
+                }
+                Intent::Gap if must_resume => (self.gap(client), Reason::TooLong),
+                _ => continue,
+            };
+            return Err(self.obstacle(client, spot, reason));
+        }
+        Ok(())
+    }
+
+    /// The delay until something can happen; `None` if nothing ever will.
+    fn next_delay(&self, step: u64) -> Option<Event> {
+        let mut instants: Vec<u64> = self
+            .plan
+            .happens
+            .iter()
+            .map(|it| it.tick)
+            .chain(self.plan.until)
+            .collect();
+        for schedule in &self.plan.courses {
+            match schedule {
+                ClientSchedule::Away => {}
+                ClientSchedule::Free(free) => {
+                    instants.push(free.arrives);
+                    instants.extend(
+                        free.pauses
+                            .iter()
+                            .flat_map(|it| [Some(it.from), it.to])
+                            .flatten(),
+                    );
+                }
+                ClientSchedule::Steps(steps) => instants.extend(steps.iter().map(|it| it.tick)),
+            }
+        }
+        for event in self.enabled() {
+            match event {
+                Event::Act { thread, .. } => {
+                    instants.extend(self.stepped_at[usize::from(thread)].map(|it| it + step))
+                }
+                // The listed delays lead to the timers' bounds.
+                _ if !self.node.state.timers.is_empty() => {
+                    instants.push(self.tick + event.duration())
+                }
+                _ => {}
+            }
+        }
+        let next = instants.into_iter().filter(|it| *it > self.tick).min()?;
+        let delay = TimeEvent::Delay((next - self.tick).try_into().ok()?).into();
+        self.product.choice(&self.node, &delay).map(|_| delay)
+    }
+}
