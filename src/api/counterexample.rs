@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use fencepost_trace::{describe_event, timeline};
+use fencepost_trace::timeline;
 
 use crate::report::sanitise::Sanitised;
 use crate::report::{Case, Invocation, trace_format};
@@ -17,10 +17,10 @@ pub struct Counterexample<'a> {
 }
 
 impl Counterexample<'_> {
-    /// A one-line description of each step.
+    /// A one-line description of each step. In a timed model it starts with the time: `at 30.001 s, `.
     pub fn steps(&self) -> impl ExactSizeIterator<Item = String> {
         let trace = &self.case.trace;
-        (0..trace.steps.len()).map(|step| describe_event(trace, step))
+        (0..trace.steps.len()).map(|step| trace.describe_with_time(step..step + 1))
     }
 
     /// For a liveness violation, the index of the first step of the cycle that repeats forever.

@@ -5,7 +5,7 @@ use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::interpreter::{Event, ModelError, Product, StoppedTime};
 use fencepost_semantics::property::carrier;
-use fencepost_trace::{Trace, describe_event};
+use fencepost_trace::{Trace, time};
 
 /// A model error found during the search, such as a value out of range or an ordering on `none`.
 #[derive(Clone, Debug)]
@@ -26,22 +26,38 @@ impl RuntimeError {
         let product = Product::new(&model.program, carrier::asked(&model.program));
         let (error, path) = match replay(&product, &failure.choices) {
             End::Failed(event, error) => {
-                let mut path = describe(&product, &failure.choices);
-                path.push(describe_failing_event(model, &event));
+                let trace = Trace::of_choices(&product, &failure.choices, None);
+                let (mut path, last) = (describe(&trace), describe_failing_event(model, &event));
+                path.push(match model.program.timing {
+                    Some(_) => format!(
+                        "at {}, {last}",
+                        time::instant(&model.program, trace.last_tick())
+                    ),
+                    None => last,
+                });
                 (diagnostic(&error, model), path)
             }
             End::Stopped(stopped) => {
-                let mut path =
-                    describe(&product, &[&failure.choices[..], &stopped.choices].concat());
-                path.push(match stopped.choices.len() - stopped.loop_from {
-                    1 => "the last step repeats forever".to_string(),
-                    steps => format!("the last {steps} steps repeat forever"),
-                });
+                let choices = [&failure.choices[..], &stopped.choices].concat();
+                let loop_from = failure.choices.len() + stopped.loop_from;
+                let trace = Trace::of_choices(&product, &choices, Some(loop_from));
+                let mut path = describe(&trace);
+                path.push(
+                    match trace
+                        .episodes()
+                        .iter()
+                        .filter(|it| it.start >= loop_from)
+                        .count()
+                    {
+                        1 => "the last step repeats forever".to_string(),
+                        steps => format!("the last {steps} steps repeat forever"),
+                    },
+                );
                 (diagnostic(&stopped.error, model), path)
             }
             End::Unexplained => (
                 SpecError::new(&*failure.message),
-                describe(&product, &failure.choices),
+                describe(&Trace::of_choices(&product, &failure.choices, None)),
             ),
         };
         Some(RuntimeError { error, path })
@@ -70,7 +86,7 @@ fn replay(product: &Product, choices: &[usize]) -> End {
     // Errors quote real counter values, but a cycle only closes on renamed ones.
     let (mut real, mut normalised) = (product.initial(), product.initial());
     for choice in choices {
-        let Some(event) = product.events(&real).into_iter().nth(*choice) else {
+        let Some(event) = product.event(&real, *choice) else {
             return End::Unexplained;
         };
         match (
@@ -86,10 +102,11 @@ fn replay(product: &Product, choices: &[usize]) -> End {
         .map_or(End::Unexplained, End::Stopped)
 }
 
-fn describe(product: &Product, choices: &[usize]) -> Vec<String> {
-    let trace = Trace::of_choices(product, choices, None);
-    (0..trace.steps.len())
-        .map(|position| describe_event(&trace, position))
+fn describe(trace: &Trace) -> Vec<String> {
+    trace
+        .episodes()
+        .into_iter()
+        .map(|it| trace.describe_with_time(it))
         .collect()
 }
 
@@ -131,18 +148,17 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
             let fault = &service.faults[usize::from(*fault)];
             format!("{}: fault {}", service.name, fault.name)
         }
+        Event::Jump { .. } if event.as_time().is_some() => "time passes".to_string(),
         Event::Jump { clock, .. } => {
             let clock = &program.adversary.clocks.all[usize::from(*clock)];
             format!("the clock of {} jumps", clock.name)
         }
         Event::Begin { .. } => "the initial state".to_string(),
         Event::Recover { .. } | Event::Restart { .. } => "recovery after a restart".to_string(),
-        Event::Tick
-        | Event::Pause(_)
-        | Event::Resume(_)
-        | Event::Crash(_)
-        | Event::Part { .. }
-        | Event::Heal => "the next tick".to_string(),
+        Event::Tick => "the next tick".to_string(),
+        Event::Pause(_) | Event::Resume(_) | Event::Crash(_) | Event::Part { .. } | Event::Heal => {
+            "a fault starts or ends".to_string()
+        }
     };
     format!("{who}: this step fails")
 }

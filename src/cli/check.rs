@@ -68,6 +68,7 @@ impl Check {
             false => self.outputs.clone(),
         };
         outputs.check_files(&jobs)?;
+        jobs.iter().try_for_each(|job| self.search.check_job(job))?;
         let search = self.search.search()?;
         let options = human::ReportOptions {
             color: wants_color(),

@@ -85,6 +85,7 @@ pub(super) struct Search<'a> {
 impl Search<'_> {
     /// Returns `None` if another process of the cluster writes the report.
     pub(super) fn run_job(&self, job: Job) -> Result<Option<Run>, CliError> {
+        self.args.check_job(&job)?;
         let model = job.model.clone();
         let search_error = |failure: Failure| search_error(&failure, &model);
         let limits = self.remaining_limits();
@@ -127,6 +128,7 @@ impl Search<'_> {
         if self.session.is_some() {
             return self.run_job(job);
         }
+        self.args.check_job(&job)?;
         let limits = self.remaining_limits();
         let _progress = Progress::show(&limits);
         let failure = match Run::of(job.clone(), self, &limits) {
@@ -212,6 +214,28 @@ impl SearchArgs {
             limits,
             threads,
         })
+    }
+
+    /// Rejects the options that cannot apply to the job.
+    pub(super) fn check_job(&self, job: &Job) -> Result<(), CliError> {
+        match (&job.model.program.timing, &job.variant) {
+            (None, _) => Ok(()),
+            (_, None) => self.check_timed(&job.name),
+            (_, Some(variant)) => self.check_timed(&format!("variant {variant} of {}", job.name)),
+        }
+    }
+
+    /// Rejects the options that the zone engine would ignore.
+    pub(super) fn check_timed(&self, subject: &str) -> Result<(), CliError> {
+        let option = match self.engine {
+            EngineKind::Fast if self.hosts.is_none() => return Ok(()),
+            EngineKind::Fast => "--hosts".to_string(),
+            other => format!("--engine {}", name(other)),
+        };
+        Err(CliError::InvalidInput(format!(
+            "error: {subject} is timed, and {option} only supports ticks\n\nOmit {option} to use the zone \
+             engine on this machine, or choose a --variant without `time.step`."
+        )))
     }
 
     fn reject_hosts(&self, subcommand: &str) -> Result<(), CliError> {

@@ -115,6 +115,9 @@ impl Sweep {
         let cells = self.search.cells("sweep", &stop)?;
         let targets = self.targets()?;
         let plan = self.plan(&cells.limits)?;
+        if plan.is_timed() {
+            self.search.check_timed("the model")?;
+        }
         let prediction = self.prediction(&plan)?;
         let result = self.compute(&plan, prediction.as_ref(), cells, &stop)?;
         let mut is_shown = false;

@@ -4,6 +4,11 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use fencepost_search::Counterexample;
 
+use crate::check::{Row, Run};
+
+/// Below either page, this and a property's name redirect to its counterexample.
+pub(super) const PATH_OF: &str = "path/";
+
 /// Where the front server mounts stateright's page.
 pub(super) const STATERIGHT_UI: &str = "/stateright/";
 
@@ -18,6 +23,8 @@ pub fn stateright_start(addr: SocketAddr) -> String {
 }
 
 /// The URL that opens a counterexample in stateright's Explorer, with its last step selected.
+///
+/// For a timed model, it must be one of the [`paths`](super::Stateright::paths).
 #[must_use]
 pub fn stateright_address(addr: SocketAddr, counterexample: &Counterexample) -> String {
     format!(
@@ -45,6 +52,16 @@ pub fn start(addr: SocketAddr) -> String {
 #[must_use]
 pub fn address(addr: SocketAddr, counterexample: &Counterexample) -> String {
     start(addr) + &fragment(counterexample)
+}
+
+/// The links to the timeline and to stateright's Explorer in a report. Only the server knows the action indices of a
+/// timed counterexample.
+pub(crate) fn links(addr: SocketAddr, run: &Run, row: &Row, found: &Counterexample) -> [String; 2] {
+    match run.job.model.program.timing {
+        Some(_) => ["/", STATERIGHT_UI]
+            .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), run.name(row))),
+        None => [address(addr, found), stateright_address(addr, found)],
+    }
 }
 
 /// stateright's path syntax: initial state 0, then action indices. `loop=n` starts a lasso's cycle after n steps.

@@ -3,6 +3,9 @@
 //! The first search defines the states and action indices. Every other one is an *observer*: it follows the same
 //! events in its own product, to tell where its property is violated.
 
+use std::collections::HashMap;
+use std::sync::Arc;
+
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::{PropertyInfo, PropertySet};
@@ -10,6 +13,7 @@ use fencepost_trace::Trace;
 use fencepost_trace::escape::json_in_html;
 use serde::Serialize;
 
+use super::actions::{Action, Position};
 use super::address::fragment;
 use super::{Finding, Listing};
 use crate::check::Run;
@@ -24,6 +28,11 @@ pub(super) struct Content {
     pub product: Product,
     #[serde(skip)]
     observers: Vec<Product>,
+    #[serde(skip)]
+    pub shortcuts: HashMap<Position, Vec<Action>>,
+    /// The empty trace and the timed counterexamples, in `product`.
+    #[serde(skip)]
+    pub replays: Vec<Arc<Trace>>,
 }
 
 /// The verdict on one property.
@@ -33,7 +42,7 @@ pub(super) struct Entry {
     pub verdict: &'static str,
     meaning: String,
     violation: String,
-    address: Option<String>,
+    pub address: Option<String>,
     steps: usize,
     pub explanation: Option<String>,
     /// The counterexample, in the action indices of the first search.
@@ -41,7 +50,7 @@ pub(super) struct Entry {
     pub path: Option<Counterexample>,
     /// The counterexample, replayed in the search that found it.
     #[serde(skip)]
-    trace: Option<Trace>,
+    trace: Option<Arc<Trace>>,
 }
 
 /// The state of each observer; `None` once the path has left the bounds of its search.
@@ -49,16 +58,55 @@ pub(super) type Observed = Vec<Option<ProductState>>;
 
 impl Content {
     pub(super) fn new(product: Product, listing: &Listing) -> Content {
-        Content {
+        Content::with_others(product, listing, &[])
+    }
+
+    fn with_others(product: Product, listing: &Listing, others: &[(Product, Listing)]) -> Content {
+        let observers = others
+            .iter()
+            .map(|it| it.0.clone())
+            .filter(|product| product.asked.iter().any(|it| !it.is_about_loops()));
+        let mut content = Content {
             world: listing.world.clone(),
-            findings: listing
-                .findings
-                .iter()
-                .map(|it| Entry::new(it, &product, &product))
-                .collect(),
-            product,
-            observers: Vec::new(),
+            findings: Vec::new(),
+            product: product.clone(),
+            observers: observers.collect(),
+            shortcuts: HashMap::new(),
+            replays: vec![Arc::new(Trace::beginning(&product))],
+        };
+        content.add(&product, listing);
+        for (product, listing) in others {
+            content.add(product, listing);
         }
+        content
+    }
+
+    fn add(&mut self, searched: &Product, listing: &Listing) {
+        let is_first = Arc::ptr_eq(&searched.world.program, &self.product.world.program);
+        for finding in &listing.findings {
+            let trace = finding
+                .verdict
+                .counterexample()
+                .map(|it| Arc::new(Trace::of_choices(searched, &it.choices, it.loop_from)));
+            let path = trace.as_ref().and_then(|it| self.add_path(it));
+            match &trace {
+                Some(trace) if path.is_none() || trace.program().timing.is_none() => {}
+                Some(trace) if is_first => self.replays.push(Arc::clone(trace)),
+                Some(trace) => self
+                    .replays
+                    .extend(self.replay(trace.steps.iter().map(|it| &it.event))),
+                None => {}
+            }
+            self.findings
+                .push(Entry::new(finding, searched, trace, path));
+        }
+    }
+
+    fn replay<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Option<Arc<Trace>> {
+        let events: Vec<_> = events.cloned().collect();
+        Trace::replay(&self.product, &events, None)
+            .ok()
+            .map(Arc::new)
     }
 
     /// `None` if there is no run.
@@ -73,19 +121,11 @@ impl Content {
             )
         });
         let (product, listing) = searches.next()?;
-        let mut content = Content::new(product, &listing);
-        for (product, listing) in searches {
-            content.findings.extend(
-                listing
-                    .findings
-                    .iter()
-                    .map(|it| Entry::new(it, &product, &content.product)),
-            );
-            if product.asked.iter().any(|it| !it.is_about_loops()) {
-                content.observers.push(product);
-            }
-        }
-        Some(content)
+        Some(Content::with_others(
+            product,
+            &listing,
+            &searches.collect::<Vec<_>>(),
+        ))
     }
 
     /// Escaped so that text from the model cannot close the enclosing `<script>` element.
@@ -100,13 +140,16 @@ impl Content {
             .filter(move |it| it.path.as_ref().is_some_and(|path| path.choices == choices))
     }
 
-    /// Replays a path. A counterexample keeps its loop, its mark and the variables that its property reads.
-    pub(super) fn trace(&self, choices: &[usize]) -> Trace {
+    /// Replays a path, given both as indices and as actions. `None` on a model error.
+    pub(super) fn trace(&self, choices: &[usize], path: &[Action]) -> Option<Arc<Trace>> {
+        self.counterexample(choices)
+            .or_else(|| self.replay(path.iter().flat_map(|it| it.events.iter())))
+    }
+
+    /// The counterexample with this path, which has its loop, its mark and the variables that its property reads.
+    pub(super) fn counterexample(&self, choices: &[usize]) -> Option<Arc<Trace>> {
         let known = self.ending_at(choices).filter_map(|it| it.trace.as_ref());
-        known
-            .min_by_key(|trace| trace.loop_from.is_none())
-            .cloned()
-            .unwrap_or_else(|| Trace::of_choices(&self.product, choices, None))
+        known.min_by_key(|trace| trace.loop_from.is_none()).cloned()
     }
 
     /// The properties that a single step can violate or reach.
@@ -134,7 +177,7 @@ impl Content {
         let step = |(product, state): (&Product, &Option<ProductState>)| {
             let state = state
                 .as_ref()
-                .filter(|it| product.events(it).contains(event))?;
+                .filter(|it| product.choice(it, event).is_some())?;
             product.step(state, event).ok()
         };
         self.observers.iter().zip(before).map(step).collect()
@@ -164,13 +207,13 @@ fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = P
 }
 
 impl Entry {
-    fn new(finding: &Finding, searched: &Product, shown: &Product) -> Entry {
+    fn new(
+        finding: &Finding,
+        searched: &Product,
+        trace: Option<Arc<Trace>>,
+        path: Option<Counterexample>,
+    ) -> Entry {
         let info = PropertyInfo::of(&searched.world.program, finding.property);
-        let trace = finding
-            .verdict
-            .counterexample()
-            .map(|it| Trace::of_choices(searched, &it.choices, it.loop_from));
-        let path = trace.as_ref().and_then(|trace| path_in(shown, trace));
         let meaning = match &finding.verdict {
             Verdict::Proved => info.meaning(false),
             Verdict::ProvedWithin(bounds) => format!(
@@ -201,28 +244,6 @@ impl Entry {
             trace,
         }
     }
-}
-
-/// The action indices of a trace in a product. They can differ if only one of the searches had to add a bound.
-fn path_in(product: &Product, trace: &Trace) -> Option<Counterexample> {
-    let mut state = product.initial();
-    let mut choices = Vec::new();
-    for step in &trace.steps {
-        choices.push(
-            product
-                .events(&state)
-                .iter()
-                .position(|it| *it == step.event)?,
-        );
-        state = product
-            .step_for_people(&state, &step.event, &mut Vec::new())
-            .ok()?
-            .node;
-    }
-    Some(Counterexample {
-        choices,
-        loop_from: trace.loop_from,
-    })
 }
 
 #[cfg(test)]

@@ -56,9 +56,9 @@ pub(super) fn message(status: StatusCode, text: &str) -> Response {
 }
 
 /// A temporary redirect. Browsers carry the URL fragment over.
-pub(super) fn redirect(to: &'static str) -> Response {
+pub(super) fn redirect(to: &str) -> Response {
     let mut response = message(StatusCode::TEMPORARY_REDIRECT, to);
-    let location = HeaderValue::from_static(to);
+    let location = HeaderValue::from_str(to).expect("routes and action indices are ASCII");
     response.headers_mut().insert(header::LOCATION, location);
     response
 }

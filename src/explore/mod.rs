@@ -8,6 +8,7 @@
 //! requests, `content` is what both pages show, and `page`, `navigation` and `path_view` make up the
 //! timeline.
 
+mod actions;
 mod address;
 mod content;
 mod error;
@@ -21,6 +22,7 @@ mod routes;
 mod serve;
 mod stateright;
 
+pub(crate) use address::links;
 pub use address::{address, start, stateright_address, stateright_start};
 pub use error::ServeError;
 pub use host::Address;

@@ -33,6 +33,11 @@ pub(super) fn files(listing: &Content, has_stateright: bool) -> serde_json::Resu
         content,
     };
     let index = INDEX.replace(HIDDEN, if has_stateright { "" } else { "hidden" });
+    let time = match listing.product.world.program.timing {
+        Some(_) => "Other delays than those offered are possible. ×N counts similar steps.",
+        None => "A tick is the time a running client needs for one step of its program.",
+    };
+    let index = index.replace("{{time}}", time);
     let index = index.replace(LISTING, &listing.json()?);
     Ok([
         file("/", http::HTML, index),

@@ -1,11 +1,11 @@
 //! The JSON view of a path's steps and states. The timeline page's script depends on the field names.
 
-use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::PropertyInfo;
-use fencepost_trace::Trace;
+use fencepost_trace::{Trace, describe_node, time};
 use serde::Serialize;
 
-use super::content::{Content, Observed};
+use super::actions::{Action, Position};
+use super::content::Content;
 
 #[derive(Debug, Serialize)]
 pub(super) struct PathView {
@@ -24,75 +24,65 @@ pub(super) struct Step {
 
 #[derive(Debug, Serialize)]
 struct StateView {
-    time: usize,
+    time: u64,
+    /// The time as text.
+    when: String,
     table: String,
     /// Index of the first state on the path that equals this one after normalisation.
     same_as: usize,
 }
 
 impl PathView {
-    /// The states are described from `shown`, a replay of the path in any of the searches.
-    pub(super) fn of(content: &Content, path: &[Event], shown: &Trace) -> PathView {
-        let product = &content.product;
-        let mut observed = content.observe_start();
-        let trace = replayed(product, path);
-        let mut normalised = vec![product.initial()];
-        let mut account = PathView {
-            steps: Vec::new(),
-            states: vec![StateView::of(shown, 0, &normalised)],
+    /// `positions` includes the initial one. `trace` is a replay of the path in any of the searches.
+    pub(super) fn of(
+        content: &Content,
+        path: &[Action],
+        positions: &[Position],
+        trace: &Trace,
+    ) -> PathView {
+        let state = |steps: usize, at: &Position| StateView {
+            time: trace.time_before(steps),
+            when: time::short(trace.program(), trace.time_before(steps)),
+            table: describe_node(trace, trace.before(steps)),
+            same_as: positions.iter().take_while(|it| it.node != at.node).count(),
         };
-        for (position, step) in trace.steps.iter().enumerate() {
-            observed = content.observe(&observed, &step.event);
-            account
-                .steps
-                .push(self::step(content, &trace, position, &observed));
-            let next = normalised
-                .last()
-                .and_then(|last| product.step(last, &step.event).ok());
-            normalised.extend(next);
-            account
-                .states
-                .push(StateView::of(shown, position + 1, &normalised));
+        let mut view = PathView {
+            steps: Vec::new(),
+            states: vec![state(0, &positions[0])],
+        };
+        let mut steps = 0..0;
+        for (action, target) in path.iter().zip(&positions[1..]) {
+            steps = steps.end..steps.end + action.events.len();
+            let what = trace.describe_episode(steps.clone());
+            view.steps.push(Step::new(
+                content,
+                what,
+                &trace.steps[steps.clone()],
+                target,
+            ));
+            view.states.push(state(steps.end, target));
         }
-        account
+        view
     }
 }
 
-impl StateView {
-    /// The state before step `position`. `normalised` holds the normalised states up to and including it.
-    fn of(trace: &Trace, position: usize, normalised: &[ProductState]) -> StateView {
-        let here = normalised.len() - 1;
-        let before = &normalised[..here];
-        let ticks = trace.steps[..position]
-            .iter()
-            .filter(|step| step.event == Event::Tick);
-        StateView {
-            time: ticks.count(),
-            table: fencepost_trace::describe_node(trace, trace.before(position)),
-            same_as: before
-                .iter()
-                .position(|other| *other == normalised[here])
-                .unwrap_or(here),
+impl Step {
+    pub(super) fn new(
+        content: &Content,
+        what: String,
+        steps: &[fencepost_trace::Step],
+        target: &Position,
+    ) -> Step {
+        let (notes, violates): (Vec<_>, Vec<_>) = content
+            .violated(target.node.violated, &target.observed)
+            .into_iter()
+            .partition(|it| it.has_examples());
+        Step {
+            what,
+            fault: steps.iter().any(|it| it.faults > 0),
+            violates: names(&violates),
+            notes: names(&notes),
         }
-    }
-}
-
-/// Falls back to the empty trace on a model error.
-pub(super) fn replayed(product: &Product, path: &[Event]) -> Trace {
-    Trace::replay(product, path, None).unwrap_or_else(|_| Trace::beginning(product))
-}
-
-pub(super) fn step(content: &Content, trace: &Trace, position: usize, observed: &Observed) -> Step {
-    let it = &trace.steps[position];
-    let (notes, violates): (Vec<_>, Vec<_>) = content
-        .violated(it.violated, observed)
-        .into_iter()
-        .partition(|it| it.has_examples());
-    Step {
-        what: fencepost_trace::describe_event(trace, position),
-        fault: it.faults > 0,
-        violates: names(&violates),
-        notes: names(&notes),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use hyper::{Method, StatusCode, header};
 
-use super::address::STATERIGHT_UI;
+use super::address::{PATH_OF, STATERIGHT_UI};
 use super::host::AllowedHosts;
 use super::http::{self, Request, Response};
 use super::navigation::Navigator;
@@ -31,6 +31,9 @@ impl Routes {
             (_, false) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use GET or HEAD"),
             (_, true) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use POST"),
         };
+        if let Some(target) = self.counterexample(path) {
+            return http::redirect(&target);
+        }
         match (&self.stateright, stateright_route(path)) {
             (Some(stateright), Some((path, content_type))) => {
                 stateright.forward(method, path, content_type).await
@@ -72,6 +75,20 @@ impl Routes {
             ));
         }
         Ok(())
+    }
+
+    /// Resolves a link that names a property.
+    fn counterexample(&self, path: &str) -> Option<String> {
+        let (page, name) = path
+            .split_once(PATH_OF)
+            .filter(|it| ["/", STATERIGHT_UI].contains(&it.0))?;
+        let finding = self
+            .navigator
+            .content
+            .findings
+            .iter()
+            .find(|it| it.property == name)?;
+        Some(format!("{page}{}", finding.address.as_ref()?))
     }
 
     fn timeline(&self, path: &str) -> Response {

@@ -4,6 +4,7 @@ use std::fmt;
 
 use fencepost_language::clocks::{Clock, ClockOwner, Rate};
 use fencepost_language::document::wording::counted;
+use fencepost_language::duration;
 use fencepost_language::program::{
     Delay, Instruction, LossKind, Machine, PauseTarget, Program, ServiceId,
 };
@@ -18,6 +19,8 @@ pub(super) struct Assumptions {
     clients: usize,
     pace: String,
     message_delays: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time: Option<String>,
     pub faults_off: Vec<String>,
     fairness: &'static str,
 }
@@ -33,22 +36,28 @@ impl Assumptions {
     pub(super) fn of(program: &Program) -> Assumptions {
         let paces = program.clients.iter().map(|client| {
             let kind = &program.kinds[usize::from(client.kind)];
-            let pace = match kind.any_pace {
-                true if !kind.handlers.is_empty() => "steps at any pace but handlers at once",
-                true => "steps at any pace",
-                false => "one step per tick",
+            let step = program.timing.as_ref().map(|it| duration::format(it.step));
+            let pace = match (kind.any_pace, step) {
+                (true, _) if kind.handlers.is_empty() => "steps at any pace".to_string(),
+                (true, None) => "steps at any pace but handlers at once".to_string(),
+                (true, Some(step)) => format!("steps at any pace but handlers within {step}"),
+                (false, None) => "one step per tick".to_string(),
+                (false, Some(step)) => {
+                    format!("a ready thread steps within 0 to {step}, and again after a pause")
+                }
             };
-            (client.name.as_str(), pace.to_string())
+            (client.name.as_str(), pace)
         });
         let delays = (0..).zip(&program.services).map(|(id, service)| {
             (
                 service.name.as_str(),
-                delay(program.network.delay(id)) + &instant_rules(program, id),
+                delay(program, program.network.delay(id)) + &instant_rules(program, id),
             )
         });
         Assumptions {
             clients: program.clients.len(),
             pace: grouped(paces),
+            time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
             faults_off: faults_off(program),
             fairness: "time advances and every runnable thread eventually steps",
@@ -65,6 +74,9 @@ impl fmt::Display for Assumptions {
             self.pace,
             self.message_delays
         )?;
+        if let Some(time) = &self.time {
+            write!(f, "; {time}")?;
+        }
         if !self.faults_off.is_empty() {
             write!(f, "; faults off: {}", self.faults_off.join(", "))?;
         }
@@ -85,14 +97,34 @@ fn grouped<'a>(phrases: impl Iterator<Item = (&'a str, String)>) -> String {
     described.collect::<Vec<_>>().join(", ")
 }
 
-fn delay(delay: Option<Delay>) -> String {
+fn continuous_time(program: &Program) -> String {
+    let order = "events of one instant in any order, lease expiry first";
+    match program
+        .adversary
+        .clocks
+        .all
+        .iter()
+        .any(|it| it.beats.len() > 1)
+    {
+        true => format!("{order}; clock rates anywhere in their range"),
+        false => order.to_string(),
+    }
+}
+
+fn delay(program: &Program, delay: Option<Delay>) -> String {
     let Some(delay) = delay else {
         return "no message delay".to_string();
     };
     let length = if delay.endless {
         "any length".to_string()
     } else if delay.least == delay.most {
-        counted(delay.most, "tick")
+        program.describe_time(delay.most)
+    } else if program.timing.is_some() {
+        format!(
+            "{} to {}",
+            program.describe_time(delay.least),
+            program.describe_time(delay.most)
+        )
     } else {
         format!("{} to {} ticks", delay.least, delay.most)
     };

@@ -83,8 +83,7 @@ pub(super) fn counterexample(
     let story = wrapped(&explain(&run.job.model, &trace, row.property), "", "");
     let again = options.invocation.check(&run.job, row.property);
     let browse = options.invocation.explore(&run.job);
-    let stateright = explore::stateright_address(options.invocation.explorer, found);
-    let address = explore::address(options.invocation.explorer, found);
+    let [address, stateright] = explore::links(options.invocation.explorer, run, row, found);
     format!(
         "\n{heading}\n\n{drawing}\n{story}\n{}\nShow it again:  {again}\nBrowse it:      {browse}\n\
          then open       {stateright}\nor the timeline {address}\n",
@@ -97,6 +96,12 @@ pub(super) fn title(run: &Run, row: &Row, trace: &Trace) -> String {
     let name = run.name(row);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),
+        _ if trace.program().timing.is_some() => {
+            match run.outcome.cheapest || trace.faults().total() == 0 {
+                true => format!("a counterexample to {name} with the fewest faults"),
+                false => format!("a counterexample to {name}, perhaps not with the fewest faults"),
+            }
+        }
         // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
         _ if run.outcome.cheapest && trace.loop_from.is_some() => {
             format!("the counterexample to {name} that reaches its loop soonest")

@@ -12,7 +12,7 @@ use fencepost_search::{Cause, Counterexample, Failure, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_trace::escape::printable;
-use fencepost_trace::{Trace, capital, describe_event};
+use fencepost_trace::{Trace, capital};
 
 use super::options::{WIDTH, wrapped};
 use super::verdict::{VERDICTS, names_by};
@@ -268,30 +268,51 @@ fn are(number: usize) -> &'static str {
 /// The links that `explore` prints once it is serving.
 #[must_use]
 pub fn exploring(run: &Run, options: &ReportOptions) -> String {
-    let paths = run
-        .rows
-        .iter()
-        .filter_map(|row| Some((run.name(row), row.verdict.counterexample()?)));
-    links(&paths.collect::<Vec<_>>(), options)
+    let paths = run.rows.iter().filter_map(|row| {
+        Some((
+            run.name(row),
+            explore::links(
+                options.invocation.explorer,
+                run,
+                row,
+                row.verdict.counterexample()?,
+            ),
+        ))
+    });
+    link_list(&paths.collect::<Vec<_>>(), options)
 }
 
 /// Links to both Explorer pages, and to the path of each of these properties.
 #[must_use]
 pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
+    let paths = paths.iter().map(|(name, found)| {
+        (
+            *name,
+            [
+                explore::address(addr, found),
+                explore::stateright_address(addr, found),
+            ],
+        )
+    });
+    link_list(&paths.collect::<Vec<_>>(), options)
+}
+
+fn link_list(paths: &[(&str, [String; 2])], options: &ReportOptions) -> String {
+    let addr = options.invocation.explorer;
     let mut text = format!(
         "Open {} in a browser. Ctrl-C ends it.\n",
         explore::start(addr)
     );
-    let links = |text: &mut String, link: fn(_, &Counterexample) -> String| {
-        for (name, found) in paths {
-            let _ = writeln!(text, "  {name:<16}  {}", link(addr, found));
+    let links = |text: &mut String, page: usize| {
+        for (name, links) in paths {
+            let _ = writeln!(text, "  {name:<16}  {}", links[page]);
         }
     };
-    links(&mut text, explore::address);
+    links(&mut text, 0);
     let start = explore::stateright_start(addr);
     let _ = writeln!(text, "\nIn stateright's Explorer: {start}");
-    links(&mut text, explore::stateright_address);
+    links(&mut text, 1);
     text
 }
 
@@ -334,8 +355,10 @@ fn title(run: &Run) -> String {
 fn path(failure: &Failure, model: &Model) -> Vec<String> {
     let product = Product::new(&model.program, PropertySet::EMPTY);
     let trace = Trace::of_choices(&product, &failure.choices, None);
-    (0..trace.steps.len())
-        .map(|position| describe_event(&trace, position))
+    trace
+        .episodes()
+        .into_iter()
+        .map(|it| trace.describe_with_time(it))
         .collect()
 }
 
@@ -654,9 +677,13 @@ fn statistics(configuration: Configuration) -> String {
         0 if configuration.states() > 1 => String::new(),
         depth => format!(", depth {}", grouped(depth)),
     };
+    let (engine, state) = match configuration.job().model.program.timing {
+        Some(_) => ("zone engine: ", "zone"),
+        None => ("", "state"),
+    };
     format!(
-        "{searches}{about}{}, {}{depth}, {:.2} s",
-        counted(grouped(configuration.states()), "state"),
+        "{engine}{searches}{about}{}, {}{depth}, {:.2} s",
+        counted(grouped(configuration.states()), state),
         counted(grouped(configuration.transitions()), "transition"),
         configuration.seconds()
     )

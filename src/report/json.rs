@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_semantics::property::{Level, PropertyId};
-use fencepost_trace::view::{self, LeaseView, StepView};
+use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
 use super::assumptions::Assumptions;
@@ -52,6 +52,8 @@ struct RunView<'a> {
     bounds: Vec<String>,
     assumptions: Assumptions,
     judged_by: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time_unit: Option<&'static str>,
     states: usize,
     transitions: usize,
     depth: usize,
@@ -103,7 +105,7 @@ struct CounterexampleView<'a> {
     faults: String,
     loop_from: Option<usize>,
     choices: &'a [usize],
-    steps: Vec<StepView>,
+    steps: Vec<StepWithTime>,
     leases: Vec<LeaseView>,
     command: String,
     explorer: String,
@@ -128,6 +130,7 @@ fn run_view<'a>(configuration: Configuration<'a>, invocation: &Invocation) -> Ru
             PassCriterion::Expectations(_) => "expectations",
             PassCriterion::Properties { .. } => "properties",
         },
+        time_unit: fencepost_trace::time::unit(&run.job.model.program),
         states: configuration.states(),
         transitions: configuration.transitions(),
         depth: configuration.depth(),
@@ -208,6 +211,7 @@ fn standing(standing: Status) -> &'static str {
 }
 
 fn counterexample_view<'a>(case: &Case<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
+    let [explorer, _] = explore::links(invocation.explorer, case.run, case.row, case.found);
     CounterexampleView {
         explanation: case.explanation(),
         values: case
@@ -217,9 +221,9 @@ fn counterexample_view<'a>(case: &Case<'a>, invocation: &Invocation) -> Countere
         faults: case.trace.faults().to_string(),
         loop_from: case.found.loop_from,
         choices: &case.found.choices,
-        steps: view::steps(&case.trace),
+        steps: view::steps_with_times(&case.trace),
         leases: view::leases(&case.trace),
         command: invocation.check(&case.run.job, case.row.property),
-        explorer: explore::address(invocation.explorer, case.found),
+        explorer,
     }
 }

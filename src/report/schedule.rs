@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use fencepost_language::document::{Override, SpecError};
 use fencepost_semantics::property::Property;
-use fencepost_trace::timeline;
+use fencepost_trace::{time, timeline};
 
 use super::Invocation;
 use super::advice::advice;
@@ -115,7 +115,11 @@ fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -
         };
         return verdict_columns(info.name(), word, |it| paint.good(it), "");
     };
-    let word = format!("{}, tick {tick}", info.word("violated"));
+    let word = format!(
+        "{}, {}",
+        info.word("violated"),
+        time::instant(&execution.model.program, tick)
+    );
     let decides = execution.deciding_violations().contains(property);
     let beyond = if decides || info.is_goal() || execution.model.notes(property) {
         ""

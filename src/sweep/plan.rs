@@ -148,6 +148,12 @@ impl Plan {
         self.cells.len()
     }
 
+    /// Whether the model sets `time.step`.
+    #[must_use]
+    pub fn is_timed(&self) -> bool {
+        self.first.program.timing.is_some()
+    }
+
     pub(super) fn model(&self, cell: usize) -> Option<Model> {
         let values = self.cells.get(cell)?;
         let settings = self.recipe.settings(&self.axes, values);

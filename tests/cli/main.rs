@@ -25,6 +25,7 @@ mod stopped;
 mod study_guide;
 mod sweep;
 mod text_report;
+mod timed;
 mod trace_files;
 mod user_properties;
 mod verbs;

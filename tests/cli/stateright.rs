@@ -13,14 +13,14 @@ use serde_json::Value;
 
 use crate::server::{Server, browse, command, request, send};
 
-fn get(addr: SocketAddr, path: &str) -> Value {
+pub(crate) fn get(addr: SocketAddr, path: &str) -> Value {
     let response = request(addr, "GET", path);
     assert!(response.starts_with("HTTP/1.1 200"), "{path}: {response}");
     serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
 }
 
 /// A text field of the last step of a path such as `0/3/1`.
-fn last_step(addr: SocketAddr, path: &str, field: &str) -> String {
+pub(crate) fn last_step(addr: SocketAddr, path: &str, field: &str) -> String {
     let (before, index) = path.rsplit_once('/').unwrap();
     let steps = get(addr, &format!("/.states/{before}"));
     steps[index.parse::<usize>().unwrap()][field]
@@ -29,7 +29,7 @@ fn last_step(addr: SocketAddr, path: &str, field: &str) -> String {
         .to_string()
 }
 
-fn path_of(link: &str) -> &str {
+pub(crate) fn path_of(link: &str) -> &str {
     let (_, path) = link.split_once("#/steps/").unwrap();
     path.split('?').next().unwrap()
 }

@@ -76,7 +76,7 @@ fn assert_output(output: &Output, code: i32, parts: &[&str]) {
 }
 
 #[track_caller]
-fn assert_valid(schema: &str, text: &str) {
+pub(crate) fn assert_valid(schema: &str, text: &str) {
     jsonschema::validate(
         &serde_json::from_str(schema).unwrap(),
         &serde_json::from_str(text).unwrap(),

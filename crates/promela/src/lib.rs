@@ -45,6 +45,11 @@ impl std::error::Error for Unsupported {}
 /// # Errors
 /// If only the interpreter can run the model.
 pub fn promela(program: &Program, asked: PropertySet, head: &Head) -> Result<String, Unsupported> {
+    if program.timing.is_some() {
+        let reason =
+            "it is timed, and Promela has no continuous time; export a variant without `time.step`";
+        return Err(Unsupported(reason.to_owned()));
+    }
     if program.has_ambiguous_snapshots() {
         let reason = "it keeps snapshots of a table or of replicated data; use `read` and `write` without `from`";
         return Err(Unsupported(reason.to_owned()));

@@ -11,7 +11,7 @@ function readAddress(hash) {
   if (hash === "" || hash === "#" || hash === "#/") {
     return { choices: [], at: 0, loop: null };
   }
-  const form = /^#\/steps\/0((?:\/\d{1,9})*)\/?(?:\?([^?]*))?$/.exec(hash);
+  const form = /^#\/steps\/0((?:\/\d{1,15})*)\/?(?:\?([^?]*))?$/.exec(hash);
   if (!form) {
     return null;
   }

@@ -80,7 +80,7 @@ function pathEntry(route, account, step, index) {
     time > before ? "ticks" : "",
   ];
   return element("li", { class: kinds.join(" "), "aria-current": route.at === taken ? "step" : null },
-    element("span", { class: "time" }, `t=${before}`),
+    element("span", { class: "time" }, `t=${account.states[index].when}`),
     element("a", { href: writeAddress(route.choices, taken, route.loop) }, step.what),
     ...marks(step),
     repeats && index === route.loop ? element("em", { class: "mark" }, "loop begins") : null);
@@ -118,7 +118,7 @@ function showState(route, account) {
   const title = route.at === 0
     ? "The beginning"
     : `Step ${route.at} of ${account.steps.length}: ${account.steps[route.at - 1].what}`;
-  byId("here-title").textContent = `${title} (t=${state.time})`;
+  byId("here-title").textContent = `${title} (t=${state.when})`;
   document.title = `${title} · Fencepost`;
   byId("state").textContent = state.table;
   byId("back").disabled = route.at === 0;

@@ -1,22 +1,21 @@
 //! A search state together with the path that reached it.
 //!
-//! Equality and hashing use only the normalised [`ProductState`]s, which keeps the state space finite. The path
+//! Equality and hashing use only the normalised [`Position`], which keeps the state space finite. The path
 //! is replayed for display, to recover the real tokens, times and values.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
-use fencepost_semantics::interpreter::{Event, ProductState};
 use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::Trace;
 
-use crate::explore::content::{Content, Observed};
+use crate::explore::actions::{Action, Position};
+use crate::explore::content::Content;
 
 pub(super) struct State {
     pub content: Arc<Content>,
-    node: ProductState,
-    observed: Observed,
+    at: Position,
     /// Why the last action could not be executed. Such a state has no successors.
     pub error: Option<String>,
     /// The previous state, and the index of the action taken in it.
@@ -25,7 +24,7 @@ pub(super) struct State {
 }
 
 struct Edge {
-    event: Event,
+    action: Action,
     /// stateright replays the whole path to every state it visits. A queued state keeps its ancestors
     /// alive, so with this cache the replay only follows pointers.
     target: Mutex<Weak<State>>,
@@ -34,8 +33,7 @@ struct Edge {
 impl State {
     pub(super) fn initial(content: Arc<Content>) -> Arc<State> {
         Arc::new(State {
-            node: content.product.initial(),
-            observed: content.observe_start(),
+            at: content.start(),
             content,
             error: None,
             parent: None,
@@ -52,10 +50,11 @@ impl State {
 
     fn edges(&self) -> &[Edge] {
         self.edges.get_or_init(|| {
-            let events = self.content.product.events(&self.node).into_iter();
-            events
-                .map(|event| Edge {
-                    event,
+            self.content
+                .actions(&self.at)
+                .into_iter()
+                .map(|action| Edge {
+                    action,
                     target: Mutex::default(),
                 })
                 .collect()
@@ -68,14 +67,13 @@ impl State {
         if let Some(state) = cached.upgrade() {
             return state;
         }
-        let (node, error) = match self.step(&edge.event) {
-            Ok(node) => (node, None),
-            Err(error) => (self.node.clone(), Some(error)),
+        let (at, error) = match self.step(&edge.action) {
+            Ok(at) => (at, None),
+            Err(error) => (self.at.clone(), Some(error)),
         };
         let state = Arc::new(State {
             content: Arc::clone(&self.content),
-            observed: self.content.observe(&self.observed, &edge.event),
-            node,
+            at,
             error,
             parent: Some((Arc::clone(self), index)),
             edges: OnceLock::new(),
@@ -85,9 +83,16 @@ impl State {
     }
 
     /// Only fails beyond the states that Fencepost's search reached: it handles both errors itself.
-    fn step(&self, event: &Event) -> Result<ProductState, String> {
-        match self.content.product.told(&self.node, event) {
-            Ok(step) if step.lagged.is_none() => Ok(step.node),
+    fn step(&self, action: &Action) -> Result<Position, String> {
+        if let Some(target) = &action.target {
+            return Ok(Position::clone(target));
+        }
+        let event = &action.events[0];
+        match self.content.product.told(&self.at.node, event) {
+            Ok(step) if step.lagged.is_none() => Ok(Position {
+                node: step.node,
+                observed: self.content.observe(&self.at.observed, event),
+            }),
             Ok(_) => Err(
                 "a counter needs a bound here, but the search stopped too early to set \
                           one; run `explore` with higher limits"
@@ -105,18 +110,26 @@ impl State {
         choices
     }
 
-    pub(super) fn trace(&self) -> Trace {
-        self.content.trace(&self.choices())
+    /// The actions that were executed to reach this state. A failed one is not among them.
+    pub(super) fn path(&self) -> Vec<Action> {
+        let steps = std::iter::successors(self.parent.as_ref(), |(state, _)| state.parent.as_ref());
+        let mut path: Vec<_> = steps
+            .skip(self.error.iter().len())
+            .map(|(state, index)| state.edges()[*index].action.clone())
+            .collect();
+        path.reverse();
+        path
     }
 
     pub(super) fn violated(&self) -> Vec<PropertyInfo<'_>> {
-        self.content.violated(self.node.violated, &self.observed)
+        self.content
+            .violated(self.at.node.violated, &self.at.observed)
     }
 }
 
 impl PartialEq for State {
     fn eq(&self, other: &State) -> bool {
-        (&self.node, &self.observed, &self.error) == (&other.node, &other.observed, &other.error)
+        (&self.at, &self.error) == (&other.at, &other.error)
     }
 }
 
@@ -124,14 +137,20 @@ impl Eq for State {}
 
 impl Hash for State {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.node, &self.observed, &self.error).hash(hasher);
+        (&self.at, &self.error).hash(hasher);
     }
 }
 
 /// stateright displays a state through `Debug`.
 impl fmt::Debug for State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let trace = self.trace();
+        let trace = self
+            .content
+            .counterexample(&self.choices())
+            .unwrap_or_else(|| {
+                let ending = self.content.ending(&self.path());
+                Arc::new(ending.map_or_else(|| Trace::beginning(&self.content.product), |it| it.0))
+            });
         f.write_str(&fencepost_trace::describe_node(
             &trace,
             trace.before(trace.steps.len()),

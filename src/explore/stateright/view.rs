@@ -2,6 +2,7 @@
 
 use fencepost_search::Counterexample;
 use fencepost_trace::svg::Picture;
+use fencepost_trace::time;
 
 use super::state::State;
 use crate::explore::address::fragment;
@@ -9,13 +10,25 @@ use crate::explore::address::fragment;
 /// A wide drawing shrinks to this fraction of its size before it scrolls.
 const MIN_SCALE: f64 = 0.75;
 
+/// To open a link, the page requests a drawing of every successor of every prefix. A timed path with more steps is
+/// therefore only drawn if it is a whole counterexample.
+const MAX_DRAWN_STEPS: usize = 100;
+
 /// The action that led to this state, and the properties it violates.
 pub(super) fn label(state: &State) -> String {
     if let Some(error) = &state.error {
         return format!("error: {error}");
     }
-    let trace = state.trace();
-    let action = fencepost_trace::describe_event(&trace, trace.steps.len() - 1);
+    let (trace, mut action) = state
+        .content
+        .ending(&state.path())
+        .expect("the action has been executed");
+    if trace.program().timing.is_some() {
+        action = format!(
+            "[{}] {action}",
+            time::short(trace.program(), trace.last_tick())
+        );
+    }
     state
         .violated()
         .into_iter()
@@ -30,6 +43,9 @@ pub(super) fn label(state: &State) -> String {
 pub(super) fn text(state: &State) -> String {
     let choices = state.choices();
     let mut text = format!("{state:?}");
+    if state.content.product.world.program.timing.is_some() {
+        text += "\nOnly some delays are offered, so stateright's search proves nothing.\n";
+    }
     for finding in state.content.ending_at(&choices) {
         text += &format!("\n{}: {}\n", finding.property, finding.verdict);
         let loop_from = finding.path.as_ref().and_then(|path| path.loop_from);
@@ -46,17 +62,27 @@ pub(super) fn text(state: &State) -> String {
 /// The timeline of the path to this state, with a link to the same path on the timeline page.
 pub(super) fn drawing(state: &State) -> String {
     let choices = state.choices();
-    let trace = state.trace();
-    let loop_from = trace.loop_from;
+    let (content, path) = (&state.content, state.path());
+    let steps: usize = path.iter().map(|it| it.events.len()).sum();
+    let trace = match content.product.world.program.timing {
+        Some(_) if steps > MAX_DRAWN_STEPS => content.counterexample(&choices),
+        _ => content.trace(&choices, &path),
+    };
+    let loop_from = content
+        .ending_at(&choices)
+        .find_map(|it| it.path.as_ref()?.loop_from);
+    let link = format!(
+        "<a href=\"/{}\">Open this path in the timeline</a>",
+        fragment(&Counterexample { choices, loop_from })
+    );
+    let Some(trace) = trace else { return link };
     let Picture { svg, width, .. } = fencepost_trace::svg::picture(&trace, "");
     let min_width = width * MIN_SCALE;
-    let link = fragment(&Counterexample { choices, loop_from });
     // Without `contain`, a wide drawing pushes the state below the list of actions. `row-reverse`
     // starts it scrolled to the latest step.
     format!(
         "<div style=\"contain:inline-size;overflow-x:auto;display:flex;flex-direction:row-reverse\">\
          <style>svg {{ max-width: 100%; height: auto }}</style>\
-         <div style=\"flex:1;min-width:{min_width:.0}px\">{svg}</div></div>\
-         <a href=\"/{link}\">Open this path in the timeline</a>"
+         <div style=\"flex:1;min-width:{min_width:.0}px\">{svg}</div></div>{link}"
     )
 }

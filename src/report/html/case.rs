@@ -1,9 +1,11 @@
 //! The HTML section for one counterexample: explanation, drawing, steps, and tables of writes and leases.
 
+use std::ops::Range;
+
 use fencepost_trace::escape::markup;
 use fencepost_trace::svg::{self, Picture};
 use fencepost_trace::timeline::{self, audit};
-use fencepost_trace::{capital, view};
+use fencepost_trace::{capital, time};
 
 use super::moves::marks;
 use super::parts::{cell, configuration_name, table};
@@ -83,10 +85,10 @@ fn markup_lines(text: &str) -> String {
 
 /// The script turns each list item into a button that shows the resulting state.
 fn steps(case: &Case<'_>) -> String {
-    let step = |(position, view): (usize, view::StepView)| {
-        let step = &case.trace.steps[position];
+    let step = |episode: Range<usize>| {
+        let step = &case.trace.steps[episode.end - 1];
         let marks = marks(case, step.violated);
-        let begins = case.trace.loop_from == Some(position);
+        let begins = case.trace.loop_from == Some(episode.start);
         let begins = if begins {
             "<em class=\"mark\">repeats for ever from here</em>"
         } else {
@@ -94,11 +96,11 @@ fn steps(case: &Case<'_>) -> String {
         };
         format!(
             "<li><span class=\"time\">t={}</span> <span class=\"what\">{}</span> {marks}{begins}</li>\n",
-            step.seen_at(),
-            markup(&view.event)
+            time::short(case.trace.program(), step.seen_at()),
+            markup(&case.trace.describe_episode(episode))
         )
     };
-    let steps = view::steps(&case.trace).into_iter().enumerate();
+    let steps = case.trace.episodes().into_iter();
     let list: String = steps.map(step).collect();
     format!(
         "<div class=\"walk\">\n<div class=\"here\">\n\
@@ -110,7 +112,17 @@ fn steps(case: &Case<'_>) -> String {
 }
 
 fn writes(case: &Case<'_>) -> String {
-    let writes = case.trace.writes();
+    let (program, episodes) = (case.trace.program(), case.trace.episodes());
+    let writes = case.trace.writes_at(
+        episodes
+            .iter()
+            .filter(|it| it.len() == 1)
+            .map(|it| it.start),
+    );
+    let hint = program.timing.as_ref().map_or(
+        "",
+        |_| "<p class=\"hint\">Writes among repeated steps (×N) are not listed.</p>\n",
+    );
     if writes.is_empty() {
         return "<h3>Writes</h3>\n<p>Nothing was written.</p>\n".to_string();
     }
@@ -127,7 +139,7 @@ fn writes(case: &Case<'_>) -> String {
             };
             format!(
                 "<tr>{}<th scope=\"row\">{}</th>{}{}{}{}{}<td>{} {marks}</td></tr>",
-                cell(&write.tick.to_string(), "number"),
+                cell(&time::short(program, write.tick), "number"),
                 markup(&write.client),
                 cell(&token, "number"),
                 cell(&write.lease, ""),
@@ -138,8 +150,9 @@ fn writes(case: &Case<'_>) -> String {
             )
         })
         .collect();
+    let time = capital(time::title(program));
     let titles = [
-        "Tick",
+        time.as_str(),
         "Client",
         "Token",
         "Its lease at that instant",
@@ -149,7 +162,7 @@ fn writes(case: &Case<'_>) -> String {
         "Answer",
     ];
     format!(
-        "<h3>Writes: who, when, under which token</h3>\n{}",
+        "<h3>Writes: who, when, under which token</h3>\n{hint}{}",
         table("", &titles, &rows)
     )
 }

@@ -50,10 +50,34 @@ pub fn page(runs: &[Run], invocation: &Invocation) -> serde_json::Result<String>
         ("style", STYLE),
         ("worlds", &sections),
         ("cases", &cases),
+        ("time", &time_glossary(runs)),
         ("moves", &moves),
         ("script", SCRIPT),
         ("version", env!("CARGO_PKG_VERSION")),
     ]))
+}
+
+/// The glossary entries for the kinds of time that occur.
+fn time_glossary(runs: &[Run]) -> String {
+    let entries = [
+        (
+            false,
+            "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>",
+        ),
+        (
+            true,
+            "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>",
+        ),
+    ];
+    let occurs = |is_timed| {
+        runs.iter()
+            .any(|run| run.job.model.program.timing.is_some() == is_timed)
+    };
+    entries
+        .iter()
+        .filter(|it| occurs(it.0))
+        .map(|it| it.1)
+        .collect()
 }
 
 fn title(runs: &[Run]) -> String {
@@ -86,7 +110,7 @@ mod tests {
     fn inserted_text_is_not_expanded() {
         assert_eq!(
             TEMPLATE.matches("{{").count(),
-            9,
+            10,
             "title and version stand in two places"
         );
         let page = fill_template(&[("title", "{{style}}"), ("style", "x")]);

@@ -3,7 +3,7 @@
 use fencepost_semantics::property::{PropertyInfo, PropertySet};
 use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::svg::Picture;
-use fencepost_trace::view;
+use fencepost_trace::time;
 use serde::Serialize;
 
 use crate::report::Case;
@@ -22,8 +22,8 @@ pub(super) struct Moves<'a> {
 
 #[derive(Serialize)]
 struct Move {
-    /// For a tick event, the tick that begins.
-    tick: u64,
+    /// The instant at which the step ends.
+    time: String,
     event: String,
     /// A suffix that lists violations and notes.
     judged: String,
@@ -33,22 +33,23 @@ struct Move {
 
 impl<'a> Moves<'a> {
     pub(super) fn of(case: &Case<'_>, id: &'a str, picture: &Picture) -> Moves<'a> {
-        let steps = view::steps(&case.trace).into_iter().zip(&picture.places);
-        let violation = case.trace.violation(case.row.property);
-        let last = case.trace.steps.len();
+        let (trace, episodes) = (&case.trace, case.trace.episodes());
+        let violation = trace
+            .violation(case.row.property)
+            .unwrap_or(trace.steps.len());
+        let steps = episodes.iter().filter_map(|it| {
+            Some(Move {
+                time: time::instant(trace.program(), trace.time_before(it.end)),
+                event: trace.describe_episode(it.clone()),
+                judged: judged(case, trace.steps[it.end - 1].violated),
+                place: *picture.places.get(it.start)?,
+            })
+        });
         Moves {
             id,
-            steps: steps
-                .zip(&case.trace.steps)
-                .map(|((step, place), replayed)| Move {
-                    tick: replayed.seen_at(),
-                    event: step.event,
-                    judged: judged(case, replayed.violated),
-                    place: *place,
-                })
-                .collect(),
-            states: case.trace.situations(),
-            shown: violation.map_or(last, |position| position + 1),
+            steps: steps.collect(),
+            states: trace.situations_after(episodes.iter().map(|it| it.end - 1)),
+            shown: episodes.partition_point(|it| it.start <= violation),
             lanes: picture.lanes,
         }
     }

@@ -89,8 +89,8 @@ function showStep(section, one, step) {
 }
 
 function title(one, step) {
-  const { tick, event, judged } = one.steps[step - 1];
-  return `Step ${step} of ${one.steps.length}, tick ${tick}: ${event}${judged}`;
+  const { time, event, judged } = one.steps[step - 1];
+  return `Step ${step} of ${one.steps.length}, ${time}: ${event}${judged}`;
 }
 
 function stateTables(state) {

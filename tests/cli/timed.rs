@@ -1,0 +1,312 @@
+//! Reports, traces, the Explorer and schedules on timed models.
+
+use std::process::Output;
+
+use serde_json::{Value, json};
+
+use crate::process::{check_text, fencepost, stderr, stdout};
+use crate::server::{browse, request};
+use crate::stateright::{get, last_step, path_of};
+use crate::user_properties::assert_valid;
+
+/// One client acquires at 0 and writes 300 times, and the other acquires at 3 s.
+const BUSY: &str = "tests/timed/busy.toml --property belief-overlap";
+
+fn run(line: &str) -> Output {
+    fencepost(&line.split_whitespace().collect::<Vec<_>>())
+}
+
+/// Asserts the exit code and that the unwrapped output has these parts. Returns the output.
+#[track_caller]
+fn shows(output: &Output, code: i32, parts: &[&str]) -> String {
+    let text = stdout(output) + &stderr(output);
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(unwrapped.contains(part), "no {part:?} in {text}");
+    }
+    text
+}
+
+#[track_caller]
+fn assert_no_ticks(text: &str) {
+    let mut words = text.split(|c: char| !c.is_alphabetic());
+    assert!(
+        !words.any(|it| ["tick", "ticks", "Tick"].contains(&it)),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_report_has_units_and_a_long_wait_is_one_row() {
+    let output = run("check tests/timed/single.toml --set work=30s --property belief-overlap");
+    let text = shows(
+        &output,
+        1,
+        &[
+            "Zone engine:",
+            " zones,",
+            "a ready thread steps within 0 to 10 ms",
+            "message delay of 1 ms to 50 ms",
+            "lease expiry first",
+            "with the fewest faults",
+            "[1 ms, 30.001 s)",
+            "At 30.001 s,",
+        ],
+    );
+    assert_eq!(
+        text.lines().filter(|it| it.starts_with('⋮')).count(),
+        1,
+        "{text}"
+    );
+    assert_no_ticks(&text);
+}
+
+#[test]
+fn every_readable_format_folds_a_busy_loop() {
+    for format in [
+        "",
+        "--format junit",
+        "--format github",
+        "--trace-format svg",
+        "--trace-format mermaid",
+    ] {
+        let text = shows(&run(&format!("check {BUSY} {format}")), 1, &["3 s", "×29"]);
+        assert!(text.matches("writes").count() < 30, "{text}");
+        assert_no_ticks(&text);
+    }
+    let directory = tempfile::tempdir().unwrap();
+    let page = directory.path().join("report.html");
+    shows(
+        &run(&format!("check {BUSY} --trace-out {}", page.display())),
+        1,
+        &[],
+    );
+    let page = std::fs::read_to_string(page).unwrap();
+    assert!(
+        page.contains("t=3 s") && page.matches("<li>").count() < 30,
+        "{page}"
+    );
+    assert_no_ticks(page.split_once("<script").unwrap().0);
+}
+
+#[test]
+fn machine_readable_formats_have_every_step_in_nanoseconds() {
+    let text = |format| stdout(&run(&format!("check {BUSY} {format}")));
+    let parse = |text: &str| serde_json::from_str::<Value>(text).unwrap();
+    let (report, trace, ttl) = (
+        text("--format json"),
+        text("--trace-format json"),
+        3_000_000_000_u64,
+    );
+    assert_valid(include_str!("../../docs/report.schema.json"), &report);
+    assert_valid(include_str!("../../docs/trace.schema.json"), &trace);
+    assert_eq!(parse(&report)["runs"][0]["time_unit"], "ns");
+    let trace = parse(&trace);
+    assert_eq!(trace["time_unit"], "ns");
+    assert_eq!(trace["leases"][0]["end"], ttl);
+    let steps = trace["steps"].as_array().unwrap();
+    assert!(steps.len() > 600);
+    let last = steps.last().unwrap();
+    assert_eq!((&last["tick"], &last["time"]), (&json!(ttl), &json!("3 s")));
+    assert_eq!(last["state"]["servers"][0]["remaining"], ttl);
+    assert_eq!(
+        last["state"]["resource"]["value"].as_array().unwrap().len(),
+        4
+    );
+    assert_eq!(
+        last["calls"][0]["arguments"][0],
+        json!({ "name": "length", "type": "duration", "value": ttl })
+    );
+    let itf = parse(&text("--trace-format itf"));
+    assert_eq!(
+        itf["states"][steps.len()]["time_ns"]["#bigint"],
+        ttl.to_string()
+    );
+}
+
+#[test]
+fn a_story_counts_repeated_faults() {
+    let model = r#"
+        name = "lossy"
+        time.step = "10ms"
+        service.api.code = "operation ping\n  return"
+        network.api.loss = "any"
+        client.A.code = """
+          state
+            deadline: timer
+          start deadline for 1s
+          retry api.ping every 100ms
+          assert deadline is running
+        """
+    "#;
+    // Nine rounds of 110 ms and a last step end before 1 s.
+    let text = shows(
+        &check_text(model, &[]),
+        1,
+        &["is lost (the first of 10 times, until "],
+    );
+    assert_no_ticks(&text);
+}
+
+#[test]
+fn the_path_to_a_model_error_has_times() {
+    let model = include_str!("../timed/busy.toml")
+        .replace("owner: grant", "owner: grant\n  grants: 0..1")
+        .replace("for length", "for length\n  grants = grants + 1");
+    let text = shows(
+        &check_text(&model, &[]),
+        2,
+        &["at 0 s, ", "×29", "at 3 s, the next step of"],
+    );
+    assert!(text.lines().count() < 50, "{text}");
+}
+
+#[test]
+fn both_explorer_pages_open_a_long_counterexample() {
+    let (server, link) = browse(BUSY);
+    let route = link.split_once(&server.addr.to_string()).unwrap().1;
+    let redirect = request(server.addr, "GET", route);
+    assert!(
+        redirect.contains("Location: /stateright/#/steps/0/"),
+        "{redirect}"
+    );
+    let path = path_of(redirect.lines().last().unwrap());
+    assert!(path.split('/').count() < 30, "{path}");
+    let action = last_step(server.addr, path, "action");
+    assert!(
+        action.starts_with("[3 s] ") && action.contains("acquires"),
+        "{action}"
+    );
+    assert!(last_step(server.addr, path, "outcome").contains("(3 s left)"));
+    assert!(last_step(server.addr, path, "svg").contains("×29"));
+    assert!(
+        request(server.addr, "GET", "/path/belief-overlap")
+            .contains(&format!("Location: /#/steps/{path}\r"))
+    );
+    assert!(request(server.addr, "GET", "/path/other").starts_with("HTTP/1.1 404"));
+    let view = get(server.addr, &format!("/way{}", &path[1..]));
+    assert_eq!(
+        view["account"]["states"]
+            .as_array()
+            .unwrap()
+            .last()
+            .unwrap()["when"],
+        "3 s"
+    );
+    assert_no_ticks(&view.to_string());
+}
+
+#[test]
+fn commands_that_need_ticks_refuse_a_timed_model() {
+    for line in [
+        "check MODEL --engine plain",
+        "check MODEL --engine stateright",
+        "check MODEL --hosts unread --process 0",
+        "explore MODEL --engine plain --addr 127.0.0.1:0",
+        "margin MODEL ttl --engine plain",
+        "sweep MODEL ttl=1s..2s..1s --engine plain",
+        "export MODEL --format promela",
+    ] {
+        shows(
+            &run(&line.replace("MODEL", "tests/timed/single.toml")),
+            2,
+            &["is timed", "without `time.step`"],
+        );
+    }
+}
+
+fn schedule(text: &str) -> Output {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("schedule.toml");
+    std::fs::copy(
+        "tests/timed/single.toml",
+        directory.path().join("single.toml"),
+    )
+    .unwrap();
+    std::fs::write(&path, text).unwrap();
+    fencepost(&["run", path.to_str().unwrap()])
+}
+
+/// A schedule of the study guide with a lease of 30 s, in which B arrives at 31 s.
+fn incident(settings: &str, client: &str) -> Output {
+    schedule(&format!(
+        "model = 'study-guide'\nset = {{ 'time.step' = '10ms', 'lock.ttl' = '30s'{settings} }}\n\
+         client = [{{ name = 'A', {client} }}, {{ name = 'B', arrives = '31s' }}]"
+    ))
+}
+
+const PAUSED: &str = "arrives = 0, pauses = [{ from = '15ms', to = '40s' }]";
+const WRITTEN: &str = "steps = ['0 acquire', '1 ms read', '40s write']";
+
+#[test]
+fn a_schedule_has_times_with_units() {
+    for client in [PAUSED, WRITTEN] {
+        assert_no_ticks(&shows(
+            &incident("", client),
+            1,
+            &["stale-overwrite violated, 40 s", "B [31 s, 31.03 s)"],
+        ));
+        shows(
+            &incident(", 'resource.fencing' = 'on'", client),
+            0,
+            &["refused"],
+        );
+    }
+}
+
+#[test]
+fn a_schedule_that_the_timed_model_forbids_is_an_error() {
+    let bounded = ", 'adversary.pauses' = { count = 1, length = '8s' }";
+    let never = ", 'adversary.pauses' = 'none'";
+    for (settings, client, error) in [
+        (bounded, PAUSED, "A cannot be paused at 8.015 s any longer"),
+        (bounded, WRITTEN, "A cannot be paused at 8.011 s any longer"),
+        (never, PAUSED, "A cannot be paused at 15 ms"),
+        (never, WRITTEN, "A cannot be paused at 11 ms"),
+        (
+            "",
+            "steps = ['0 acquire', '5ms write']",
+            "A cannot `write` at 5 ms",
+        ),
+        (
+            "",
+            "steps = ['1s acquire', '5ms read']",
+            "5 ms comes after 1 s",
+        ),
+        ("", "steps = ['3 acquire']", "`3` needs a unit"),
+        ("", "arrives = 3", "`3` needs a unit"),
+        ("", "arrives = '-1s'", "negative"),
+    ] {
+        assert_no_ticks(&shows(&incident(settings, client), 2, &[error]));
+    }
+    shows(
+        &schedule("model = 'study-guide'\nclient = [{ name = 'A', arrives = '1s' }]"),
+        2,
+        &["units need a timed model"],
+    );
+}
+
+#[test]
+fn a_schedule_delays_messages_and_moves_clocks() {
+    let with = |happens: &str| {
+        schedule(&format!(
+            "model = 'single.toml'\nset = {{ 'clock.lock.jump' = {{ ahead = '40s', times = 1 }} }}\n\
+         happens = [{happens}]\nclient = [{{ name = 'A', arrives = 0 }}]"
+        ))
+    };
+    shows(
+        &with(r#""37ms A's acquire arrives", "40ms the clock of lock jumps 40 s ahead""#),
+        0,
+        &[
+            "[37 ms, 30.037 s)",
+            "40.04 s",
+            "expired at 40 ms, too early",
+        ],
+    );
+    shows(
+        &with(r#""51ms A's acquire arrives""#),
+        2,
+        &["at 51 ms it cannot happen"],
+    );
+}
