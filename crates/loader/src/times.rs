@@ -48,7 +48,7 @@ impl Times {
         parameters: &mut [Parameter],
     ) -> Result<Ticks, SpecError> {
         let Some(Timing { durations, .. }) = &mut self.timing else {
-            return if has_unit(field.node) {
+            return if is_duration(field.node) {
                 Err(needs_step(field))
             } else {
                 field.whole(ticks)
@@ -81,7 +81,7 @@ impl Times {
         ticks: RangeInclusive<u16>,
         parameters: &mut [Parameter],
     ) -> Result<Bound, SpecError> {
-        match field.node.text() != Some("any") && (self.is_timed() || has_unit(field.node)) {
+        match field.node.text() != Some("any") && (self.is_timed() || is_duration(field.node)) {
             true => self.time(field, ticks, parameters).map(Some),
             false => field.bound(ticks),
         }
@@ -131,6 +131,10 @@ impl Times {
 pub(crate) fn has_unit(node: &Node) -> bool {
     node.text()
         .is_some_and(|text| duration::has_unit(text) && !text.contains(['+', '*', '/']))
+}
+
+fn is_duration(node: &Node) -> bool {
+    has_unit(node) && node.text().is_some_and(|it| duration::parse(it).is_ok())
 }
 
 pub(crate) fn needs_step(field: &Field<'_>) -> SpecError {
