@@ -89,7 +89,11 @@ pub(crate) fn draw(
         TraceFormat::Html => super::html::page(std::slice::from_ref(case.run), invocation)?,
         TraceFormat::Mermaid => mermaid::draw(trace, case.row.property),
         TraceFormat::Itf => itf::draw(trace, &case.about(invocation)),
-        TraceFormat::Json => json::draw(trace, &case.about(invocation))?,
+        TraceFormat::Json => json::draw_with_parameters(
+            trace,
+            &case.about(invocation),
+            &case.run.job.model.parameters,
+        )?,
     })
 }
 

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use fencepost_semantics::interpreter::Event;
-use fencepost_trace::describe_next;
+use fencepost_trace::event_wordings;
 
 use super::executor::Executor;
 use super::obstacle::{Obstacle, Reason, SchedulePart};
@@ -56,17 +56,17 @@ impl Executor<'_> {
         let found = due.into_iter().find_map(|(at, entry)| {
             let exact = enabled
                 .iter()
-                .find(|(_, description)| *description == entry.what);
+                .find(|(_, wordings)| wordings.contains(&entry.what));
             let more = || {
                 enabled
                     .iter()
-                    .find(|(_, description)| entry.is(description))
+                    .find(|(_, wordings)| wordings.iter().any(|it| entry.is(it)))
             };
             Some((at, exact.or_else(more)?.0.clone()))
         });
         let Some((at, event)) = found else {
-            for (event, description) in enabled {
-                let what = without_outcome(&event, &description);
+            for (event, wordings) in enabled {
+                let what = without_outcome(&event, &wordings[0]);
                 if !self.alternatives.contains(&what) {
                     self.alternatives.push(what);
                 }
@@ -78,7 +78,7 @@ impl Executor<'_> {
         true
     }
 
-    fn described_events(&self) -> Vec<(Event, String)> {
+    fn described_events(&self) -> Vec<(Event, Vec<String>)> {
         let is_no_step = |event: &Event| {
             !matches!(
                 event,
@@ -88,8 +88,8 @@ impl Executor<'_> {
         let events = self.enabled().into_iter().filter(is_no_step);
         events
             .filter_map(|event| {
-                let description = describe_next(&self.product, &self.node, &event)?;
-                Some((event, description))
+                let wordings = event_wordings(&self.product, &self.node, &event);
+                (!wordings.is_empty()).then_some((event, wordings))
             })
             .collect()
     }
@@ -101,15 +101,18 @@ impl Executor<'_> {
         if later.peek().is_none() {
             return false;
         }
-        let description = describe_next(&self.product, &self.node, event);
-        description.is_some_and(|description| later.any(|entry| entry.is_about(&description)))
+        let wordings = event_wordings(&self.product, &self.node, event);
+        wordings
+            .first()
+            .is_some_and(|description| later.any(|entry| entry.is_about(description)))
     }
 
     /// Prefers the initial state with accurate clocks and each variable's first value.
     fn true_time(&self, enabled: &[Event]) -> Option<Event> {
         let is_true = |event: &&Event| {
-            let description = describe_next(&self.product, &self.node, event);
-            description
+            let wordings = event_wordings(&self.product, &self.node, event);
+            wordings
+                .first()
                 .is_some_and(|description| description.ends_with("all clocks show true time"))
         };
         let truth = enabled.iter().find(is_true);

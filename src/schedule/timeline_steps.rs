@@ -2,7 +2,7 @@
 
 use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
-use fencepost_trace::timeline::in_lane;
+use fencepost_trace::step_wordings;
 
 use super::executor::Executor;
 use super::plan::{ClientSchedule, matches_description};
@@ -15,8 +15,8 @@ impl Executor<'_> {
         };
         let what = &steps[position].step;
         let is_match = |event: &Event| {
-            let description = in_lane(&self.product, &self.events, event);
-            description.is_some_and(|description| matches_description(&description, what))
+            let wordings = step_wordings(&self.product, &self.events, event);
+            wordings.iter().any(|it| matches_description(it, what))
         };
         let acts = self.acts_of(client);
         what.contains(' ')
@@ -26,7 +26,11 @@ impl Executor<'_> {
     pub(super) fn next_step_descriptions(&self, client: ClientId) -> Vec<String> {
         let acts = self.acts_of(client).into_iter();
         let mut description: Vec<String> = acts
-            .filter_map(|event| in_lane(&self.product, &self.events, &event))
+            .filter_map(|event| {
+                step_wordings(&self.product, &self.events, &event)
+                    .into_iter()
+                    .next()
+            })
             .collect();
         description.dedup();
         description

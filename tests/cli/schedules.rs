@@ -164,7 +164,7 @@ fn messages_arrive_when_it_is_written_or_else_as_soon_as_they_can() {
     assert_eq!(set(""), "1 A's set arrives: A [1, 9)");
     assert_eq!(
         set(r#""3 A's set arrives""#),
-        "3 A's set arrives: refused",
+        "3 A's set arrives: refused, owner is B",
         "B was faster"
     );
 }

@@ -40,6 +40,8 @@ impl Trace {
         let mut faults = Faults::default();
         for step in self.steps.iter().filter(|step| step.faults > 0) {
             self.count_fault(step, &mut faults);
+            // Only losses can add further faults to a step.
+            faults.lost_messages += u64::from(step.faults - 1);
         }
         faults
     }

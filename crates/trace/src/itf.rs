@@ -29,11 +29,26 @@ pub fn draw(trace: &Trace, metadata: &Metadata) -> String {
     format!("{document:#}\n")
 }
 
-/// Some ITF readers accept only strings here.
+/// The types of the variables, in the syntax of Apalache.
+fn var_types() -> Value {
+    let [int, text, list] = ["Int", "Str", "Seq(Str)"].map(|it| format!("None(UNIT) | Some({it})"));
+    json!({
+        "tick": "Int",
+        "event": "Str",
+        "servers": format!("Seq({{ server: Int, holder: {text}, remaining: {int}, token: Int }})"),
+        "clients": format!("Seq({{ client: Str, status: Str, next: {text}, token: {int}, memory: {list} }})"),
+        "resource": format!("{{ value: Seq(Str), bar: {int} }}"),
+        "variables": "Str -> Str",
+        "violated": "Set(Str)",
+    })
+}
+
+/// Some ITF readers accept only strings for keys that the format does not define.
 fn meta(metadata: &Metadata) -> Value {
     json!({
         "format": "ITF",
         "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
+        "varTypes": var_types(),
         "source": metadata.model,
         "description": metadata.explanation,
         "fencepost": env!("CARGO_PKG_VERSION"),

@@ -5,38 +5,32 @@
 //! work for any model.
 //!
 //! - Construction: `replay`, `leases`.
-//! - Analysis: `step_summary`, `queries`.
+//! - Analysis: `calls`, `rule`, `queries`.
+//! - Wording: `narrate` for steps, `time` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
 //! - Machine-readable formats: [`json`] and [`itf`], built from `snapshot` and [`view`].
 
+mod calls;
 mod clocks;
-mod crash;
-mod delivery;
-mod describe;
 pub mod escape;
 pub mod explanation;
 mod faults;
 mod frame;
-mod initial_state;
 pub mod itf;
 pub mod json;
 mod leases;
-mod lost_replies;
-mod lost_requests;
 pub mod mermaid;
-mod messages;
 mod metadata;
-mod partition;
+mod narrate;
 mod phrase;
 mod queries;
-mod refusal;
 mod replay;
-mod replies;
-mod server_messages;
+mod rule;
 mod snapshot;
 pub mod state_tables;
-mod step_summary;
+mod state_text;
 pub mod svg;
+mod time;
 pub mod timeline;
 mod value;
 mod variables;
@@ -46,14 +40,14 @@ pub(crate) mod writes;
 #[cfg(test)]
 mod tests;
 
-pub use describe::describe_next;
-pub use describe::{describe_event, describe_node};
 pub use faults::Faults;
 pub use frame::{DataValue, Frame};
 pub use leases::{LeaseEnd, LeaseInterval};
 pub use metadata::Metadata;
+pub use narrate::{describe_event, event_wordings, step_wordings};
 pub use phrase::capital;
 pub use snapshot::Snapshot;
+pub use state_text::describe_node;
 
 use fencepost_language::program::{ClientId, CodeId, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{Event, Observation, Product};

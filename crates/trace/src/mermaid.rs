@@ -4,15 +4,14 @@ use std::fmt::Write;
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
-use fencepost_semantics::interpreter::{Event, Observation};
-use fencepost_semantics::property::{Property, PropertyInfo};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::property::Property;
 
-use super::delivery::Delivery;
-use super::step_summary::StepSummary;
+use super::narrate::network::Delivery;
 use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
 use super::timeline::rows::{Line, rows, unmarked};
-use super::{Trace, clocks, phrase, server_messages};
+use super::{Trace, clocks, phrase, time};
 
 /// The diagram, with the violation of `property` highlighted.
 #[must_use]
@@ -51,7 +50,7 @@ impl Diagram<'_> {
         let faults = self.trace.faults();
         self.put(&format!(
             "title {}, {faults}, {steps}",
-            PropertyInfo::of(self.trace.program(), property).name()
+            self.trace.property_name(property)
         ));
     }
 
@@ -84,9 +83,12 @@ impl Diagram<'_> {
         if is_marked {
             self.begin("rect rgba(213, 94, 0, 0.2)");
         }
+        let at = |instant: u64| time::short(self.trace.program(), instant);
         let tick = match row.folded {
-            Some(ticks) if ticks > 1 => format!("t={} to {}:", row.tick, row.tick + ticks - 1),
-            _ => format!("t={}{}:", row.tick, self.clocks(row)),
+            Some(ticks) if ticks > 1 => {
+                format!("t={} to {}:", at(row.tick), at(row.tick + ticks - 1))
+            }
+            _ => format!("t={}{}:", at(row.tick), self.clocks(row)),
         };
         match (self.addressee(row), &row.delivery) {
             (Some((client, whom)), _) => self.exchange(row, client, whom, &tick),
@@ -102,13 +104,7 @@ impl Diagram<'_> {
     fn exchange(&mut self, row: &Row, client: ClientId, whom: ServiceId, tick: &str) {
         let (client, role_of) = (id(client), role(self.trace, whom));
         // Delayed messages get an open arrow.
-        let step = &self.trace.steps[row.position];
-        let travels = |seen: &Observation| server_messages::is_own(self.trace.program(), seen);
-        let arrow = if step.seen.iter().any(travels) {
-            "-)"
-        } else {
-            "->>"
-        };
+        let arrow = if row.is_send { "-)" } else { "->>" };
         for (_, does, _) in &row.actions {
             self.put(&format!("{client}{arrow}{role_of}: {tick} {}", text(does)));
         }
@@ -154,10 +150,17 @@ impl Diagram<'_> {
                 self.put(&format!("{whom}--x{client}: {tick} {sentence}"));
             }
             Some(client) => {
-                let arrow = if delivery.is_fault { "-x" } else { "->>" };
+                let arrow = if delivery.outcome.is_none() {
+                    "-x"
+                } else {
+                    "->>"
+                };
                 self.put(&format!("{client}{arrow}{whom}: {tick} {sentence}"));
             }
             None => self.note_at(&whom, tick, &delivery.sentence(program)),
+        }
+        for (client, does, _) in &row.actions {
+            self.note(&id(*client), does);
         }
         for (service, cell) in (0..).zip(&row.services) {
             let is_there = usize::from(service == delivery.service);
@@ -201,37 +204,10 @@ impl Diagram<'_> {
 
     /// The caller and the service called, if the row has a call.
     fn addressee(&self, row: &Row) -> Option<(ClientId, ServiceId)> {
-        let program = self.trace.program();
-        let step = &self.trace.steps[row.position];
-        let Event::Act { thread, .. } = step.event else {
-            return None;
-        };
-        if row.folded.is_some() {
-            return None;
+        match self.trace.steps[row.position].event {
+            Event::Act { thread, .. } => Some((self.trace.client_of(thread), row.service?)),
+            _ => None,
         }
-        let of_lock = |lock: u8| program.locks[usize::from(lock)].service;
-        let of_data = |data: u8| program.data[usize::from(data)].service;
-        let whom = match StepSummary::of(self.trace, row.position, thread) {
-            StepSummary::Acquired { lock, .. }
-            | StepSummary::Denied { lock, .. }
-            | StepSummary::Unanswered(lock)
-            | StepSummary::Promised { lock, .. }
-            | StepSummary::Waits { lock }
-            | StepSummary::Renewed { lock }
-            | StepSummary::Released { lock, .. } => of_lock(lock),
-            StepSummary::Read { data, .. } | StepSummary::Write { data, .. } => of_data(data),
-            StepSummary::Checked { service, .. }
-            | StepSummary::Called { service, .. }
-            | StepSummary::Sent { service, .. } => service,
-            StepSummary::LookedAtTimer { .. }
-            | StepSummary::Effect { .. }
-            | StepSummary::Served { .. }
-            | StepSummary::Held(_)
-            | StepSummary::Dropped(_)
-            | StepSummary::Wants(_)
-            | StepSummary::Continued => return None,
-        };
-        Some((self.trace.client_of(thread), whom))
     }
 
     fn note(&mut self, over: &str, what: &str) {

@@ -1,11 +1,12 @@
-//! English phrase helpers shared by all renderers: names, lists, verbs and intervals. Names from
+//! English phrase helpers shared by all renderers: names, lists and verbs. Names from
 //! the model are escaped for terminals.
 
 use fencepost_language::program::{
-    ClientId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    ClientId, DataId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
 
 use super::escape::printable;
+use super::{Frame, queries};
 
 /// "A", "A and B", "A, B and C".
 pub(super) fn listed(items: &[String]) -> String {
@@ -83,21 +84,12 @@ pub(super) fn which(program: &Program, service: ServiceId, server: ServerId) -> 
 
 /// "the lock", or which one if there are several.
 pub(super) fn lock(program: &Program, lock: LockId) -> String {
-    match program.locks.len() {
-        1 => "the lock".to_string(),
-        _ => format!(
-            "the lock {}",
-            printable(&program.locks[usize::from(lock)].name)
-        ),
-    }
+    format!("the lock{}", lock_suffix(program, lock))
 }
 
 /// " of jobs.owner" where there are several locks.
 pub(super) fn of_lock(program: &Program, lock: LockId) -> String {
-    match program.locks.len() {
-        1 => String::new(),
-        _ => format!(" of {}", printable(&program.locks[usize::from(lock)].name)),
-    }
+    prefixed(" of", &lock_suffix(program, lock))
 }
 
 /// The number of servers that can grant a lock.
@@ -109,12 +101,67 @@ pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
     }
 }
 
-/// " to 1, 3" if a service has more servers than these.
-pub(super) fn to_some(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
+/// The prefix and "1, 3", unless these are all of the service's servers or none.
+pub(super) fn some(
+    program: &Program,
+    prefix: &str,
+    service: ServiceId,
+    servers: &[ServerId],
+) -> String {
     match usize::from(program.services[usize::from(service)].servers) {
         all if all == servers.len() => String::new(),
-        _ => format!(" to {}", numbers(servers)),
+        _ => prefixed(prefix, &numbers(servers)),
     }
+}
+
+/// The prefix and the text, unless the text is empty.
+pub(super) fn prefixed(prefix: &str, text: &str) -> String {
+    match text {
+        "" => String::new(),
+        _ => format!("{prefix}{text}"),
+    }
+}
+
+/// " (a, b)", unless there is no text.
+pub(super) fn bracketed(items: &[String]) -> String {
+    match items.join(", ").as_str() {
+        "" => String::new(),
+        text => format!(" ({text})"),
+    }
+}
+
+/// " jobs.owner" where there are several locks.
+pub(super) fn lock_suffix(program: &Program, lock: LockId) -> String {
+    match program.locks.len() {
+        1 => String::new(),
+        _ => format!(" {}", printable(&program.locks[usize::from(lock)].name)),
+    }
+}
+
+/// " store.value" where there are several protected values.
+pub(super) fn data_suffix(program: &Program, id: DataId) -> String {
+    match program.data.len() {
+        1 => String::new(),
+        _ => format!(" {}", data(program, id)),
+    }
+}
+
+/// "the value", or its name if there are several.
+pub(super) fn data(program: &Program, id: DataId) -> String {
+    match program.data.len() {
+        1 => "the value".to_string(),
+        _ => printable(&program.data[usize::from(id)].name),
+    }
+}
+
+/// A lock's holders according to its servers: "held by A".
+pub(super) fn held(program: &Program, now: &Frame, lock: LockId) -> String {
+    let holders = match queries::holders(program, now, lock).as_slice() {
+        [] => "nobody".to_string(),
+        holders => names(program, holders),
+    };
+    let text = format!("{} held by {holders}", lock_suffix(program, lock));
+    text.trim_start().to_string()
 }
 
 /// "reads", "catches", "tries", "gives back".
@@ -193,21 +240,13 @@ pub(super) fn servers(program: &Program, lock: LockId, servers: &[ServerId]) -> 
     }
 }
 
-/// " on 1, 2 of 3", or nothing if it is all of them.
+/// " on servers 1, 2 of 3", or nothing if it is all of them.
 pub(super) fn on_some(program: &Program, lock: LockId, servers: &[ServerId]) -> String {
     let all = servers_of(program, lock);
     if servers.len() == usize::from(all) {
         String::new()
     } else {
-        format!(" on {} of {all}", numbers(servers))
-    }
-}
-
-/// A half-open interval of ticks: "[0, 10)", or "[0, no end)".
-pub(super) fn interval(start: u64, end: Option<u64>) -> String {
-    match end {
-        Some(end) => format!("[{start}, {end})"),
-        None => format!("[{start}, no end)"),
+        format!(" on {}", self::servers(program, lock, servers))
     }
 }
 
@@ -218,10 +257,6 @@ pub fn capital(text: &str) -> String {
         .next()
         .map(|first| first.to_uppercase().chain(chars).collect())
         .unwrap_or_default()
-}
-
-pub(super) fn paragraph(sentences: impl IntoIterator<Item = String>) -> String {
-    sentences.into_iter().collect::<Vec<_>>().join(" ")
 }
 
 pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> String {

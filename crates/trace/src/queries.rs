@@ -3,10 +3,10 @@
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    ClientId, DataId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    ClientId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
 use fencepost_semantics::interpreter::{Event, Observation};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyInfo};
 
 use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace};
 
@@ -59,9 +59,7 @@ impl Step {
             Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
             Event::Crash(machine)
             | Event::Restart { machine, .. }
-            | Event::Recover { machine, .. } => {
-                super::crash::clients_of(program, machine).first().copied()
-            }
+            | Event::Recover { machine, .. } => first_client(program, machine),
             Event::Jump { clock, .. } => {
                 let clock = &program.adversary.clocks.all[usize::from(clock)];
                 let clients = (0..).zip(&program.clients);
@@ -141,7 +139,11 @@ impl Trace {
     pub(super) fn active_clients(&self) -> Vec<ClientId> {
         let acts = |client: &ClientId| {
             let mut steps = self.steps.iter();
-            steps.any(|step| step.client(self.program()) == Some(*client))
+            let node = Machine::Node(self.program().clients[usize::from(*client)].node);
+            steps.any(|step| {
+                step.client(self.program()) == Some(*client)
+                    || step.seen.contains(&Observation::CutOff(node))
+            })
         };
         let clients: Vec<_> = self.client_ids().filter(acts).collect();
         if clients.is_empty() {
@@ -264,19 +266,6 @@ impl Trace {
         position
     }
 
-    /// Whether the message delivered in this step is a duplicate.
-    pub(super) fn is_duplicate(&self, position: usize, message_id: ThreadId) -> bool {
-        let network = &self.program().network;
-        let Some(link) = network.link_of(message_id) else {
-            return false;
-        };
-        let number = usize::from(message_id - network.links[link].first);
-        let messages = &self.before(position).node.state.letters[link];
-        messages
-            .get(number)
-            .is_some_and(|message_id| message_id.is_copy)
-    }
-
     /// The grant under which a thread acts or a message was sent.
     pub(super) fn grant_behind(&self, thread: ThreadId, position: usize) -> Option<&Grant> {
         self.grant_of(self.client_of(thread), self.sent_at(position, thread))
@@ -317,13 +306,18 @@ impl Trace {
         })
     }
 
-    pub(super) fn accepted_writes(&self) -> impl Iterator<Item = (usize, ThreadId, DataId)> {
-        self.steps.iter().enumerate().flat_map(|(position, step)| {
-            step.seen.iter().filter_map(move |seen| match seen {
-                Observation::Wrote { thread, data, .. } => Some((position, *thread, *data)),
-                _ => None,
-            })
-        })
+    /// The value that the observation at index `at` of a step reads or writes.
+    pub(super) fn accessed(&self, position: usize, at: usize, data: DataId) -> &[ClientId] {
+        let writes =
+            |it: &Observation| matches!(it, Observation::Wrote { data: it, .. } if *it == data);
+        let is_written = self.steps[position].seen[..=at].iter().any(writes);
+        self.value_before(position + usize::from(is_written), data)
+    }
+
+    /// The name under which this trace shows a property.
+    #[must_use]
+    pub fn property_name(&self, property: Property) -> &'static str {
+        PropertyInfo::of(self.program(), property).name()
     }
 
     pub(super) fn client_of(&self, thread: ThreadId) -> ClientId {
@@ -349,4 +343,18 @@ pub(super) fn locks_of(program: &Program, service: ServiceId) -> impl Iterator<I
         .zip(&program.locks)
         .filter(move |(_, lock)| lock.service == service)
         .map(|(id, _)| id)
+}
+
+pub(super) fn first_client(program: &Program, machine: Machine) -> Option<ClientId> {
+    match machine {
+        Machine::Node(node) => program.inhabitants(node).next(),
+        Machine::Server(..) => None,
+    }
+}
+
+pub(super) fn paused_by(program: &Program, target: PauseTarget) -> Vec<ClientId> {
+    match target {
+        PauseTarget::Node(node) => program.inhabitants(node).collect(),
+        PauseTarget::Thread(thread) => vec![program.client_of(thread)],
+    }
 }

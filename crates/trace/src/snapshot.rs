@@ -97,7 +97,7 @@ impl Trace {
         let state = |(server, holder): (u8, &Option<ClientId>)| ServerState {
             server: u16::from(server) + 1,
             holder: holder.map(|holder| self.program().clients[usize::from(holder)].name.clone()),
-            remaining: variables::lease_left(self.program(), now, 0, server),
+            remaining: variables::lease_left(self.program(), now, server),
             token: variables::count(self.program(), now, 0, server),
         };
         (0..).zip(holders).map(state).collect()
@@ -131,7 +131,7 @@ impl Trace {
         }
     }
 
-    fn client_names(&self, value: &[ClientId]) -> Vec<String> {
+    pub(super) fn client_names(&self, value: &[ClientId]) -> Vec<String> {
         let name = |client: &ClientId| self.program().clients[usize::from(*client)].name.clone();
         value.iter().map(name).collect()
     }

@@ -4,7 +4,7 @@ use fencepost_language::program::{ClientId, Machine, ServiceId};
 use serde::Serialize;
 
 use super::phrase::{self, capital};
-use super::{Frame, Trace, variables};
+use super::{Frame, Trace, time, variables};
 
 /// The tables of one state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -147,7 +147,10 @@ impl Trace {
         let thread_status = variables::thread_status(self.program(), now, thread);
         match variables::pause_left(self.program(), now, thread) {
             Some(Some(ticks)) => {
-                format!("PAUSED until {}; {thread_status}", tick + u64::from(ticks))
+                format!(
+                    "PAUSED until {}; {thread_status}",
+                    time::short(self.program(), tick + u64::from(ticks))
+                )
             }
             Some(None) => format!("PAUSED; {thread_status}"),
             None => thread_status,

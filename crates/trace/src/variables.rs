@@ -1,14 +1,13 @@
 //! Reads and formats the variables and thread status of a [`Frame`], using the model's names.
 
-use fencepost_language::document::wording::counted;
 use fencepost_language::program::{
-    Base, ClientId, DataId, Domain, Expr, Instruction, Literal, LockId, Machine, Pc, Place,
-    Program, ServerId, ServiceId, ThreadId, Ticks, Type, Variable, YieldPoint,
+    Base, ClientId, DataId, Domain, Expr, Instruction, LockId, Machine, Pc, Program, ServerId,
+    ServiceId, ThreadId, Ticks, Type, Variable, YieldPoint,
 };
 use fencepost_semantics::interpreter::{ObservedValue, Value};
 
 use super::phrase::{self, capital, plain};
-use super::{Frame, Trace};
+use super::{Frame, Trace, time};
 
 const NONE: &str = "none";
 
@@ -82,10 +81,10 @@ pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) ->
         None => "is done".to_string(),
         Some(Instruction::WaitAny) => "has not asked yet".to_string(),
         Some(Instruction::Wait { .. }) if left > 0 && is_idle(program, now, thread) => {
-            format!("arrives in {}", counted(left, "tick"))
+            format!("arrives in {}", time::duration(program, left))
         }
         Some(Instruction::Wait { .. }) if left > 0 => {
-            let waits = format!("waits {}", counted(left, "tick"));
+            let waits = format!("waits {}", time::duration(program, left));
             next.map_or(waits.clone(), |label| format!("{waits}, next: {label}"))
         }
         Some(Instruction::WaitUntil(_)) => match next {
@@ -117,41 +116,11 @@ pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
         ObservedValue::Id(id) => format!("id {id}"),
         ObservedValue::Counter(number) => number.to_string(),
         ObservedValue::Timer(0) => "over".to_string(),
-        ObservedValue::Timer(left) => format!("{} left", counted(left, "tick")),
+        ObservedValue::Timer(left) => format!("{} left", time::duration(program, left)),
         ObservedValue::Snapshot(true) => "current".to_string(),
         ObservedValue::Snapshot(false) => "replaced".to_string(),
         ObservedValue::Whole => "…".to_string(),
     }
-}
-
-pub(super) fn constant(value: &Literal) -> ObservedValue {
-    match value {
-        Literal::None | Literal::Any => ObservedValue::None,
-        Literal::YesNo(flag) => ObservedValue::YesNo(*flag),
-        Literal::Number(number) => ObservedValue::Number(*number),
-        Literal::Choice(word) => ObservedValue::Choice(*word),
-        Literal::Client(client) => ObservedValue::Client(*client),
-        Literal::Server(server) => ObservedValue::Server(*server),
-        Literal::Lowest => ObservedValue::Counter(0),
-        Literal::Empty => ObservedValue::Timer(0),
-        Literal::Record(_) | Literal::Each(_) => ObservedValue::Whole,
-    }
-}
-
-/// The value of a server variable; `None` for indexed places and record fields.
-pub(super) fn at(
-    now: &Frame,
-    service: ServiceId,
-    server: ServerId,
-    place: &Place,
-) -> Option<ObservedValue> {
-    let service = &now.node.state.services[usize::from(service)];
-    let value = match place.base {
-        Base::Server(field) => service.servers[usize::from(server)].get(usize::from(field))?,
-        Base::Shared(field) => service.shared.get(usize::from(field))?,
-        _ => return None,
-    };
-    place.path.is_empty().then(|| value.shown())
 }
 
 /// Names and formatted values of a server's own and shared variables.
@@ -162,11 +131,7 @@ fn of_server(
     server: ServerId,
 ) -> Vec<(String, String)> {
     let program = trace.program();
-    let it = &program.services[usize::from(service)];
-    let state = &now.node.state.services[usize::from(service)];
-    let own = it.state.iter().zip(&state.servers[usize::from(server)]);
-    let shared = it.shared.iter().zip(&state.shared);
-    own.chain(shared)
+    fields(program, now, service, server)
         .map(|(variable, value)| {
             (
                 plain(&variable.name),
@@ -191,12 +156,7 @@ pub(super) fn describe(
             .collect::<Vec<_>>()
     };
     match (ty, value) {
-        (Type::Data(first), _) => {
-            let data = of_which(program, *first, server);
-            now.values
-                .get(usize::from(data))
-                .map_or(String::new(), |value| trace.show(value))
-        }
+        (Type::Data(first), _) => trace.show(&now.values[data_index(program, *first, server, 1)]),
         (Type::Choice { words, .. }, Value::Choice(word)) => words
             .get(usize::from(*word))
             .map_or(String::new(), |word| plain(word)),
@@ -210,7 +170,7 @@ pub(super) fn describe(
         ) => {
             let name = phrase::name(program, *client);
             match left {
-                Some(left) => format!("{name} ({} left)", counted(left, "tick")),
+                Some(left) => format!("{name} ({} left)", time::duration(program, *left)),
                 None => format!("{name} (no end)"),
             }
         }
@@ -229,11 +189,17 @@ pub(super) fn describe(
         }
         (Type::Table(domain, of), Value::Table(values)) => {
             let parts = values.iter().enumerate().map(|(index, value)| {
-                let value = describe(trace, now, of, value, server);
+                let value = match **of {
+                    Type::Data(first) => trace.show(
+                        &now.values[data_index(program, first, server, values.len()) + index],
+                    ),
+                    _ => describe(trace, now, of, value, server),
+                };
                 format!("{} {value}", describe_index(program, domain, index))
             });
             parts.collect::<Vec<_>>().join(", ")
         }
+        (_, Value::Instant(offset)) => time::short(program, *offset),
         (Type::Client, Value::None) => "nobody".to_string(),
         (_, value) => shown(program, value.shown()),
     }
@@ -251,14 +217,13 @@ pub(super) fn describe_index(program: &Program, domain: &Domain, index: usize) -
     }
 }
 
-/// The id of a data field at this server.
-fn of_which(program: &Program, first: DataId, server: ServerId) -> DataId {
-    let of_each_server = program.data[usize::from(first)].server.is_some();
-    if of_each_server {
-        first + server
-    } else {
-        first
-    }
+/// The index of a server's first value of a data field that has `count` values per server.
+fn data_index(program: &Program, first: DataId, server: ServerId, count: usize) -> usize {
+    let first = usize::from(first);
+    first
+        + program.data[first]
+            .server
+            .map_or(0, |_| usize::from(server) * count)
 }
 
 /// One row of variables per group of identical servers.
@@ -316,11 +281,7 @@ pub(super) fn cells(
     tick: u64,
 ) -> Vec<String> {
     let program = trace.program();
-    let it = &program.services[usize::from(service)];
-    let state = &now.node.state.services[usize::from(service)];
-    let own = it.state.iter().zip(&state.servers[usize::from(server)]);
-    let shared = it.shared.iter().zip(&state.shared);
-    own.chain(shared)
+    fields(program, now, service, server)
         .map(|(variable, value)| match (&variable.ty, value) {
             (Type::Grant(_), Value::Grant { to: None, .. }) => "free".to_string(),
             (
@@ -332,7 +293,10 @@ pub(super) fn cells(
             ) => {
                 let holder = phrase::name(program, *client);
                 match left {
-                    Some(left) => format!("held by {holder} until {}", tick + u64::from(*left)),
+                    Some(left) => format!(
+                        "held by {holder} until {}",
+                        time::short(program, tick + u64::from(*left))
+                    ),
                     None => format!("held by {holder}, without end"),
                 }
             }
@@ -415,40 +379,35 @@ fn split(owner: &str, text: &str) -> Option<(String, String)> {
     Some((format!("{owner}.{name}"), value.to_string()))
 }
 
-/// A service's changed scalar variables: "last 2".
-pub(super) fn changed(
-    program: &Program,
-    before: &Frame,
-    after: &Frame,
-    service: ServiceId,
-) -> Vec<String> {
-    let it = &program.services[usize::from(service)];
-    let (old, new) = (&before.node.state, &after.node.state);
-    let (old, new) = (
-        &old.services[usize::from(service)],
-        &new.services[usize::from(service)],
-    );
-    let mut parts: Vec<String> = Vec::new();
-    let mut compare = |variables: &[Variable], old: &[Value], new: &[Value]| {
-        for (variable, (old, new)) in variables.iter().zip(old.iter().zip(new)) {
-            let text = format!("{} {}", plain(&variable.name), shown(program, new.shown()));
-            if old != new && is_simple(&variable.ty) && !parts.contains(&text) {
-                parts.push(text);
-            }
-        }
-    };
-    for (old, new) in old.servers.iter().zip(&new.servers) {
-        compare(&it.state, old, new);
-    }
-    compare(&it.shared, &old.shared, &new.shared);
-    parts
+/// A variable's name and value as text, or those of each table entry. Locks and protected values have none.
+pub(super) fn entries(
+    trace: &Trace,
+    now: &Frame,
+    variable: &Variable,
+    value: &Value,
+) -> Vec<(String, String)> {
+    let leaves = leaves(trace.program(), plain(&variable.name), &variable.ty, value).into_iter();
+    leaves
+        .filter(|(_, ty, _)| !matches!(ty, Type::Grant(_) | Type::Data(_)))
+        .map(|(name, ty, value)| (name, describe(trace, now, ty, value, 0)))
+        .collect()
 }
 
-fn is_simple(ty: &Type) -> bool {
-    matches!(
-        ty,
-        Type::YesNo | Type::Number { .. } | Type::Client | Type::Server(_) | Type::Counter(_)
-    )
+/// A value, or each entry of a table, with its name and type.
+fn leaves<'a>(
+    program: &Program,
+    name: String,
+    ty: &'a Type,
+    value: &'a Value,
+) -> Vec<(String, &'a Type, &'a Value)> {
+    let (Type::Table(domain, of), Value::Table(entries)) = (ty, value) else {
+        return vec![(name, ty, value)];
+    };
+    let entry = |(index, value)| {
+        let index = describe_index(program, domain, index);
+        leaves(program, format!("{name}[{index}]"), of, value)
+    };
+    entries.iter().enumerate().flat_map(entry).collect()
 }
 
 /// The counters that a service's operations test: "bar 2".
@@ -456,16 +415,9 @@ pub(super) fn compared(
     program: &Program,
     now: &Frame,
     service: ServiceId,
-    server: Option<ServerId>,
+    server: ServerId,
 ) -> Vec<String> {
-    let it = &program.services[usize::from(service)];
-    let state = &now.node.state.services[usize::from(service)];
-    let own = it
-        .state
-        .iter()
-        .zip(&state.servers[usize::from(server.unwrap_or(0))]);
-    let shared = it.shared.iter().zip(&state.shared);
-    own.chain(shared)
+    fields(program, now, service, server)
         .filter(|(variable, _)| {
             matches!(variable.ty, Type::Counter(_)) && is_used(program, service.into(), variable)
         })
@@ -529,56 +481,55 @@ pub(super) fn has_bar(program: &Program) -> bool {
 pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
     let it = program.data.get(usize::from(data))?;
     let service = usize::from(it.service);
-    let state = &now.node.state.services[service];
-    let variables = &program.services[service];
-    let own = variables
-        .state
-        .iter()
-        .zip(&state.servers[usize::from(it.server.unwrap_or(0))]);
-    let shared = variables.shared.iter().zip(&state.shared);
-    own.chain(shared).find_map(|(variable, value)| match value {
-        Value::Counter(number) if variable.name == "bar" && is_used(program, service, variable) => {
-            Some(*number)
+    fields(program, now, it.service, it.server.unwrap_or(0)).find_map(|(variable, value)| {
+        match value {
+            Value::Counter(number)
+                if variable.name == "bar" && is_used(program, service, variable) =>
+            {
+                Some(*number)
+            }
+            _ => None,
         }
-        _ => None,
     })
 }
 
-/// The remaining ticks of a server's lease.
-pub(super) fn lease_left(
-    program: &Program,
-    now: &Frame,
-    lock: LockId,
-    server: ServerId,
-) -> Option<Ticks> {
-    let service = usize::from(program.locks[usize::from(lock)].service);
-    let state = &now.node.state.services[service];
-    let all = state
-        .servers
-        .get(usize::from(server))
-        .into_iter()
-        .flatten()
-        .chain(&state.shared);
-    all.into_iter().find_map(|value| match value {
-        Value::Grant { to: Some(_), left } => *left,
+/// The remaining time of a server's lease of the first lock.
+pub(super) fn lease_left(program: &Program, now: &Frame, server: ServerId) -> Option<Ticks> {
+    let fields = fields(program, now, program.locks.first()?.service, server);
+    let mut entries = fields.flat_map(|(it, value)| leaves(program, String::new(), &it.ty, value));
+    match entries.find(|(_, ty, _)| **ty == Type::Grant(0))? {
+        (.., Value::Grant { to: Some(_), left }) => *left,
         _ => None,
-    })
+    }
+}
+
+/// A server's own and shared variables, with their values.
+fn fields<'a>(
+    program: &'a Program,
+    now: &'a Frame,
+    service: ServiceId,
+    server: ServerId,
+) -> impl Iterator<Item = (&'a Variable, &'a Value)> {
+    let declared = &program.services[usize::from(service)];
+    let state = &now.node.state.services[usize::from(service)];
+    let own = declared
+        .state
+        .iter()
+        .zip(&state.servers[usize::from(server)]);
+    own.chain(declared.shared.iter().zip(&state.shared))
 }
 
 /// A server's first counter, taken as its latest token.
 pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: ServerId) -> u16 {
-    let service = usize::from(program.locks[usize::from(lock)].service);
-    let state = &now.node.state.services[service];
-    let all = state
-        .servers
-        .get(usize::from(server))
-        .into_iter()
-        .flatten()
-        .chain(&state.shared);
-    all.into_iter()
-        .find_map(|value| match value {
-            Value::Counter(number) => Some(*number),
-            _ => None,
-        })
-        .unwrap_or(0)
+    fields(
+        program,
+        now,
+        program.locks[usize::from(lock)].service,
+        server,
+    )
+    .find_map(|(_, value)| match value {
+        Value::Counter(number) => Some(*number),
+        _ => None,
+    })
+    .unwrap_or(0)
 }

@@ -2,7 +2,6 @@
 
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
-use fencepost_semantics::property::PropertyInfo;
 use serde::Serialize;
 
 use super::{LeaseInterval, Trace, clocks, describe_event};
@@ -76,7 +75,7 @@ pub fn steps(trace: &Trace) -> Vec<StepView> {
         violated: step
             .violated
             .iter()
-            .map(|it| PropertyInfo::of(trace.program(), it).name())
+            .map(|it| trace.property_name(it))
             .collect(),
     };
     trace.steps.iter().enumerate().map(view).collect()
@@ -270,7 +269,7 @@ impl<'a> ObservationView<'a> {
             Observation::Rejoined(machine) => crashed(program, "rejoined", *machine),
             Observation::Acted { service, act, .. } => {
                 let service = &program.services[usize::from(*service)];
-                about(&service.acts[usize::from(*act)].name, alone("acted"))
+                about(service.acts[usize::from(*act)].trigger(), alone("acted"))
             }
             Observation::Faulted { service, fault, .. } => {
                 let service = &program.services[usize::from(*service)];
@@ -291,10 +290,8 @@ impl<'a> ObservationView<'a> {
 }
 
 fn crashed<'a>(program: &'a Program, kind: &'static str, machine: Machine) -> ObservationView<'a> {
-    let clients = super::crash::clients_of(program, machine);
-    let client = clients
-        .first()
-        .map(|client| program.clients[usize::from(*client)].name.as_str());
+    let client = super::queries::first_client(program, machine)
+        .map(|client| program.clients[usize::from(client)].name.as_str());
     let (server, what) = match machine {
         Machine::Node(_) => (None, None),
         Machine::Server(service, server) => {
@@ -316,7 +313,7 @@ fn paused<'a>(
     kind: &'static str,
     it: fencepost_language::program::PauseTarget,
 ) -> ObservationView<'a> {
-    let clients = super::describe::clients_of(program, it);
+    let clients = super::queries::paused_by(program, it);
     let client = clients
         .first()
         .map(|client| program.clients[usize::from(*client)].name.as_str());

@@ -4,8 +4,8 @@ use fencepost_language::program::{DataId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::PropertySet;
 
-use super::phrase::{self, interval};
-use super::{LeaseInterval, Trace, refusal};
+use super::narrate::refusal;
+use super::{Trace, phrase, time};
 
 /// A write that reached a protected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,7 +46,11 @@ impl Trace {
             Observation::WriteRefused(thread, data) => (
                 *thread,
                 *data,
-                Some(refusal::of_data(self, position, *data)),
+                Some(refusal::reason(
+                    self,
+                    position,
+                    self.program().data[usize::from(*data)].service,
+                )),
             ),
             _ => return None,
         };
@@ -92,18 +96,13 @@ impl Trace {
         let Some(lease) = leases.iter().max_by_key(|lease| lease.promised) else {
             return "none".to_string();
         };
-        let tick = self.steps[position].tick;
-        format!(
-            "{}, {}",
-            interval(lease.start, lease.promised),
-            state(lease, tick)
-        )
-    }
-}
-
-fn state(lease: &LeaseInterval, tick: u64) -> String {
-    match lease.end {
-        Some(end) if end <= tick => format!("over since {end}"),
-        _ => "live".to_string(),
+        let interval = time::interval(self.program(), lease.start, lease.promised);
+        match lease.end.filter(|end| *end <= self.steps[position].tick) {
+            Some(end) => format!(
+                "{interval}, over since {}",
+                time::short(self.program(), end)
+            ),
+            None => format!("{interval}, live"),
+        }
     }
 }

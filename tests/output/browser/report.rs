@@ -36,7 +36,7 @@ fn the_page_says_who_wrote_what_when_and_why_it_was_wrong() {
     let page = chrome.text("document.body.innerText");
     for wanted in [
         "stale-overwrite",
-        "At tick 12 A wrote 'A', computed from '', and that replaced 'B'",
+        "A's write under the grant from tick 0 has overwritten B's write",
         "fencepost check --fencing off --property stale-overwrite",
         "No two leases of one server overlap.",
     ] {

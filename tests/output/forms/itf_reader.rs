@@ -70,6 +70,13 @@ fn a_counterexample_is_read_with_everything_in_it() {
             "violated"
         ]
     );
+    assert_eq!(trace.meta.var_types.len(), trace.vars.len());
+    assert!(
+        trace
+            .vars
+            .iter()
+            .all(|it| trace.meta.var_types.contains_key(it))
+    );
     assert_eq!(trace.states.len(), 21, "20 steps");
     assert_eq!(trace.loop_index, None);
 

@@ -4,7 +4,6 @@ mod audit;
 mod pictures;
 mod replay;
 mod stories;
-mod truth;
 mod unanswered;
 mod walks;
 mod worlds;

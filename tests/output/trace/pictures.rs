@@ -94,7 +94,7 @@ fn a_message_that_is_refused_ends_in_a_cross() {
     let model = model(&text.replace("compare        = true", "compare = false"));
     let picture = svg::draw(&violation(&model, Property::ForeignRelease));
     let strokes = picture.matches("stroke-width=\"2\"/>").count();
-    assert_eq!(strokes, 2, "the two strokes of one cross");
+    assert_eq!(strokes, 4, "a cross at the server and one at the client");
     let texts = text_of(&picture);
     for lane in ["Redis", "Store"] {
         assert!(texts.iter().any(|text| text == lane), "{lane} in {texts:?}");

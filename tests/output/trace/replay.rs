@@ -87,10 +87,7 @@ fn longer_names_are_joined_and_long_values_say_that_they_are_abridged() {
     let long = rounds_of_a(&model, 14, 4);
     let text = timeline::draw(&long, Property::StaleOverwrite, timeline::Style::default());
     assert!(text.contains("(14 appended)"), "{text}");
-    assert!(
-        text.contains("the middle of a long value is left out"),
-        "{text}"
-    );
+    assert!(text.contains("…:"), "{text}");
 }
 
 #[test]

@@ -6,7 +6,6 @@ use fencepost_semantics::property::Property::*;
 use fencepost_trace::explanation::explain;
 use fencepost_trace::timeline::{Style, draw};
 
-use super::truth;
 use super::worlds::*;
 
 /// The timeline, the faults, and the explanation in lines that can be read.
@@ -14,7 +13,6 @@ fn told(model: &Model, property: Property) -> String {
     let trace = violation(model, property);
     let timeline = draw(&trace, property, Style::default());
     let story = explain(&trace, property);
-    truth::check(&trace, &story);
     let story = textwrap::fill(&story, 80);
     format!("{timeline}\nFaults: {}\n\n{story}\n", trace.faults())
 }

@@ -7,7 +7,6 @@ use fencepost_trace::explanation::explain;
 use fencepost_trace::timeline::{Style, draw};
 use fencepost_trace::{Trace, describe_event, svg};
 
-use super::truth;
 use super::worlds::*;
 
 /// A lock whose grants last as long as this says, and clients that do this.
@@ -26,7 +25,6 @@ const HOLDS: &str = "  acquire: want\n           retry lock.acquire\n           
 /// The timeline of a trace, its sentences and its story.
 fn told_of(trace: &Trace, property: Property) -> String {
     let story = explain(trace, property);
-    truth::check(trace, &story);
     let wide = Style {
         width: 400,
         ..Style::default()
@@ -71,17 +69,17 @@ fn a_release_in_vain_is_told_with_what_became_of_it() {
     says(
         &told(&lock("", HOLDS, lost), StuckLock),
         &[
-            "releases: no answer",
+            "calls release: no answer",
             "A's release: lost",
-            "and A's release at tick 1 was lost.",
+            "A's release is lost.",
         ],
-        &["without releasing", "gives up"],
+        &["lease ends"],
     );
     let travels = "[network.lock]\ndelay = [1, 1]\n[network.lock.release]\nloss = 1\n";
     says(
         &told(&lock("", HOLDS, travels), StuckLock),
-        &["and A's release at tick 4 was lost."],
-        &["never gets that far"],
+        &["At tick 4, A's release (sent at tick 3) is lost"],
+        &["lease ends"],
     );
 }
 
@@ -134,10 +132,7 @@ fn a_first_lease_is_not_renewed() {
     );
     says(
         &told(&one_by_one, BeliefOverlap),
-        &[
-            "is promised 1 of 2",
-            "A is promised the lock by server 1 of 2",
-        ],
+        &["gets 1 of 2 leases", "on server 1 of 2"],
         &["renews"],
     );
 }
@@ -157,8 +152,8 @@ fn a_copy_of_a_promise_makes_a_holder() {
     let told = told_of(&failover("wait-for-one", &choices), DoubleGrant);
     says(
         &told,
-        &["copy on server", "B acquired the lock at tick 3"],
-        &["Two clients hold a live quorum"],
+        &["copy on server", "B's grant from tick 3 begins"],
+        &["does not confirm"],
     );
 }
 

@@ -1,67 +1,156 @@
-//! Prose explanations of counterexamples, dispatched by property. Every statement must follow from
-//! the trace.
+//! Explains a counterexample: the relevant steps in order, then why they violate the property.
+//!
+//! The steps are worded by `narrate`, as in the timeline, and the conclusion restates the oracle's witness. Nothing
+//! here infers a cause.
 
-mod accepted_write;
-mod beliefs;
-mod client_history;
-mod effects;
-mod failed_release;
-mod grants;
-mod progress;
+mod conclusion;
 mod user;
 
+use std::collections::BTreeSet;
+
+use fencepost_language::program::ClientId;
+use fencepost_oracle::Witness;
+use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 
-use super::phrase::{capital, paragraph};
-use super::{Trace, crash, initial_state, partition};
+use crate::narrate::Narration;
+use crate::timeline::cell::NBSP;
+use crate::{Trace, phrase, queries, time};
 
 /// Explains in one paragraph how the trace violates the property.
 #[must_use]
 pub fn explain(trace: &Trace, property: Property) -> String {
-    paragraph(
-        [violated(trace, property)]
-            .into_iter()
-            .chain(initial_state::sentence(trace)),
-    )
+    if let Some(evidence) = trace.evidence() {
+        return user::explain(trace, &evidence);
+    }
+    let name = trace.property_name(property);
+    match witness(trace, property) {
+        Ok(witness) => {
+            let length = length(trace, property);
+            let mut steps = witness.steps();
+            steps.extend(context(trace, length, &witness));
+            story(trace, length, &steps) + &conclusion::of(trace, &witness)
+        }
+        Err(why) if trace.violation(property).is_some() => {
+            format!("Concrete replay does not confirm the violation of {name}: {why}.")
+        }
+        Err(_) => format!("Nothing in this trace violates {name}."),
+    }
 }
 
-fn violated(trace: &Trace, property: Property) -> String {
-    if let Some(evidence) = trace.evidence() {
-        return user::conclusion(trace, &evidence);
+/// The oracle's witness of the first violation.
+pub(crate) fn witness(trace: &Trace, property: Property) -> Result<Witness, String> {
+    let events = trace.steps[..length(trace, property)]
+        .iter()
+        .map(|it| it.event.clone());
+    let loop_from = trace
+        .loop_from
+        .filter(|_| trace.violation(property).is_none());
+    let witness =
+        fencepost_oracle::witness(trace.program(), property, events.collect(), loop_from)?;
+    match witness
+        .steps()
+        .last()
+        .is_none_or(|last| *last < trace.steps.len())
+    {
+        true => Ok(witness),
+        false => Err("it needs a second round of the loop".to_string()),
     }
-    match property {
-        Property::StuckLock => return progress::stuck_lock(trace),
-        Property::WorkDone => return progress::no_work_done(trace),
-        Property::BeliefWithoutEnd => return progress::belief_without_end(trace),
-        _ => {}
+}
+
+/// The number of steps up to the first violation of a safety property; otherwise all.
+fn length(trace: &Trace, property: Property) -> usize {
+    trace
+        .violation(property)
+        .map_or(trace.steps.len(), |it| it + 1)
+}
+
+/// Tells the chosen steps among the first `length`, with the initial choices and the start and end of every fault.
+/// Each instant gets one sentence, followed by a space.
+fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
+    let ends_fault = |it: &Observation| {
+        matches!(
+            it,
+            Observation::Resumed(_) | Observation::Restarted(_) | Observation::Rejoined(_)
+        )
+    };
+    let mut clauses = Vec::new();
+    for (position, step) in trace.steps[..length].iter().enumerate() {
+        if chosen.contains(&position)
+            || step.faults > 0
+            || step.seen.iter().any(ends_fault)
+            || matches!(step.event, Event::Begin { .. })
+        {
+            clauses.extend(
+                Narration::of(trace, position)
+                    .clauses
+                    .into_iter()
+                    .map(|it| (step.seen_at(), it)),
+            );
+        }
     }
-    let Some(position) = trace.violation(property) else {
-        return format!("Nothing in this trace violates {}.", property.name());
+    let sentence = |clauses: &[(u64, String)]| {
+        let texts: Vec<_> = clauses.iter().map(|it| it.1.replace(NBSP, " ")).collect();
+        format!(
+            "At {}, {}. ",
+            time::instant(trace.program(), clauses[0].0),
+            phrase::listed(&texts)
+        )
     };
-    // Later steps must not affect the explanation.
-    let trace = &trace.until(position);
-    let text = match property {
-        Property::GrantOverlap => grants::overlap(trace, position),
-        Property::DoubleGrant => grants::double(trace, position),
-        Property::TokenOrder => grants::token_order(trace, position),
-        Property::StaleOverwrite => effects::stale_overwrite(trace, position),
-        Property::LostUpdate => effects::lost_update(trace, position),
-        Property::FalseRejection => effects::false_rejection(trace, position),
-        Property::UnlockedWrite => effects::unlocked_write(trace, position),
-        Property::ForeignRelease => grants::foreign_release(trace, position),
-        Property::BeliefOverlap => beliefs::overlap(trace, position),
-        Property::StaleRead => effects::stale_read(trace, position),
-        Property::DuplicateEffect => effects::duplicate(trace, position),
-        Property::StuckLock | Property::WorkDone | Property::BeliefWithoutEnd => None,
+    clauses
+        .chunk_by(|one, next| one.0 == next.0)
+        .map(sentence)
+        .collect()
+}
+
+/// The steps in which the witness's clients gain, lose or check a lock, from their last grants before the witness.
+/// Where progress stops, also every client's last step.
+fn context(trace: &Trace, length: usize, witness: &Witness) -> Vec<usize> {
+    let program = trace.program();
+    let mut clients: BTreeSet<ClientId> = witness.claims().iter().map(|it| it.client).collect();
+    clients.extend(witness.actions().iter().map(|it| it.client));
+    let mut steps = Vec::new();
+    if let Witness::StuckLock(it) | Witness::NoWorkDone(it) = witness {
+        clients.extend(&it.askers);
+        let last_step = |client| {
+            trace
+                .steps
+                .iter()
+                .rposition(|it| it.is_step_of(program, client))
+        };
+        steps.extend(trace.client_ids().filter_map(last_step));
+    }
+    let first = witness.steps().first().copied().unwrap_or(0);
+    let last_grant = |client: &ClientId| {
+        trace
+            .grants()
+            .filter(|it| it.client == *client && it.step <= first)
+            .last()
     };
-    let text = text.unwrap_or_else(|| {
-        let tick = trace.steps[position].tick;
-        format!("{} (tick {tick}).", capital(property.violation()))
-    });
-    paragraph(
-        [text]
-            .into_iter()
-            .chain(crash::of_servers(trace))
-            .chain(partition::of_servers(trace)),
-    )
+    let from = clients
+        .iter()
+        .filter_map(last_grant)
+        .map(|it| it.step)
+        .min()
+        .unwrap_or(0);
+    let is_about_beliefs = matches!(
+        witness,
+        Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) | Witness::UnlockedWrite(..)
+    );
+    let is_refusal = |it: &Observation| matches!(it, Observation::WriteRefused(..));
+    let concerns = |position: usize, client: ClientId| {
+        let (before, step) = (trace.before(position), &trace.steps[position]);
+        let holds = |now, lock| queries::holders(program, now, lock).contains(&client);
+        (0..)
+            .take(program.locks.len())
+            .any(|lock| holds(before, lock) != holds(&step.after, lock))
+            || matches!(witness, Witness::NoWorkDone(_)) && step.seen.iter().any(is_refusal)
+            || is_about_beliefs
+                && before.believes[usize::from(client)] != step.after.believes[usize::from(client)]
+            || step.is_step_of(program, client) && Narration::of(trace, position).is_check
+    };
+    steps.extend(
+        (from..length).filter(|position| clients.iter().any(|it| concerns(*position, *it))),
+    );
+    steps
 }

@@ -3,7 +3,7 @@
 use fencepost_semantics::interpreter::Evidence;
 use fencepost_semantics::property::carrier;
 
-use crate::Trace;
+use crate::{Trace, time};
 
 impl Trace {
     /// What decided the user property that the trace monitors, if anything did.
@@ -21,16 +21,21 @@ impl Trace {
     }
 }
 
-/// When and how the condition was decided.
-pub(super) fn conclusion(trace: &Trace, evidence: &Evidence) -> String {
+/// The faults and deciding steps, then when and how the condition was decided.
+pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
     let after = |steps: usize| match steps.checked_sub(1) {
-        Some(last) => format!("tick {}", trace.steps[last].seen_at()),
+        Some(last) => time::instant(trace.program(), trace.steps[last].seen_at()),
         None => "the start".to_owned(),
     };
     let deciding = (0..trace.steps.len()).find(|it| !trace.before(*it).node.violated.is_empty());
+    let length = deciding.unwrap_or(trace.steps.len());
+    let steps = [Some(length), evidence.since]
+        .into_iter()
+        .filter_map(|it| it?.checked_sub(1));
+    let story = super::story(trace, length, &steps.collect());
     let when = match evidence.since {
         Some(steps) => format!("From {}", after(steps)),
-        None => format!("At {}", after(deciding.unwrap_or(trace.steps.len()))),
+        None => format!("At {}", after(length)),
     };
     let values: Vec<_> = evidence
         .values
@@ -38,7 +43,11 @@ pub(super) fn conclusion(trace: &Trace, evidence: &Evidence) -> String {
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
     match values.is_empty() {
-        true => format!("{when}, {}.", evidence.sentence),
-        false => format!("{when}, {}: {}.", evidence.sentence, values.join(", ")),
+        true => format!("{story}{when}, {}.", evidence.sentence),
+        false => format!(
+            "{story}{when}, {}: {}.",
+            evidence.sentence,
+            values.join(", ")
+        ),
     }
 }

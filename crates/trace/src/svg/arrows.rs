@@ -1,10 +1,11 @@
 //! Draws messages as SVG arrows from the send to the delivery or loss.
 
-use fencepost_language::program::{ClientId, ServerId, ServiceId};
+use fencepost_language::program::{ClientId, Program, ServerId, ServiceId};
+use fencepost_semantics::interpreter::Response;
 
 use super::paint::{Canvas, Colour, Point};
 use super::scene::{SERVER_ROW, Scene};
-use crate::messages::{self, Message};
+use crate::calls::{self, Stage, Tracked};
 
 /// Distance between a mark's centre and an arrow's end.
 const GAP: f64 = 7.0;
@@ -12,9 +13,48 @@ const GAP: f64 = 7.0;
 /// Clearance of an arrow that stays within a lane.
 const ABOVE: f64 = 6.0;
 
+/// A request or reply on a delayed network.
+struct Message {
+    client: ClientId,
+    /// The sender, if it is a server.
+    from: Option<(ServiceId, ServerId)>,
+    service: ServiceId,
+    server: ServerId,
+    /// The position of the sending step.
+    sent: usize,
+    /// The position of the delivery or loss.
+    ended: usize,
+    is_reply: bool,
+    is_lost: bool,
+    is_refused: bool,
+}
+
+impl Message {
+    fn of(program: &Program, tracked: &Tracked) -> Option<Message> {
+        let (call, (sent, previous)) = (&tracked.call, tracked.previous?);
+        let is_reply = matches!(call.stage, Stage::ReplyLost | Stage::ReplyDelivered);
+        let link = program.network.links[program.network.link_of(call.thread)?];
+        (is_reply || previous == Stage::Sent).then(|| Message {
+            client: program.client_of(call.thread),
+            from: link.from.server,
+            service: call.service,
+            server: call.server,
+            sent,
+            ended: tracked.position,
+            is_reply,
+            is_lost: matches!(call.stage, Stage::RequestLost | Stage::ReplyLost),
+            is_refused: call.stage == Stage::Executed(Response::No),
+        })
+    }
+}
+
 pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas) {
     let mut drawn: Vec<(Point, Point)> = Vec::new();
-    for message in messages::of(scene.trace) {
+    let calls = calls::tracked(scene.trace);
+    for message in calls
+        .iter()
+        .filter_map(|it| Message::of(scene.trace.program(), it))
+    {
         let Some((from, to)) = ends(scene, &message) else {
             continue;
         };

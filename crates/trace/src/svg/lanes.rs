@@ -4,9 +4,9 @@ use fencepost_language::program::ClientId;
 
 use super::paint::{Canvas, Colour, LINE, Point, text_width};
 use super::scene::{HEAD, LEFT, Scene, Slot, TOP, fold_label};
-use crate::phrase;
 use crate::timeline::cell::TextStyle;
 use crate::timeline::row::Row;
+use crate::{phrase, time};
 
 /// The grid, ticks and violation highlights.
 pub(super) fn draw_background(scene: &Scene<'_>, canvas: &mut Canvas) {
@@ -40,9 +40,14 @@ fn draw_ticks(scene: &Scene<'_>, canvas: &mut Canvas, slot: &Slot, last: Option<
         canvas.tint((x - 4.0, y - 3.0), (8.0, 6.0), Colour::BACKGROUND, 1.0);
         canvas.line((x - 7.0, y + 5.0), (x - 1.0, y - 5.0), Colour::FAINT, 1.5);
         canvas.line((x + 1.0, y + 5.0), (x + 7.0, y - 5.0), Colour::FAINT, 1.5);
-        canvas.text(slot.left + 6.0, y + 18.0, &fold_label(ticks), Colour::FAINT);
+        canvas.text(
+            slot.left + 6.0,
+            y + 18.0,
+            &fold_label(scene.trace, ticks),
+            Colour::FAINT,
+        );
     } else if last != Some(slot.row.tick) {
-        let label = format!("t={}", slot.row.tick);
+        let label = format!("t={}", time::short(scene.trace.program(), slot.row.tick));
         canvas.text(slot.left + 4.0, y + 18.0, &label, Colour::TEXT);
     }
     for (label, line) in slot.clocks.iter().zip(1_u8..) {

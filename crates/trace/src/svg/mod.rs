@@ -11,7 +11,7 @@ mod scene;
 
 use fencepost_language::document::wording::counted;
 
-use super::Trace;
+use super::{Trace, time};
 use paint::{Canvas, Colour};
 use scene::Scene;
 
@@ -73,9 +73,10 @@ fn paint(trace: &Trace, scene: &Scene<'_>, id: &str) -> String {
 
 fn description(trace: &Trace) -> String {
     format!(
-        "{} from tick 0 to tick {}, with {}",
+        "{} from {} to {}, with {}",
         counted(trace.steps.len(), "event"),
-        trace.last_tick(),
+        time::instant(trace.program(), 0),
+        time::instant(trace.program(), trace.last_tick()),
         trace.faults()
     )
 }

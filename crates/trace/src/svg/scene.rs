@@ -1,7 +1,6 @@
 //! SVG layout: one slot of the time axis per timeline row, and one lane per client, server group
 //! and service. Lengths are in pixels.
 
-use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, LockId, ServerId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
@@ -10,7 +9,7 @@ use super::paint::{CHARACTER, LINE, text_width};
 use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
 use crate::timeline::rows::{Line, rows, unmarked};
-use crate::{LeaseInterval, Step, Trace, clocks, crash, partition, phrase};
+use crate::{LeaseInterval, Trace, clocks, phrase, time};
 
 pub(super) const LEFT: f64 = 16.0;
 pub(super) const TOP: f64 = 34.0;
@@ -65,9 +64,13 @@ impl Slot {
         }
         let shown = &trace.steps[self.row.position].after.clocks;
         let all = &trace.program().adversary.clocks.all;
-        let labels = differing
-            .iter()
-            .map(|clock| format!("{} {}", phrase::plain(&all[*clock].name), shown[*clock]));
+        let labels = differing.iter().map(|clock| {
+            format!(
+                "{} {}",
+                phrase::plain(&all[*clock].name),
+                time::short(trace.program(), shown[*clock])
+            )
+        });
         self.clocks = labels.collect();
         let widest = self.clocks.iter().map(|label| text_width(label));
         let width = widest.fold(0.0, f64::max) + 14.0;
@@ -111,12 +114,13 @@ pub(super) struct Scene<'a> {
 impl<'a> Scene<'a> {
     pub(super) fn new(trace: &'a Trace) -> Scene<'a> {
         let clients = trace.active_clients();
-        let services = services(trace);
+        let lines = rows(trace, Property::ALL.into_iter().collect());
+        let services = services(trace, &lines);
         let differing = clocks::skewed(trace);
         let mut slots: Vec<Slot> = Vec::new();
         let mut loop_from = None;
         let mut left = LEFT;
-        for line in rows(trace, Property::ALL.into_iter().collect()) {
+        for line in lines {
             match line {
                 Line::Row(row) => {
                     let mut slot = slot(trace, &clients, &services, row, left);
@@ -205,7 +209,7 @@ impl<'a> Scene<'a> {
     pub(super) fn legend_text(&self) -> Vec<String> {
         const ENTRIES: &str = "● takes a step;  × is refused;  hatched zzz: paused, without noticing;  \
             ●──○ a lease, from its first instant to the one at which it is over;  ■ write applied;  \
-            ○ read;  // ticks in which nothing else happens";
+            ○ read;  // idle time";
         let is_down = self.slots.iter().any(|slot| !slot.row.down.is_empty());
         let down = if is_down {
             ";  hatched down: crashed"
@@ -247,6 +251,7 @@ impl<'a> Scene<'a> {
         self.slots
             .iter()
             .rfind(|slot| slot.row.position <= position)
+            .or(self.slots.first())
     }
 }
 
@@ -256,29 +261,24 @@ fn lines_height(lines: usize) -> f64 {
 
 /// The services that need a lane besides their leases: those with data, without locks, or with an
 /// internal action or fault in the trace.
-fn services(trace: &Trace) -> Vec<ServiceId> {
+fn services(trace: &Trace, lines: &[Line]) -> Vec<ServiceId> {
     let program = trace.program();
     let has_lane = |service: &ServiceId| {
         program.data.iter().any(|data| data.service == *service)
             || program.locks.iter().all(|lock| lock.service != *service)
-            || trace.steps.iter().any(|step| {
-                acts_at(step, *service)
-                    || crash::is_at(step, *service)
-                    || partition::is_at(step, *service)
-                    || clocks::jumps_at(program, step, *service)
+            || lines.iter().any(|line| {
+                let Line::Row(row) = line else {
+                    return false;
+                };
+                let step = &trace.steps[row.position];
+                (step.faults > 0 || matches!(step.event, Event::Serve { .. }))
+                    && !row.services[usize::from(*service)].0.is_empty()
             })
     };
     (0..)
         .take(program.services.len())
         .filter(has_lane)
         .collect()
-}
-
-fn acts_at(step: &Step, service: ServiceId) -> bool {
-    match step.event {
-        Event::Serve { service: at, .. } | Event::Fault { service: at, .. } => at == service,
-        _ => false,
-    }
 }
 
 fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, left: f64) -> Slot {
@@ -311,7 +311,7 @@ fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, l
     let width = widest.max(lock).max(leases) + 14.0;
     let folded = row
         .folded
-        .map_or(0.0, |ticks| text_width(&fold_label(ticks)) + 14.0);
+        .map_or(0.0, |ticks| text_width(&fold_label(trace, ticks)) + 14.0);
     Slot {
         right: left + width.max(folded).max(NARROWEST_SLOT),
         left,
@@ -324,8 +324,8 @@ fn slot(trace: &Trace, clients: &[ClientId], services: &[ServiceId], row: Row, l
     }
 }
 
-pub(super) fn fold_label(ticks: u64) -> String {
-    format!("⋮ {}", counted(ticks, "tick"))
+pub(super) fn fold_label(trace: &Trace, ticks: u64) -> String {
+    format!("⋮ {}", time::duration(trace.program(), ticks))
 }
 
 pub(super) fn lease_label(trace: &Trace, lease: &LeaseInterval) -> String {
@@ -335,7 +335,7 @@ pub(super) fn lease_label(trace: &Trace, lease: &LeaseInterval) -> String {
     format!(
         "{} {}{token}",
         phrase::name(trace.program(), lease.client),
-        phrase::interval(lease.start, lease.end),
+        time::interval(trace.program(), lease.start, lease.end),
     )
 }
 

@@ -1,9 +1,12 @@
 //! Tests of rendered timelines, explanations and event descriptions on small inline models.
 
+mod accuracy;
 mod clocks;
+mod json;
+mod stories;
 
 use fencepost_loader::ModelFile;
-use fencepost_search::{Limits, Reference};
+use fencepost_search::{Fast, Limits};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 
@@ -17,14 +20,16 @@ fn violation(text: &str, property: Property) -> Trace {
     let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
     let model = file.model(None, &[]).expect("a valid model");
     let asked = [property].into_iter().collect();
-    let found =
-        fencepost_search::explore(&Reference, &model, asked, &Limits::default()).expect("no error");
+    let found = fencepost_search::explore(&Fast::default(), &model, asked, &Limits::default())
+        .expect("no error");
     let example = &found.violations[&property];
-    Trace::of_choices(
+    let trace = Trace::of_choices(
         &Product::new(&model.program, asked),
         &example.choices,
         example.loop_from,
-    )
+    );
+    accuracy::check(&trace, property);
+    trace
 }
 
 fn timeline(trace: &Trace, property: Property) -> String {
@@ -45,15 +50,9 @@ fn initial_values_are_described() {
     let trace = violation(text, Property::GrantOverlap);
     assert_eq!(events(&trace)[0], "at the beginning house.door = 2");
     let story = explain(&trace, Property::GrantOverlap);
-    assert!(
-        story.ends_with(" At the beginning house.door = 2."),
-        "{story}"
-    );
+    assert!(story.starts_with("At tick 0, house.door = 2"), "{story}");
     let timeline = timeline(&trace, Property::GrantOverlap);
-    assert!(
-        timeline.contains("at the beginning: door = 2"),
-        "{timeline}"
-    );
+    assert!(timeline.contains("starts with door = 2"), "{timeline}");
 }
 
 /// The client retries a payment whose reply was lost.
@@ -64,11 +63,14 @@ fn a_reply_lost_on_the_instant_network_is_described() {
                 \x20 pay:   retry shop.pay(job)\n'''\n[network]\nlost-answers = 1\n";
     let trace = violation(text, Property::DuplicateEffect);
     let timeline = timeline(&trace, Property::DuplicateEffect);
-    assert!(timeline.contains("the answer is lost"), "{timeline}");
+    assert!(
+        timeline.contains("the answer to A's pay: lost"),
+        "{timeline}"
+    );
     let events = events(&trace);
     let expected = events
         .iter()
-        .filter(|event| event.ends_with("; the answer is lost"));
+        .filter(|event| event.ends_with("; the answer to A's pay is lost"));
     assert_eq!(expected.count(), 1, "{events:?}");
 }
 
@@ -83,7 +85,7 @@ fn a_release_that_only_counts_down_leaves_the_lease_out() {
     let trace = violation(text, Property::StuckLock);
     let timeline = timeline(&trace, Property::StuckLock);
     assert!(timeline.contains("keeps its lease, holds 1"), "{timeline}");
-    assert!(!timeline.contains("no lease of"), "{timeline}");
+    assert!(!timeline.contains("no lease"), "{timeline}");
     let events = events(&trace);
     let expected = |event: &String| event.ends_with("releases: it keeps its lease, holds 1");
     assert!(events.iter().any(expected), "{events:?}");
@@ -92,7 +94,10 @@ fn a_release_that_only_counts_down_leaves_the_lease_out() {
 /// A round trip takes two ticks, so a timeout of one never sees the refusal.
 #[test]
 fn a_timeout_is_distinguished_from_a_refusal() {
-    for (within, how) in [(1, "no answer"), (4, "refused")] {
+    for (within, how, expected) in [
+        (1, "no answer", "times out on acquire"),
+        (4, "refused", "gets a refusal of acquire"),
+    ] {
         let text = format!(
             "name = \"late\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
              operation acquire\n  refuse unless owner is nobody\n  owner = caller for 9\n'''\n\
@@ -104,9 +109,9 @@ fn a_timeout_is_distinguished_from_a_refusal() {
         let timeline = timeline(&trace, Property::BeliefOverlap);
         assert!(timeline.contains(&format!("acquire: {how}")), "{timeline}");
         let events = events(&trace);
-        let expected = format!("goes on after acquire: {how}");
+
         assert!(
-            events.iter().any(|event| event.ends_with(&expected)),
+            events.iter().any(|event| event.ends_with(expected)),
             "{events:?}"
         );
     }
@@ -114,7 +119,7 @@ fn a_timeout_is_distinguished_from_a_refusal() {
 
 /// The quorum forms before the last request arrives, in the same tick.
 #[test]
-fn the_story_names_the_servers_that_the_table_names() {
+fn a_grant_begins_with_its_quorum() {
     let text = "name = \"three\"\n[service.lock]\nservers = 3\nquorum = 2\ncode = '''\nstate\n  owner: grant\n\
                 operation acquire\n  refuse unless owner is nobody\n  owner = caller for 2\n'''\n\
                 [client.worker]\ncopies = 2\ncode = '''\nwait any\nacquire: retry lock.acquire from majority\n\
@@ -123,11 +128,14 @@ fn the_story_names_the_servers_that_the_table_names() {
     let timeline = timeline(&trace, Property::BeliefOverlap);
     assert!(timeline.contains("all 3 servers"), "{timeline}");
     let story = explain(&trace, Property::BeliefOverlap);
-    assert!(story.contains("(lease [1, 3))"), "{story}");
+    assert!(
+        story.contains("on servers 1, 2 of 3 (lease [1, 3))"),
+        "{story}"
+    );
 }
 
 #[test]
-fn a_second_acquisition_says_again() {
+fn a_read_under_an_earlier_grant_is_named() {
     let text = "name = \"twice\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
                 operation take\n  refuse unless owner is nobody\n  owner = caller\n\
                 operation free\n  if owner is caller\n    owner = nobody\n'''\n\
@@ -137,10 +145,7 @@ fn a_second_acquisition_says_again() {
                 free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
     let trace = violation(text, Property::LostUpdate);
     let story = explain(&trace, Property::LostUpdate);
-    for expected in [
-        " acquired the lock again at tick",
-        ", before it acquired the lock again.",
-    ] {
+    for expected in ["At tick 3, B reads ''", "so that update is lost"] {
         assert!(story.contains(expected), "{story}");
     }
 }
@@ -154,5 +159,5 @@ fn a_clock_that_jumps_is_drawn() {
                 [clock.lock]\njump = { ahead = 3, times = 1 }\n";
     let trace = violation(text, Property::GrantOverlap);
     let picture = super::svg::draw(&trace);
-    assert!(picture.contains("its clock jumps"), "{picture}");
+    assert!(picture.contains("clock jumps"), "{picture}");
 }

@@ -2,9 +2,8 @@
 //! overlap.
 
 use super::cell::{padded, width};
-use crate::phrase::{self, interval};
 use crate::queries::LeaseGroup;
-use crate::{LeaseEnd, Trace};
+use crate::{LeaseEnd, Trace, phrase, time};
 
 const INDENT: &str = "  ";
 const GAP: &str = "  ";
@@ -33,7 +32,7 @@ pub fn rows(trace: &Trace) -> Vec<[String; 5]> {
 fn row(trace: &Trace, group: &LeaseGroup) -> [String; 5] {
     [
         phrase::name(trace.program(), group.client),
-        interval(group.start, group.end),
+        time::interval(trace.program(), group.start, group.end),
         group
             .token
             .map_or(String::new(), |token| format!("token {token}")),
@@ -53,19 +52,22 @@ fn servers(trace: &Trace, group: &LeaseGroup) -> String {
 
 fn ending(trace: &Trace, group: &LeaseGroup) -> String {
     let name = |client| phrase::name(trace.program(), client);
+    let at = |instant: u64| time::short(trace.program(), instant);
     match group.ended {
         Some(LeaseEnd::Expired) => "expired".to_string(),
-        Some(LeaseEnd::TooEarly(tick)) => format!("expired at {tick}, too early"),
+        Some(LeaseEnd::TooEarly(tick)) => format!("expired at {}, too early", at(tick)),
         Some(LeaseEnd::Released) if is_in_time(group) => "released".to_string(),
         Some(LeaseEnd::Released) => "released late".to_string(),
-        Some(LeaseEnd::FreedLate(tick)) => format!("freed late at {tick}"),
-        Some(LeaseEnd::FreedFor(client, tick)) => format!("freed for {} at {tick}", name(client)),
+        Some(LeaseEnd::FreedLate(tick)) => format!("freed late at {}", at(tick)),
+        Some(LeaseEnd::FreedFor(client, tick)) => {
+            format!("freed for {} at {}", name(client), at(tick))
+        }
         Some(LeaseEnd::GrantedOver(client, tick)) => {
-            format!("granted over to {} at {tick}", name(client))
+            format!("granted over to {} at {}", name(client), at(tick))
         }
         Some(LeaseEnd::Revoked) => "revoked".to_string(),
-        Some(LeaseEnd::Forgotten(tick)) => format!("forgotten at {tick}"),
-        None => "still out".to_string(),
+        Some(LeaseEnd::Forgotten(tick)) => format!("forgotten at {}", at(tick)),
+        None => "not ended".to_string(),
     }
 }
 

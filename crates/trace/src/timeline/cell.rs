@@ -21,6 +21,13 @@ pub(crate) enum TextStyle {
 }
 
 impl TextStyle {
+    pub(crate) fn refused_if(condition: bool) -> TextStyle {
+        match condition {
+            true => TextStyle::Refused,
+            false => TextStyle::Plain,
+        }
+    }
+
     pub(crate) fn ansi(self) -> Ansi {
         match self {
             TextStyle::Plain => Ansi::new(),

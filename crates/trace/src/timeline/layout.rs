@@ -8,7 +8,7 @@ use fencepost_language::program::ClientId;
 use super::cell::{Cell, TextStyle, padded, width};
 use super::row::Row;
 use super::rows::Line;
-use crate::{Trace, clocks, phrase};
+use crate::{Trace, clocks, phrase, time};
 
 const MAX_TEXT_LANES: usize = 3;
 const NARROW_LANE: usize = 3;
@@ -81,7 +81,7 @@ impl Layout {
             .clients
             .iter()
             .map(|client| title(&phrase::name(trace.program(), *client)));
-        let mut titles = vec![title("tick")];
+        let mut titles = vec![title(time::title(trace.program()))];
         titles.extend(self.clocks.iter().map(|clock| {
             let number = u8::try_from(*clock).unwrap_or(u8::MAX);
             title(&clocks::clock(trace.program(), number))
@@ -100,13 +100,13 @@ impl Layout {
     fn cells(&self, trace: &Trace, row: &Row) -> Vec<Cell> {
         let tick = match row.folded {
             Some(_) => "⋮".to_string(),
-            None => row.tick.to_string(),
+            None => time::short(trace.program(), row.tick),
         };
         let mut cells = vec![Cell::plain(tick)];
         let shown = &trace.steps[row.position].after.clocks;
         cells.extend(self.clocks.iter().map(|clock| match row.folded {
             Some(_) => Cell::default(),
-            None => Cell::plain(shown[*clock].to_string()),
+            None => Cell::plain(time::short(trace.program(), shown[*clock])),
         }));
         for client in &self.clients {
             cells.push(self.lane(row, *client));

@@ -3,34 +3,18 @@
 
 pub mod audit;
 pub(super) mod cell;
-mod fold;
 mod layout;
 mod legend;
 pub(super) mod row;
 pub(super) mod rows;
-mod thread_steps;
 
-use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::Trace;
-use cell::NBSP;
 use layout::Layout;
-use thread_steps::RowBuilder;
 
 /// Smaller widths are raised to this.
 const NARROWEST: usize = 60;
-
-/// The lane text of `next` after `events`; `None` unless it is a thread step.
-pub fn in_lane(model: &Product, events: &[Event], next: &Event) -> Option<String> {
-    let events: Vec<Event> = events.iter().chain([next]).cloned().collect();
-    let trace = Trace::replay(model, &events, None).ok()?;
-    let position = events.len() - 1;
-    let thread = trace.steps[position].thread()?;
-    let row = RowBuilder { trace: &trace }.act(position, thread);
-    let (_, does, _) = row.actions.first()?;
-    Some(does.replace(NBSP, " "))
-}
 
 /// Timeline rendering options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,9 +1,11 @@
 //! The contents of one timeline row, independent of the output format.
 
-use fencepost_language::program::{ClientId, Program};
+use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
+use fencepost_semantics::interpreter::Observation;
 
 use super::cell::{Cell, TextStyle};
-use crate::delivery::Delivery;
+use crate::narrate::network::Delivery;
+use crate::{Frame, Trace};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Row {
@@ -11,10 +13,19 @@ pub(crate) struct Row {
     pub position: usize,
     /// Its (first) tick.
     pub tick: u64,
-    /// The number of ticks folded into it.
+    /// The length of the idle time folded into it.
     pub folded: Option<u64>,
     /// Whether a write is accepted in it.
     pub is_write: bool,
+    /// Whether a client sends a message that arrives later.
+    pub is_send: bool,
+    /// Whether it is only a denied request for a lock.
+    pub is_poll: bool,
+    /// Whether it shows a violation.
+    pub is_marked: bool,
+    /// The service that is called or acts.
+    pub service: Option<ServiceId>,
+    /// At most one text per client.
     pub actions: Vec<(ClientId, String, TextStyle)>,
     pub paused: Vec<ClientId>,
     /// Clients that have crashed and not recovered.
@@ -25,10 +36,42 @@ pub(crate) struct Row {
 }
 
 impl Row {
-    pub(crate) fn of(program: &Program) -> Row {
+    pub(crate) fn new(program: &Program, position: usize, tick: u64, now: &Frame) -> Row {
+        let clients = || (0..).take(program.clients.len());
+        let node = |client: ClientId| Machine::Node(program.clients[usize::from(client)].node);
         Row {
+            position,
+            tick,
+            paused: clients().filter(|it| now.is_paused(program, *it)).collect(),
+            down: clients()
+                .filter(|it| !now.node.state.is_up(node(*it)))
+                .collect(),
             services: vec![Cell::default(); program.services.len()],
             ..Row::default()
         }
+    }
+
+    /// The row of a step, without text.
+    pub(crate) fn at(trace: &Trace, position: usize) -> Row {
+        let step = &trace.steps[position];
+        Row {
+            is_write: step
+                .seen
+                .iter()
+                .any(|it| matches!(it, Observation::Wrote { .. })),
+            ..Row::new(trace.program(), position, step.seen_at(), &step.after)
+        }
+    }
+
+    /// Appends to a client's lane.
+    pub(crate) fn act(&mut self, client: ClientId, text: &str, style: TextStyle) {
+        match self.actions.iter_mut().find(|it| it.0 == client) {
+            Some((_, earlier, _)) => *earlier += &format!("; {text}"),
+            None => self.actions.push((client, text.to_string(), style)),
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.actions.is_empty() && self.services.iter().all(|it| it.0.is_empty())
     }
 }

@@ -1,0 +1,220 @@
+//! The requests and replies of a trace, in one form for the instant and the delayed network.
+
+use std::collections::BTreeMap;
+
+use fencepost_language::program::{
+    Instruction, Link, Operation, Program, ServerId, ServiceId, ThreadId,
+};
+use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::{
+    DeliveryStage, Event, Message, Observation, Response, Value,
+};
+
+use crate::{Frame, Trace, variables};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stage {
+    Sent,
+    RequestLost,
+    Executed(Response),
+    ReplyLost,
+    ReplyDelivered,
+}
+
+/// One stage of one request to one server.
+#[derive(Clone, Debug)]
+pub(crate) struct Call {
+    pub stage: Stage,
+    /// The index of its observation in the step; 0 if it has none.
+    pub at: usize,
+    /// The calling thread, or the slot of the message.
+    pub thread: ThreadId,
+    pub service: ServiceId,
+    pub server: ServerId,
+    pub operation: u8,
+    /// Whether the request is new, rather than a later stage of a known one.
+    pub is_new: bool,
+    /// Empty unless the request is new.
+    pub arguments: Vec<Value>,
+    pub results: Vec<Value>,
+}
+
+impl Call {
+    pub(crate) fn callee<'a>(&self, program: &'a Program) -> &'a Operation {
+        &program.services[usize::from(self.service)].operations[usize::from(self.operation)]
+    }
+
+    pub(crate) fn has_callee_of(&self, other: &Call) -> bool {
+        (self.service, self.operation) == (other.service, other.operation)
+    }
+}
+
+/// The calls of a step, in order.
+pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
+    let step = &trace.steps[position];
+    let signals = trace
+        .model
+        .signals(&trace.before(position).node, &step.event);
+    let signals = signals.expect("the step has been replayed before");
+    let resumed = resumed(trace, position);
+    let mut calls: Vec<Call> = Vec::new();
+    for (at, seen) in step.seen.iter().enumerate() {
+        let (stage, thread, server) = match *seen {
+            Observation::Sent { letter, server, .. } => (Stage::Sent, letter, server),
+            Observation::Called {
+                thread,
+                server,
+                answer,
+                ..
+            } => (Stage::Executed(answer), thread, server),
+            Observation::Lost {
+                thread,
+                server,
+                answer,
+            } => match answer {
+                true => (Stage::ReplyLost, thread, server),
+                false => (Stage::RequestLost, thread, server),
+            },
+            _ => continue,
+        };
+        let (mut request, mut results) = (None, Vec::new());
+        for (_, signal) in signals.iter().filter(|it| it.0 == at) {
+            match signal {
+                Signal::Request(service, operation, arguments) => {
+                    request = Some((*service, *operation, arguments.clone()))
+                }
+                Signal::Results(values) => results.clone_from(values),
+                _ => {}
+            }
+        }
+        let is_new = request.is_some();
+        let known = resumed.as_ref().or(calls.last());
+        let (service, operation, arguments) = request
+            .or_else(|| known.map(|it| (it.service, it.operation, Vec::new())))
+            .expect("a stage starts a request or continues one");
+        calls.push(Call {
+            stage,
+            at,
+            thread,
+            service,
+            server,
+            operation,
+            is_new,
+            arguments,
+            results,
+        });
+    }
+    if calls.iter().all(|it| it.is_new) {
+        calls.splice(..0, resumed);
+    }
+    calls
+}
+
+/// The request that an event continues, with the stage that it reaches if nothing is observed.
+fn resumed(trace: &Trace, position: usize) -> Option<Call> {
+    let (program, before, step) = (
+        trace.program(),
+        trace.before(position),
+        &trace.steps[position],
+    );
+    let mut stage = Stage::Executed(Response::Later);
+    let (thread, service, server, operation) = match step.event {
+        Event::Deliver { letter, .. } => {
+            let (link, old) = message(program, before, letter)?;
+            if let DeliveryStage::Answers { .. } = old.way {
+                stage = match message(program, &step.after, letter)?.1.way {
+                    DeliveryStage::Lost => Stage::ReplyLost,
+                    _ => Stage::ReplyDelivered,
+                };
+            }
+            (letter, link.service, link.server, old.operation)
+        }
+        Event::Proceed { thread, server, .. } => match variables::line(program, before, thread)? {
+            Instruction::Call(call) => (thread, call.service, server, call.operation),
+            _ => return None,
+        },
+        _ => return None,
+    };
+    Some(Call {
+        stage,
+        at: 0,
+        thread,
+        service,
+        server,
+        operation,
+        is_new: false,
+        arguments: Vec::new(),
+        results: Vec::new(),
+    })
+}
+
+/// The message in a slot, and its link.
+pub(crate) fn message<'a>(
+    program: &Program,
+    now: &'a Frame,
+    slot: ThreadId,
+) -> Option<(Link, &'a Message)> {
+    let index = program.network.link_of(slot)?;
+    let link = program.network.links[index];
+    Some((
+        link,
+        now.node.state.letters[index].get(usize::from(slot - link.first))?,
+    ))
+}
+
+/// A call joined with the earlier stages of its request, from which it takes arguments and results.
+#[derive(Clone, Debug)]
+pub(crate) struct Tracked {
+    pub call: Call,
+    /// The number of the request, from 1. A duplicate has that of its original.
+    pub id: usize,
+    pub position: usize,
+    /// The position and kind of the previous stage.
+    pub previous: Option<(usize, Stage)>,
+}
+
+/// All calls of a trace, following messages through renumbering and duplication.
+pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
+    let mut log: Vec<Tracked> = Vec::new();
+    // The log entry of each request's latest stage.
+    let mut latest = BTreeMap::new();
+    let mut requests = 0;
+    for (position, step) in trace.steps.iter().enumerate() {
+        let calls = of_step(trace, position);
+        for at in 0..=step.seen.len() {
+            for mut call in calls.iter().filter(|it| it.at == at).cloned() {
+                let key = (call.thread, (call.service, call.server, call.operation));
+                let earlier = latest
+                    .insert(key, log.len())
+                    .filter(|_| !call.is_new)
+                    .map(|it| &log[it]);
+                match earlier {
+                    Some(earlier) => {
+                        call.arguments.clone_from(&earlier.call.arguments);
+                        call.results.extend_from_slice(&earlier.call.results);
+                    }
+                    None => requests += 1,
+                }
+                let id = earlier.map_or(requests, |it| it.id);
+                let previous = earlier.map(|it| (it.position, it.call.stage));
+                log.push(Tracked {
+                    call,
+                    id,
+                    position,
+                    previous,
+                });
+            }
+            let (from, to, is_copy) = match step.seen.get(at) {
+                Some(Observation::Renumbered { from, to }) => (*from, *to, false),
+                Some(Observation::Doubled { letter, copy }) => (*letter, *copy, true),
+                _ => continue,
+            };
+            for (key, entry) in latest.clone().into_iter().filter(|(key, _)| key.0 == from) {
+                // A copy continues from the sending, although its original has been executed.
+                let sent = log.iter().position(|it| is_copy && it.id == log[entry].id);
+                latest.insert((to, key.1), sent.unwrap_or(entry));
+            }
+        }
+    }
+    log
+}

@@ -1,0 +1,198 @@
+//! States why the events of a witness violate its property.
+
+use fencepost_language::program::{ClientId, Machine};
+use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Witness};
+
+use crate::phrase::{self, listed, plain};
+use crate::{Trace, time, variables};
+
+pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
+    let (program, words) = (trace.program(), Words(trace));
+    match witness {
+        Witness::GrantOverlap(server, it) => {
+            words.overlap(it, "lease") + &phrase::on_some(program, it.new.lock, &[*server]) + "."
+        }
+        Witness::DoubleGrant(it) => words.overlap(it, "grant") + ".",
+        Witness::BeliefOverlap(it) => {
+            let since =
+                |it: &Claim| format!("{} since {}", words.name(it.client), words.time(it.step));
+            let holders: Vec<_> = witness.claims().iter().map(since).collect();
+            format!(
+                "Now {} clients act as holder of {}: {}.",
+                holders.len(),
+                phrase::lock(program, it.new.lock),
+                listed(&holders)
+            )
+        }
+        Witness::TokenOrder([(older, high), (newer, low)]) => format!(
+            "{} uses token {low} {}, which is not higher than the token {high} that {} uses {}.",
+            words.name(newer.client),
+            words.under(newer, "newer "),
+            words.name(older.client),
+            words.under(older, "")
+        ),
+        Witness::ForeignRelease(call, lease) => {
+            let (call, lease) = (words.action(call, "call"), words.claim(lease, "lease"));
+            format!("{call} has ended {lease}, which was still valid.")
+        }
+        Witness::StaleOverwrite(_, [newer, stale]) => format!(
+            "{}'s write {} has overwritten {}'s write {}.",
+            words.name(stale.client),
+            words.under(stale, ""),
+            words.name(newer.client),
+            words.under(newer, "newer ")
+        ),
+        Witness::LostUpdate(it) => {
+            let (write, version) = (words.action(&it.used, "write"), words.version(it));
+            format!("{write} is based on {version}, so that update is lost.")
+        }
+        Witness::StaleRead(it) => format!(
+            "{} has served {}.",
+            words.name(it.used.client),
+            words.version(it)
+        ),
+        Witness::DuplicateEffect(effect, both) => {
+            let [first, second] =
+                both.map(|it| format!("{} at {}", words.name(it.client), words.time(it.step)));
+            let effect = plain(&program.effects[usize::from(*effect)]);
+            format!(
+                "The effect {effect} was performed twice for one job: by {first} and by {second}."
+            )
+        }
+        Witness::FalseRejection(_, write) => {
+            let (name, under) = (words.name(write.client), words.under(write, ""));
+            format!(
+                "{name}'s write {under} was not applied, although that grant is the newest and still valid."
+            )
+        }
+        Witness::UnlockedWrite(_, write) => {
+            let (write, name) = (words.action(write, "write"), words.name(write.client));
+            format!("{write} was accepted while {name} had no valid grant.")
+        }
+        Witness::BeliefWithoutEnd(it) => {
+            let (name, lock) = (words.name(it.client), phrase::lock(program, it.lock));
+            format!(
+                "{} {name} acts as holder of {lock} for ever, without a valid lease.",
+                words.loop_start()
+            )
+        }
+        Witness::UserProperty => "This decides the property.".to_string(),
+        Witness::StuckLock(it) => words.contention(it, "it is never granted again"),
+        Witness::NoWorkDone(it) => words.contention(it, "no write is accepted"),
+    }
+}
+
+struct Words<'a>(&'a Trace);
+
+impl Words<'_> {
+    fn name(&self, client: ClientId) -> String {
+        phrase::name(self.0.program(), client)
+    }
+
+    fn time(&self, step: usize) -> String {
+        time::instant(self.0.program(), self.0.steps[step].seen_at())
+    }
+
+    /// "A's lease from tick 0".
+    fn claim(&self, claim: &Claim, noun: &str) -> String {
+        let of = phrase::of_lock(self.0.program(), claim.lock);
+        format!(
+            "{}'s {noun}{of} from {}",
+            self.name(claim.client),
+            self.time(claim.step)
+        )
+    }
+
+    /// "A's write at tick 3", "A's write sent at tick 2".
+    fn action(&self, action: &Action, noun: &str) -> String {
+        let sent = if action.issued == action.step {
+            ""
+        } else {
+            " sent"
+        };
+        format!(
+            "{}'s {noun}{sent} at {}",
+            self.name(action.client),
+            self.time(action.issued)
+        )
+    }
+
+    fn under(&self, action: &Action, adjective: &str) -> String {
+        match action.grant {
+            Some(grant) => format!("under the {adjective}grant from {}", self.time(grant.step)),
+            None => "without a grant".to_string(),
+        }
+    }
+
+    fn overlap(&self, conflict: &Conflict, noun: &str) -> String {
+        let rivals: Vec<_> = conflict
+            .rivals
+            .iter()
+            .map(|it| self.claim(it, noun))
+            .collect();
+        let is = if rivals.len() == 1 { "is" } else { "are" };
+        format!(
+            "{} begins while {} {is} still valid",
+            self.claim(&conflict.new, noun),
+            listed(&rivals)
+        )
+    }
+
+    /// "a version of the value that lacks B's write at tick 3".
+    fn version(&self, outdated: &OutdatedUse) -> String {
+        let data = phrase::data(self.0.program(), outdated.data);
+        match outdated.missed.first() {
+            Some(write) => format!(
+                "a version of {data} that lacks {}",
+                self.action(write, "write")
+            ),
+            None => format!("an outdated version of {data}"),
+        }
+    }
+
+    fn loop_start(&self) -> String {
+        let start = self.0.loop_from.map_or(0, |from| self.0.steps[from].tick);
+        format!(
+            "In the loop that starts at {},",
+            time::instant(self.0.program(), start)
+        )
+    }
+
+    fn contention(&self, contention: &Contention, result: &str) -> String {
+        let (program, end) = (self.0.program(), self.0.before(self.0.steps.len()));
+        let (askers, lock) = (
+            phrase::names(program, &contention.askers),
+            phrase::lock(program, contention.lock),
+        );
+        let ask = if contention.askers.len() == 1 {
+            "asks"
+        } else {
+            "ask"
+        };
+        let mut text = format!(
+            "{} {askers} {ask} for {lock} for ever, and {result}.",
+            self.loop_start()
+        );
+        for holder in &contention.holders {
+            let client = &program.clients[usize::from(holder.client)];
+            let state = if !end.node.state.is_up(Machine::Node(client.node)) {
+                Some("stays down")
+            } else if end.is_paused(program, holder.client) {
+                Some("stays paused")
+            } else {
+                client
+                    .threads
+                    .clone()
+                    .all(|it| variables::is_stopped(end, it))
+                    .then_some("has stopped")
+            };
+            let state = state.map(|it| format!(", and {} {it}", self.name(holder.client)));
+            text += &format!(
+                " {} never ends{}.",
+                self.claim(holder, "grant"),
+                state.unwrap_or_default()
+            );
+        }
+        text
+    }
+}

@@ -1,0 +1,162 @@
+//! JSON export: every step with its observations and the state after it. `docs/json.md` and
+//! `docs/trace.schema.json` define the format.
+
+mod typed;
+
+use std::collections::BTreeSet;
+
+use fencepost_language::declaration::{Constant, Parameter};
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::property::Property;
+use serde::Serialize;
+use serde_json::{Value as Json, json};
+
+use super::rule::Rule;
+use super::view::{self, LeaseView, ObservationView, StepView};
+use super::{Metadata, Snapshot, Trace, calls, explanation};
+
+/// The format version. Removing or redefining a field increments it; adding one does not.
+pub const FORMAT: u32 = 1;
+
+/// The trace as indented JSON, with a trailing newline.
+///
+/// # Errors
+///
+/// If serialisation fails, which these types should never cause.
+pub fn draw(trace: &Trace, metadata: &Metadata) -> serde_json::Result<String> {
+    document(trace, metadata, None)
+}
+
+/// Like [`draw`], with the model's parameters.
+///
+/// # Errors
+///
+/// As for [`draw`].
+pub fn draw_with_parameters(
+    trace: &Trace,
+    metadata: &Metadata,
+    parameters: &[Parameter],
+) -> serde_json::Result<String> {
+    let value = |it: &Constant| match it {
+        Constant::Number(number) => json!(number),
+        Constant::YesNo(flag) => json!(flag),
+        Constant::Word(word) => json!(word),
+    };
+    let parameters = parameters.iter().map(|it| (&it.name, value(&it.value)));
+    document(trace, metadata, Some(parameters.collect()))
+}
+
+fn document(
+    trace: &Trace,
+    metadata: &Metadata,
+    parameters: Option<Json>,
+) -> serde_json::Result<String> {
+    let program = trace.program();
+    let mut states = trace.snapshots().enumerate().map(|(position, snapshot)| {
+        let values = program.data.iter().zip(&trace.before(position).values);
+        State {
+            snapshot,
+            values: values
+                .map(|(it, value)| (&it.name, trace.client_names(value)))
+                .collect(),
+        }
+    });
+    let witness =
+        Property::from_name(metadata.property).and_then(|it| explanation::witness(trace, it).ok());
+    let document = Document {
+        format: FORMAT,
+        fencepost: env!("CARGO_PKG_VERSION"),
+        metadata,
+        parameters,
+        services: program
+            .services
+            .iter()
+            .map(|it| typed::service(program, it))
+            .collect(),
+        loop_from: trace.loop_from,
+        witness: witness.map(|it| it.steps()),
+        initial: states.next(),
+        steps: steps(trace, states),
+        leases: view::leases(trace),
+    };
+    serde_json::to_string_pretty(&document).map(|text| text + "\n")
+}
+
+#[derive(Serialize)]
+struct Document<'a> {
+    format: u32,
+    fencepost: &'static str,
+    #[serde(flatten)]
+    metadata: &'a Metadata,
+    parameters: Option<Json>,
+    services: Json,
+    loop_from: Option<usize>,
+    witness: Option<BTreeSet<usize>>,
+    initial: Option<State>,
+    steps: Vec<FullStep<'a>>,
+    leases: Vec<LeaseView>,
+}
+
+#[derive(Serialize)]
+struct FullStep<'a> {
+    #[serde(flatten)]
+    step: StepView,
+    seen: Vec<ObservationView<'a>>,
+    calls: Json,
+    rule: Option<Json>,
+    accesses: Json,
+    state: State,
+}
+
+#[derive(Serialize)]
+struct State {
+    #[serde(flatten)]
+    snapshot: Snapshot,
+    values: Json,
+}
+
+fn steps(trace: &Trace, after: impl Iterator<Item = State>) -> Vec<FullStep<'_>> {
+    let (program, calls) = (trace.program(), calls::tracked(trace));
+    let full = |(position, (view, state)): (usize, _)| {
+        let step = &trace.steps[position];
+        // The format names the client but not the thread, so these would be duplicates.
+        let mut forgotten = BTreeSet::new();
+        let seen = step.seen.iter().filter(|seen| match **seen {
+            Observation::Forgot(thread, data) => {
+                forgotten.insert((program.client_of(thread), data))
+            }
+            _ => true,
+        });
+        let calls = calls.iter().filter(|it| it.position == position);
+        FullStep {
+            step: view,
+            seen: seen.map(|it| ObservationView::of(program, it)).collect(),
+            calls: calls.map(|it| typed::call(program, it)).collect(),
+            rule: Rule::of(program, &step.event).map(|it| typed::rule(program, &it)),
+            accesses: (0..step.seen.len())
+                .filter_map(|at| access(trace, position, at))
+                .collect(),
+            state,
+        }
+    };
+    view::steps(trace)
+        .into_iter()
+        .zip(after)
+        .enumerate()
+        .map(full)
+        .collect()
+}
+
+fn access(trace: &Trace, position: usize, at: usize) -> Option<Json> {
+    let (kind, thread, data) = match trace.steps[position].seen[at] {
+        Observation::Read(thread, data) => ("read", thread, data),
+        Observation::Wrote { thread, data, .. } => ("write", thread, data),
+        _ => return None,
+    };
+    Some(json!({
+        "kind": kind,
+        "client": trace.program().clients[usize::from(trace.client_of(thread))].name,
+        "what": trace.program().data[usize::from(data)].name,
+        "value": trace.client_names(trace.accessed(position, at, data)),
+    }))
+}

@@ -1,0 +1,92 @@
+//! Wordings of release 0.1 that are no longer printed, but by which stored schedules select a step.
+
+use fencepost_semantics::interpreter::{Observation, Response};
+
+use super::{Narration, Narrator};
+use crate::calls::Stage;
+use crate::phrase::{self, data_suffix, lock_suffix};
+
+impl Narrator<'_> {
+    /// The former lane texts of a thread step, with the reaction that could follow a refusal.
+    pub(super) fn lane_aliases(&self, out: &mut Narration) {
+        let (program, seen) = (self.program, &self.step.seen);
+        let mut attempts = Vec::new();
+        for call in &self.calls {
+            let (result, attempt) = match call.stage {
+                Stage::Sent | Stage::ReplyDelivered => continue,
+                Stage::Executed(Response::Yes) => ("", None),
+                Stage::Executed(Response::No) => (": refused", Some("denied")),
+                Stage::Executed(Response::Later) => ("", Some("waits")),
+                _ => (": no answer", Some("nobody answers")),
+            };
+            attempts.extend(attempt.filter(|_| self.step.began.is_empty()));
+            let callee = call.callee(program);
+            out.aliases.push(phrase::calls(&callee.name) + result);
+            out.aliases.extend(
+                callee
+                    .can_clear
+                    .first()
+                    .map(|it| format!("releases{}", lock_suffix(program, *it))),
+            );
+        }
+        for seen in seen {
+            let asks = |lock, result| format!("asks{}, {result}", lock_suffix(program, lock));
+            let alias = match *seen {
+                Observation::Wanted(_, lock) => {
+                    out.aliases
+                        .extend(attempts.iter().map(|it| asks(lock, *it)));
+                    continue;
+                }
+                Observation::Granted { lock, .. } if self.step.began.is_empty() => {
+                    asks(lock, "denied")
+                }
+                Observation::Held { lock, .. } => {
+                    format!("acts as holder{}", phrase::of_lock(program, lock))
+                }
+                Observation::Dropped(..) => "stops acting as holder".to_string(),
+                Observation::Served(_, data, _) => {
+                    format!("serves{} what it read", data_suffix(program, data))
+                }
+                Observation::Effect { effect, .. } => {
+                    phrase::third_person(&program.effects[usize::from(effect)])
+                }
+                Observation::LookedAtTimer(_, true) => "looks at clock: in time".to_string(),
+                Observation::LookedAtTimer(_, false) => "looks at clock: too late".to_string(),
+                Observation::ReadRefused(_, data) => {
+                    format!("reads{}: refused", data_suffix(program, data))
+                }
+                Observation::WriteRefused(thread, data) => {
+                    let value = self
+                        .trace
+                        .show(&self.trace.written(self.position, thread, data));
+                    format!("writes{} {value}: refused", data_suffix(program, data))
+                }
+                _ => continue,
+            };
+            out.aliases.push(alias);
+        }
+        let reaction = match seen.iter().any(|it| matches!(it, Observation::Rests(_))) {
+            true => "; gives up",
+            false => "; goes on all the same",
+        };
+        out.aliases.iter_mut().for_each(|it| *it += reaction);
+    }
+
+    /// The former summary of any other event, which said less about leases.
+    pub(super) fn summary_alias(&self, out: &mut Narration) {
+        let mut text = out.summary();
+        for (new, old) in [
+            (" is copied", ""),
+            (" is revoked", " ends"),
+            (" on servers ", " on "),
+            (" on server ", " on "),
+            ("writes nothing", "refused"),
+        ] {
+            text = text.replace(new, old);
+        }
+        for token in self.step.began.iter().filter_map(|it| it.token) {
+            text = text.replace(&format!("), token {token}"), ")");
+        }
+        out.aliases.push(text);
+    }
+}

@@ -1,0 +1,224 @@
+//! Narrates initial choices, clocks, expiries, pauses, crashes and partitions.
+
+use fencepost_language::clocks::{ClockOwner, Rate};
+use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::{Machine, PauseTarget};
+use fencepost_semantics::interpreter::{Event, Observation};
+
+use super::{Narration, Narrator, grouped};
+use crate::phrase::{self, listed, plain};
+use crate::timeline::cell::TextStyle;
+use crate::{clocks, queries, time, variables};
+
+impl Narrator<'_> {
+    /// The observations that can accompany any event.
+    pub(super) fn environment(&self, out: &mut Narration) {
+        if matches!(self.step.event, Event::Tick | Event::Jump { .. }) {
+            let expiries = self.leases(out);
+            out.summary.extend(expiries);
+        }
+        let (mut cut_off, mut rejoined) = (Vec::new(), Vec::new());
+        for seen in &self.step.seen {
+            match *seen {
+                Observation::Paused(target) => self.pause(out, target, "pauses"),
+                Observation::Resumed(target) => self.pause(out, target, "resumes"),
+                Observation::CutOff(machine) => cut_off.push(machine),
+                Observation::Rejoined(machine) => rejoined.push(machine),
+                Observation::Believes { client, lock, now } => {
+                    let when = if now { "again" } else { "no longer" };
+                    let text = format!(
+                        "{when} acts as holder{}",
+                        phrase::of_lock(self.program, lock)
+                    );
+                    out.say(format!("{} {text}", self.name(client)));
+                    out.row.act(client, &text, TextStyle::Plain);
+                }
+                _ => {}
+            }
+        }
+        self.partition(out, &cut_off, ["is cut off from", "are cut off from"], "");
+        self.partition(out, &rejoined, ["reaches", "reach"], " again");
+    }
+
+    fn pause(&self, out: &mut Narration, target: PauseTarget, verb: &str) {
+        let thread = phrase::part_of(self.program, target);
+        for client in queries::paused_by(self.program, target) {
+            let (possessive, text) = match &thread {
+                Some(thread) => ("'s", format!("{thread} {verb}")),
+                None => ("", verb.to_string()),
+            };
+            out.say(format!("{}{possessive} {text}", self.name(client)));
+            out.row.act(client, &text, TextStyle::Plain);
+        }
+    }
+
+    pub(super) fn crash(&self, out: &mut Narration, machine: Machine, verb: &str) {
+        let program = self.program;
+        let who = match machine {
+            Machine::Server(service, server) => phrase::server(program, service, server),
+            Machine::Node(_) => self.machines(&[machine]),
+        };
+        self.at_machine(out, machine, verb);
+        out.clauses.push(format!("{who} {verb}"));
+        let forgotten = self.step.seen.iter().filter_map(|seen| match *seen {
+            Observation::Cleared { client, .. } if is_server(&machine) => Some(self.name(client)),
+            _ => None,
+        });
+        let forgotten = phrase::prefixed(
+            " and forgets the lease of ",
+            &listed(&forgotten.collect::<Vec<_>>()),
+        );
+        out.summary.push(format!("{who} {verb}{forgotten}"));
+        if !matches!(self.step.event, Event::Crash(_)) {
+            for value in self.chosen_values(out, program.open_after_restart(machine)) {
+                out.say(value);
+            }
+        }
+        self.outputs(out);
+        self.leases(out);
+    }
+
+    fn partition(
+        &self,
+        out: &mut Narration,
+        side: &[Machine],
+        [singular, plural]: [&str; 2],
+        suffix: &str,
+    ) {
+        // Clients never talk to each other, so they are only cut off from servers.
+        let others = |includes_clients: bool| {
+            let all = self
+                .program
+                .adversary
+                .partitions()
+                .into_iter()
+                .flat_map(|rule| &rule.of);
+            let others = all.filter(|it| !side.contains(it) && (includes_clients || is_server(it)));
+            self.machines(&others.copied().collect::<Vec<_>>())
+        };
+        for machine in side {
+            let text = format!("{singular} {}{suffix}", others(is_server(machine)));
+            self.at_machine(out, *machine, &text);
+        }
+        if !side.is_empty() {
+            let (who, others) = (self.machines(side), others(side.iter().any(is_server)));
+            let is_plural = who.contains(" and ") || who.contains(", ");
+            let verb = if is_plural { plural } else { singular };
+            out.say(format!("{who} {verb} {others}{suffix}"));
+        }
+    }
+
+    /// "A and the lock service", "store 2, 3".
+    fn machines(&self, machines: &[Machine]) -> String {
+        let (mut names, mut servers) = (Vec::new(), Vec::new());
+        for machine in machines {
+            match *machine {
+                Machine::Node(node) => {
+                    names.extend(self.program.inhabitants(node).map(|it| self.name(it)))
+                }
+                Machine::Server(service, server) => servers.push((service, server)),
+            }
+        }
+        servers.sort_unstable();
+        for (service, servers) in grouped(servers.into_iter()) {
+            let name = phrase::service(self.program, service);
+            let some = phrase::some(self.program, " ", service, &servers);
+            let is_role =
+                some.is_empty() && name != self.program.services[usize::from(service)].name;
+            let article = if is_role { "the " } else { "" };
+            names.push(format!("{article}{name}{some}"));
+        }
+        listed(&names)
+    }
+
+    pub(super) fn begin(&self, out: &mut Narration) {
+        let open = self.program.open_variables(&self.program.homes());
+        let values = self.chosen_values(out, open);
+        if !values.is_empty() {
+            out.summary
+                .push(format!("at the beginning {}", listed(&values)));
+            out.clauses.extend_from_slice(&values);
+        }
+        if values.is_empty() || self.program.adversary.clocks.have_to_be_set() {
+            self.clocks(out);
+        }
+    }
+
+    /// Shows the values chosen for variables that start as `any`. Returns them as "lock.door = 2".
+    fn chosen_values(&self, out: &mut Narration, open: Vec<(VariableOwner, usize)>) -> Vec<String> {
+        let (program, after) = (self.program, &self.step.after);
+        let mut values = Vec::new();
+        for (owner, index) in open {
+            let variable = &program.variables_of(owner)[index];
+            for (name, value) in variables::entries(
+                self.trace,
+                after,
+                variable,
+                &after.node.state.of(owner)[index],
+            ) {
+                let text = format!("starts with {name} = {value}");
+                let mut at = |machine| {
+                    self.at_machine(out, machine, &text);
+                    program.machine_name(machine)
+                };
+                let owner = match owner {
+                    VariableOwner::Server(service, server) => at(Machine::Server(service, server)),
+                    VariableOwner::Node(node) => at(Machine::Node(node)),
+                    VariableOwner::Service(service) => {
+                        out.cell(service, text, TextStyle::Plain);
+                        program.services[usize::from(service)].name.clone()
+                    }
+                    VariableOwner::Client(client) => {
+                        out.row.act(client, &text, TextStyle::Plain);
+                        self.name(client)
+                    }
+                };
+                values.push(format!("{}.{name} = {value}", plain(&owner)));
+            }
+        }
+        values
+    }
+
+    pub(super) fn clocks(&self, out: &mut Narration) {
+        let offset = |by: i32| {
+            let direction = if by < 0 { "back" } else { "ahead" };
+            format!("{} {direction}", time::short(self.program, by.abs()))
+        };
+        let mut changes = Vec::new();
+        for seen in &self.step.seen {
+            match *seen {
+                Observation::ClockSet { clock, rate, ahead } => {
+                    changes.extend((ahead != 0).then(|| (clock, format!("is {}", offset(ahead)))));
+                    changes
+                        .extend((rate != Rate::TRUE).then(|| (clock, format!("runs at {rate}"))));
+                }
+                Observation::Jumped { clock, by } => {
+                    changes.push((clock, format!("jumps {}", offset(by))))
+                }
+                _ => {}
+            }
+        }
+        let mut clauses = Vec::new();
+        for (clock, change) in changes {
+            let clause = plain(&format!("{} {change}", clocks::clock(self.program, clock)));
+            let text = format!("clock {change}");
+            match self.program.adversary.clocks.all[usize::from(clock)].of {
+                ClockOwner::Node(node) => self.at_machine(out, Machine::Node(node), &text),
+                ClockOwner::Server(service, server) => {
+                    self.at_machine(out, Machine::Server(service, server), &text)
+                }
+                ClockOwner::Shared(service) => out.cell(service, text, self.style()),
+            }
+            clauses.push(clause);
+        }
+        out.summary.push(match clauses.is_empty() {
+            true => "all clocks show true time".to_string(),
+            false => clauses.join(", "),
+        });
+        out.clauses.extend(clauses);
+    }
+}
+
+fn is_server(machine: &Machine) -> bool {
+    matches!(machine, Machine::Server(..))
+}

@@ -1,0 +1,190 @@
+//! Turns the observations of one step into text: timeline cells, a one-line summary, and clauses for explanations.
+//!
+//! Stored schedules select events by a prefix of their summary, and thread steps by a prefix of their lane text.
+//! Append new information to those, or keep the former wording as an alias.
+
+mod aliases;
+mod environment;
+pub(crate) mod network;
+pub(crate) mod refusal;
+mod request;
+mod rule;
+mod service;
+mod thread;
+
+use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
+use fencepost_semantics::interpreter::{Event, Product, ProductState};
+
+use crate::calls::{self, Call};
+use crate::timeline::cell::{NBSP, TextStyle};
+use crate::timeline::row::Row;
+use crate::{Frame, Step, Trace, phrase, time};
+
+/// The texts of one step.
+pub(crate) struct Narration {
+    pub row: Row,
+    /// The parts of the one-line summary.
+    summary: Vec<String>,
+    /// Present-tense clauses, each with its subject.
+    pub clauses: Vec<String>,
+    /// Other wordings by which a schedule can select the step.
+    aliases: Vec<String>,
+    /// Whether a client tests its timer or asks whether it holds the lock.
+    pub is_check: bool,
+}
+
+impl Narration {
+    pub(crate) fn of(trace: &Trace, position: usize) -> Narration {
+        let mut out = Narration {
+            row: Row::at(trace, position),
+            summary: Vec::new(),
+            clauses: Vec::new(),
+            aliases: Vec::new(),
+            is_check: false,
+        };
+        let narrator = Narrator {
+            trace,
+            position,
+            program: trace.program(),
+            before: trace.before(position),
+            step: &trace.steps[position],
+            calls: calls::of_step(trace, position),
+        };
+        narrator.event(&mut out);
+        out
+    }
+
+    fn summary(&self) -> String {
+        self.summary.join("; ").replace(NBSP, " ")
+    }
+
+    /// Adds a clause to both the summary and the explanation.
+    fn say(&mut self, clause: String) {
+        self.summary.push(clause.clone());
+        self.clauses.push(clause);
+    }
+
+    fn cell(&mut self, service: ServiceId, text: String, style: TextStyle) {
+        if !text.is_empty() {
+            self.row.services[usize::from(service)].push(text, style);
+        }
+    }
+}
+
+/// The step at this position in one line, such as "A acquires: 5 of 5, token 2".
+#[must_use]
+pub fn describe_event(trace: &Trace, position: usize) -> String {
+    Narration::of(trace, position).summary()
+}
+
+/// The summary of an event enabled in `node`, followed by its aliases. Empty if it raises a model error.
+#[must_use]
+pub fn event_wordings(model: &Product, node: &ProductState, event: &Event) -> Vec<String> {
+    let Ok(trace) = Trace::replay_from(model, node.clone(), std::slice::from_ref(event), None)
+    else {
+        return Vec::new();
+    };
+    let narration = Narration::of(&trace, 0);
+    [vec![narration.summary()], narration.aliases].concat()
+}
+
+/// The lane text of the thread step `next` after `events`, followed by its aliases. Empty on a model error.
+#[must_use]
+pub fn step_wordings(model: &Product, events: &[Event], next: &Event) -> Vec<String> {
+    let path = [events, std::slice::from_ref(next)].concat();
+    let Ok(trace) = Trace::replay(model, &path, None) else {
+        return Vec::new();
+    };
+    let Narration { row, aliases, .. } = Narration::of(&trace, events.len());
+    let lane = row.actions.into_iter().map(|(_, text, _)| text);
+    lane.chain(aliases)
+        .map(|it| it.replace(NBSP, " "))
+        .collect()
+}
+
+struct Narrator<'a> {
+    trace: &'a Trace,
+    position: usize,
+    program: &'a Program,
+    before: &'a Frame,
+    step: &'a Step,
+    calls: Vec<Call>,
+}
+
+impl Narrator<'_> {
+    fn event(&self, out: &mut Narration) {
+        let Narrator { program, step, .. } = *self;
+        match step.event {
+            Event::Act { thread, .. } => self.thread_step(out, thread),
+            Event::Handle {
+                client, handler, ..
+            } => self.handler(out, client, handler),
+            Event::Arrive { client, notice } => {
+                let text = format!(
+                    "the notice {} reaches {}",
+                    self.notice(notice),
+                    self.name(client)
+                );
+                out.row.act(client, &text, TextStyle::Plain);
+                out.say(text);
+            }
+            Event::Deliver { .. } | Event::Proceed { .. } => self.delivery(out),
+            Event::Serve { .. } | Event::Fault { .. } => self.rule(out),
+            Event::Crash(machine) => self.crash(out, machine, "crashes"),
+            Event::Restart { machine, .. } => self.crash(out, machine, "restarts"),
+            Event::Recover { machine, .. } => self.crash(out, machine, "comes back"),
+            Event::Begin { .. } => self.begin(out),
+            Event::Jump { .. } => self.clocks(out),
+            Event::Tick => out
+                .summary
+                .push(time::passes(program, step.seen_at() - step.tick)),
+            Event::Pause(_) | Event::Resume(_) | Event::Part { .. } | Event::Heal => {}
+        }
+        self.losses(out);
+        self.environment(out);
+        match step.event {
+            Event::Act { .. } => self.lane_aliases(out),
+            _ => self.summary_alias(out),
+        }
+    }
+
+    fn name(&self, client: ClientId) -> String {
+        phrase::name(self.program, client)
+    }
+
+    fn notice(&self, notice: u8) -> String {
+        phrase::plain(&self.program.notices[usize::from(notice)].name)
+    }
+
+    /// Highlights the text of a fault.
+    fn style(&self) -> TextStyle {
+        TextStyle::refused_if(self.step.faults > 0)
+    }
+
+    /// Puts a text in the lanes of a node's clients, or in the column of a server's service.
+    fn at_machine(&self, out: &mut Narration, machine: Machine, text: &str) {
+        match machine {
+            Machine::Node(node) => {
+                for client in self.program.inhabitants(node) {
+                    out.row.act(client, text, self.style());
+                }
+            }
+            Machine::Server(service, server) => {
+                let which = phrase::which(self.program, service, server);
+                out.cell(service, which + text, self.style());
+            }
+        }
+    }
+}
+
+/// Groups values by key, in order of first appearance.
+fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
+    let mut groups: Vec<(K, Vec<V>)> = Vec::new();
+    for (key, value) in pairs {
+        match groups.iter_mut().find(|it| it.0 == key) {
+            Some((_, values)) => values.push(value),
+            None => groups.push((key, vec![value])),
+        }
+    }
+    groups
+}

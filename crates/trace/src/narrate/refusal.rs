@@ -1,0 +1,185 @@
+//! The comparison that made an operation refuse, evaluated on the state before the step.
+//!
+//! No reason is given if the step changed the service first, or if the condition needs more than arguments and plain
+//! variables.
+
+use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::{Base, Expr, Instruction, Literal, ServiceId};
+use fencepost_semantics::interpreter::{DeliveryStage, ObservedValue, Response};
+
+use crate::calls::{self, Call, Stage};
+use crate::phrase::plain;
+use crate::{Frame, Trace, variables};
+
+/// Whether an instruction changes nothing.
+pub(super) fn is_control_flow(line: &Instruction) -> bool {
+    use Instruction::{Branch, End, Jump, NoAnswer, Refuse, Return, Step};
+    matches!(
+        line,
+        Step | Jump(_) | Branch(..) | Refuse | NoAnswer | Return(_) | End
+    )
+}
+
+/// Why a service refused in this step, such as "token 1 < bar 2"; empty if unknown.
+pub(crate) fn reason(trace: &Trace, position: usize, service: ServiceId) -> String {
+    find(trace, position, service).unwrap_or_default()
+}
+
+fn find(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
+    let (program, before) = (trace.program(), trace.before(position));
+    let mut calls = calls::of_step(trace, position);
+    calls.retain(|it| it.service == service && matches!(it.stage, Stage::Executed(_)));
+    let is_refused = |it: &&Call| it.stage == Stage::Executed(Response::No);
+    let mut call = calls.first().filter(is_refused)?.clone();
+    if calls
+        .iter()
+        .filter(is_refused)
+        .any(|it| !it.has_callee_of(&call) || it.arguments != call.arguments)
+    {
+        return None;
+    }
+    let callee = call.callee(program);
+    if !call.is_new {
+        let DeliveryStage::Asks { locals, .. } =
+            &calls::message(program, before, call.thread)?.1.way
+        else {
+            return None;
+        };
+        call.arguments = locals[..usize::from(callee.arguments)].to_vec();
+    }
+    let code = &program.codes[usize::from(callee.code)].lines;
+    let executed = trace.steps[position]
+        .lines
+        .iter()
+        .filter(|it| it.0 == callee.code);
+    let mut guard = None;
+    for pc in executed.map(|it| usize::from(it.1)) {
+        match &code[pc] {
+            Instruction::Refuse => {
+                let (branch, condition) = guard?;
+                return Guard {
+                    trace,
+                    before,
+                    call,
+                }
+                .why(condition, pc == branch + 1);
+            }
+            Instruction::Branch(condition, _) => guard = Some((pc, condition)),
+            line if is_control_flow(line) => guard = None,
+            _ => break,
+        }
+    }
+    None
+}
+
+struct Guard<'a> {
+    trace: &'a Trace,
+    before: &'a Frame,
+    call: Call,
+}
+
+impl Guard<'_> {
+    /// A comparison in `condition` that contributes to its having the value `was`.
+    fn why(&self, condition: &Expr, was: bool) -> Option<String> {
+        let (one, other) = match condition {
+            Expr::Not(inner) => return self.why(inner, !was),
+            Expr::And(one, other) | Expr::Or(one, other) => {
+                return self.why(other, was).or_else(|| self.why(one, was));
+            }
+            Expr::Less(one, other) | Expr::Is(one, other) => (&**one, &**other),
+            _ => return None,
+        };
+        if let (Expr::VersionOf(_), copy) | (copy, Expr::VersionOf(_)) = (one, other) {
+            let is_outdated = self.operand(copy)?.value == ObservedValue::Snapshot(false);
+            return (is_outdated && !was).then(|| "outdated version".to_string());
+        }
+        let (mut one, mut other) = (self.operand(one)?, self.operand(other)?);
+        if let Expr::Is(..) = condition {
+            let named = [&one, &other].into_iter().filter(|it| !it.name.is_empty());
+            let facts: Vec<_> = named
+                .map(|it| format!("{} is {}", it.name, it.text))
+                .collect();
+            return ((one.value == other.value) == was).then(|| facts.join(", "));
+        }
+        if (one.number()? < other.number()?) != was {
+            return None;
+        }
+        if other.is_argument {
+            std::mem::swap(&mut one, &mut other);
+        }
+        let sign = match one.number()?.cmp(&other.number()?) {
+            std::cmp::Ordering::Less => "<",
+            std::cmp::Ordering::Equal => "=",
+            std::cmp::Ordering::Greater => ">",
+        };
+        let [one, other] = [one, other].map(|it| format!("{} {}", it.name, it.text));
+        Some(format!("{} {sign} {}", one.trim(), other.trim()))
+    }
+
+    fn operand(&self, expr: &Expr) -> Option<Operand> {
+        let (program, call) = (self.trace.program(), &self.call);
+        let constant = |value| {
+            Some(Operand {
+                name: String::new(),
+                text: variables::shown(program, value),
+                value,
+                is_argument: false,
+            })
+        };
+        let base = match expr {
+            Expr::Load(place) if place.path.is_empty() => place.base,
+            Expr::Caller => return constant(ObservedValue::Client(program.client_of(call.thread))),
+            Expr::Value(Literal::None) => return constant(ObservedValue::None),
+            Expr::Value(Literal::Number(number)) => {
+                return constant(ObservedValue::Number(*number));
+            }
+            _ => return None,
+        };
+        let of = |owner| {
+            (
+                program.variables_of(owner),
+                self.before.node.state.of(owner),
+            )
+        };
+        let locals = &program.codes[usize::from(call.callee(program).code)].locals;
+        let ((variables, values), index) = match base {
+            Base::Local(index) => ((&locals[..], &call.arguments[..]), index),
+            Base::Server(index) => (of(VariableOwner::Server(call.service, call.server)), index),
+            Base::Shared(index) => (of(VariableOwner::Service(call.service)), index),
+            Base::Client(_) | Base::Node(_) => return None,
+        };
+        let (variable, value) = (
+            &variables[usize::from(index)],
+            values.get(usize::from(index))?,
+        );
+        let text = match value.shown() {
+            ObservedValue::Whole => return None,
+            client @ ObservedValue::Client(_) => variables::shown(program, client),
+            _ => variables::describe(self.trace, self.before, &variable.ty, value, call.server),
+        };
+        Some(Operand {
+            name: plain(&variable.name),
+            text,
+            value: value.shown(),
+            is_argument: matches!(base, Base::Local(_)),
+        })
+    }
+}
+
+struct Operand {
+    /// Empty for a constant.
+    name: String,
+    text: String,
+    value: ObservedValue,
+    is_argument: bool,
+}
+
+impl Operand {
+    fn number(&self) -> Option<i32> {
+        match self.value {
+            ObservedValue::Counter(number) => Some(number.into()),
+            ObservedValue::Number(number) => Some(number),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,519 @@
+//! Narrates the calls and sends in a client's step, by what they did at the servers.
+
+use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
+use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
+
+use super::service::LeaseChange;
+use super::thread::Action;
+use super::{Narration, Narrator, grouped, refusal};
+use crate::calls::{Call, Stage};
+use crate::phrase::{self, lock_suffix, of_lock, on_some, plain, prefixed};
+use crate::timeline::cell::{TextStyle, non_breaking};
+use crate::{queries, variables};
+
+/// One call statement at all its servers.
+struct Request<'a> {
+    narrator: &'a Narrator<'a>,
+    client: ClientId,
+    calls: &'a [&'a Call],
+    servers: Vec<ServerId>,
+    /// The observations since the previous request.
+    seen: &'a [Observation],
+}
+
+impl Narrator<'_> {
+    /// The client's instruction in this step that makes a call. A server's `send` has none.
+    pub(super) fn call_site(&self, call: &Call) -> Option<(Pc, &program::Call)> {
+        let operations = || self.program.services.iter().flat_map(|it| &it.operations);
+        let mut own = self
+            .step
+            .lines
+            .iter()
+            .rev()
+            .filter(|(code, _)| operations().all(|it| it.code != *code));
+        own.find_map(|&(code, pc)| {
+            match self.program.codes[usize::from(code)]
+                .lines
+                .get(usize::from(pc))?
+            {
+                Instruction::Call(it) | Instruction::Send(it)
+                    if (it.service, it.operation) == (call.service, call.operation) =>
+                {
+                    Some((pc, it))
+                }
+                _ => None,
+            }
+        })
+    }
+
+    /// The client's requests as actions, each with the index of its first observation.
+    pub(super) fn requests(&self, out: &mut Narration, client: ClientId) -> Vec<(usize, Action)> {
+        let own: Vec<_> = self
+            .calls
+            .iter()
+            .filter(|it| self.call_site(it).is_some())
+            .collect();
+        let (mut actions, mut from) = (Vec::<(usize, Action)>::new(), 0);
+        for calls in own.chunk_by(|one, next| {
+            one.has_callee_of(next) && (one.server < next.server || !next.is_new)
+        }) {
+            let (service, to) = (calls[0].service, calls[calls.len() - 1].at + 1);
+            let servers = calls
+                .iter()
+                .filter(|it| it.is_new)
+                .map(|it| it.server)
+                .collect();
+            let request = Request {
+                narrator: self,
+                client,
+                calls,
+                servers,
+                seen: &self.step.seen[from..to],
+            };
+            from = to;
+            // Releasing nothing after a denial is part of the failed attempt.
+            let follows_denial = actions
+                .last()
+                .is_some_and(|it| it.1.lane.starts_with("asks"));
+            if follows_denial
+                && request.only_releases()
+                && self.lease_events(request.seen).is_empty()
+            {
+                continue;
+            }
+            out.row.service.get_or_insert(service);
+            actions.extend(request.actions(out).into_iter().map(|it| (calls[0].at, it)));
+        }
+        if let Some(service) = out.row.service {
+            out.cell(
+                service,
+                [self.notices(), self.forwarded(service)]
+                    .concat()
+                    .join(", "),
+                TextStyle::Plain,
+            );
+        }
+        actions
+    }
+}
+
+impl Request<'_> {
+    fn actions(&self, out: &mut Narration) -> Vec<Action> {
+        let (program, call) = (self.narrator.program, self.calls[0]);
+        if call.stage == Stage::Sent {
+            out.row.is_send = true;
+            let sends = format!(
+                "sends {}",
+                phrase::operation(program, call.service, call.operation)
+            );
+            let to = phrase::some(program, " to ", call.service, &self.servers);
+            let service = phrase::service(program, call.service)
+                + &phrase::some(program, " ", call.service, &self.servers);
+            let arguments = self.narrator.details(call, &[]);
+            return vec![
+                Action::new(format!("{sends}{to}{arguments}"))
+                    .summary(format!("{sends} to {service}{arguments}")),
+            ];
+        }
+        let mut actions = self.lease_actions(out);
+        actions.extend(self.access(out));
+        if actions.is_empty() {
+            let action = self
+                .attempt(out)
+                .or_else(|| self.empty_release(out))
+                .or_else(|| self.check(out));
+            actions.push(action.unwrap_or_else(|| self.plain_call(out)));
+        }
+        actions
+    }
+
+    fn name(&self) -> String {
+        self.narrator.name(self.client)
+    }
+
+    fn verb(&self) -> String {
+        phrase::calls(&self.operation())
+    }
+
+    fn operation(&self) -> String {
+        plain(&self.calls[0].callee(self.narrator.program).name)
+    }
+
+    fn code(&self) -> &[Instruction] {
+        let program = self.narrator.program;
+        &program.codes[usize::from(self.calls[0].callee(program).code)].lines
+    }
+
+    fn only_releases(&self) -> bool {
+        let callee = self.calls[0].callee(self.narrator.program);
+        let grants = self
+            .code()
+            .iter()
+            .any(|it| matches!(it, Instruction::Grant { .. }));
+        !callee.can_clear.is_empty()
+            && callee.can_write.is_empty()
+            && callee.can_read.is_empty()
+            && !grants
+    }
+
+    /// Why the client does not have enough positive answers; `None` if it does.
+    fn failure(&self) -> Option<&'static str> {
+        let is_lost = |server| {
+            self.calls
+                .iter()
+                .any(|it| (it.server, it.stage) == (server, Stage::ReplyLost))
+        };
+        let count = |response| {
+            self.calls
+                .iter()
+                .filter(|it| it.stage == Stage::Executed(response) && !is_lost(it.server))
+                .count()
+        };
+        let (_, line) = self.narrator.call_site(self.calls[0])?;
+        let needs_quorum = !line.into.is_empty()
+            && !matches!(
+                line.answer,
+                program::ReplyMode::Count | program::ReplyMode::Each
+            );
+        match count(Response::Yes) {
+            yes @ 1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
+            _ if count(Response::Later) > 0 => Some("waits"),
+            1.. => Some("too few"),
+            0 if count(Response::No) > 0 => Some("refused"),
+            0 => Some("no answer"),
+        }
+    }
+
+    /// Shows a refusal in the service's column, and returns its reason, if known.
+    fn refusal(&self, out: &mut Narration) -> String {
+        let service = self.calls[0].service;
+        let reason = refusal::reason(self.narrator.trace, self.narrator.position, service);
+        out.cell(
+            service,
+            format!("refused{}", prefixed(": ", &non_breaking(&reason))),
+            TextStyle::Refused,
+        );
+        reason
+    }
+
+    fn show_holders(&self, out: &mut Narration, lock: LockId) {
+        let Narrator {
+            program, before, ..
+        } = *self.narrator;
+        let service = program.locks[usize::from(lock)].service;
+        out.cell(
+            service,
+            phrase::held(program, before, lock),
+            TextStyle::Plain,
+        );
+    }
+
+    /// Acquisitions, renewals and releases.
+    fn lease_actions(&self, out: &mut Narration) -> Vec<Action> {
+        let Narrator {
+            program, before, ..
+        } = *self.narrator;
+        let mut actions = Vec::new();
+        let released = self.seen.iter().filter_map(|seen| match *seen {
+            Observation::Cleared {
+                lock,
+                server,
+                by: ClearedBy::Client(_),
+                ..
+            } => Some((lock, server)),
+            _ => None,
+        });
+        let share =
+            |lock, count: usize| format!("{count} of {}", phrase::servers_of(program, lock));
+        for (lock, servers) in grouped(released) {
+            let lane = format!("releases{}", lock_suffix(program, lock));
+            let summary = format!("{lane}: {}", share(lock, servers.len()));
+            actions.push(Action::new(lane).summary(summary).clause(format!(
+                "{} calls {}",
+                self.name(),
+                self.operation()
+            )));
+        }
+        for (event @ (lock, client, change), servers) in self.narrator.lease_events(self.seen) {
+            if client != self.client || !matches!(change, LeaseChange::Until(_)) {
+                continue;
+            }
+            let which = lock_suffix(program, lock);
+            let had_lease =
+                |it: &ServerId| before.holders[usize::from(lock)][usize::from(*it)] == Some(client);
+            let action = if let Some(grant) = self.narrator.grant(lock, client) {
+                let token = grant
+                    .token
+                    .map(|it| format!(", token {it}"))
+                    .unwrap_or_default();
+                Action::new(format!("acquires{which}")).summary(format!(
+                    "acquires{which}: {}{token}",
+                    share(lock, grant.servers.len())
+                ))
+            } else if servers.iter().any(had_lease) {
+                Action::new(format!("renews{which}"))
+                    .summary(format!("renews {}", phrase::lock(program, lock)))
+            } else {
+                let share = share(lock, servers.len());
+                out.aliases.push(format!("is promised{which} {share}"));
+                Action::new(format!("gets {share} leases{}", of_lock(program, lock)))
+            };
+            let (_, clause) = self
+                .narrator
+                .lease_text(event, &on_some(program, lock, &servers));
+            actions.push(action.clause(clause));
+        }
+        actions
+    }
+
+    /// Reads and writes of protected values.
+    fn access(&self, out: &mut Narration) -> Option<Action> {
+        let Narrator {
+            trace,
+            position,
+            program,
+            step,
+            ..
+        } = *self.narrator;
+        let is_refused = self
+            .calls
+            .iter()
+            .any(|it| it.stage == Stage::Executed(Response::No));
+        let accesses = grouped(self.seen.iter().filter_map(|seen| match *seen {
+            Observation::Wrote { data, .. } => Some(((true, true), data)),
+            Observation::Read(_, data) => Some(((true, false), data)),
+            Observation::WriteRefused(_, data) if is_refused => Some(((false, true), data)),
+            Observation::ReadRefused(_, data) if is_refused => Some(((false, false), data)),
+            _ => None,
+        }));
+        let ((is_accepted, is_write), all) = accesses.into_iter().max()?;
+        let (data, verb) = (all[0], if is_write { "writes" } else { "reads" });
+        let field = &program.data[usize::from(data)];
+        if let Some(lock) = field.guard.filter(|_| is_write) {
+            self.show_holders(out, lock);
+        }
+        if !is_accepted {
+            return Some(self.refused_access(out, is_write, &all));
+        }
+        let value = |data| {
+            trace
+                .show(trace.accessed(position, self.calls[self.calls.len() - 1].at, data))
+                .replace(" appended", "\u{a0}appended")
+        };
+        let counters = variables::compared(program, &step.after, field.service, self.servers[0]);
+        let counters = counters.iter().map(|it| format!(", {}", non_breaking(it)));
+        out.cell(
+            field.service,
+            value(data) + &counters.collect::<String>(),
+            TextStyle::Plain,
+        );
+        let old = trace.value_before(position, data);
+        if is_write && !step.after.values[usize::from(data)].starts_with(old) {
+            out.cell(
+                field.service,
+                format!("replaces {}", trace.show(old)),
+                TextStyle::Plain,
+            );
+        }
+        let values: Vec<_> = all
+            .iter()
+            .map(|it| format!("{} {}", phrase::data_suffix(program, *it), value(*it)))
+            .collect();
+        let on = phrase::some(program, " on server ", field.service, &self.servers);
+        let summary = if is_write { "writes: accepted" } else { verb };
+        Some(
+            Action::new(format!("{verb}{}{on}", values.join(",")))
+                .summary(format!("{summary}{on}")),
+        )
+    }
+
+    fn refused_access(&self, out: &mut Narration, is_write: bool, all: &[DataId]) -> Action {
+        let (trace, position) = (self.narrator.trace, self.narrator.position);
+        let (data, verb) = (all[0], if is_write { "writes" } else { "reads" });
+        let reason = self.refusal(out);
+        let mut lane = verb.to_string();
+        // A refusal is observed for every value that the operation could have accessed.
+        if all.len() == 1 {
+            lane += &phrase::data_suffix(trace.program(), data);
+            if is_write {
+                let value = trace.written(position, self.calls[0].thread, data);
+                lane = format!("{lane} {}", trace.show(&value));
+                let stays = format!("stays {}", self.narrator.value(data));
+                out.cell(self.calls[0].service, stays, TextStyle::Plain);
+            }
+        }
+        let summary = format!("{verb}: refused{}", prefixed(", ", &reason));
+        let clause = format!(
+            "{}'s {} is refused{}",
+            self.name(),
+            self.operation(),
+            phrase::bracketed(&[reason])
+        );
+
+        Action::new(lane + ": refused")
+            .summary(summary)
+            .clause(clause)
+            .failing(true)
+    }
+
+    /// A failed or blocked request for a lock.
+    fn attempt(&self, out: &mut Narration) -> Option<Action> {
+        let Narrator { program, step, .. } = *self.narrator;
+        let (pc, _) = self.narrator.call_site(self.calls[0])?;
+        let thread = step.thread()?;
+        let locks = || queries::locks_of(program, self.calls[0].service);
+        let retried: Vec<_> = locks()
+            .filter(|it| program.retries_of(*it).contains(&(thread, pc)))
+            .collect();
+        let wanted = locks().find(|it| self.seen.contains(&Observation::Wanted(self.client, *it)));
+        let lock = wanted.or_else(|| (retried.len() == 1).then(|| retried[0]))?;
+        let failure = self.failure()?;
+        let (short, long) = match failure {
+            "waits" => ("waits", "waits for the answer"),
+            "no answer" => ("nobody answers", "nobody answers"),
+            _ => ("denied", "is denied"),
+        };
+        if failure != "no answer" {
+            self.show_holders(out, lock);
+        }
+        let is_quiet =
+            |it: &Observation| matches!(it, Observation::Wanted(..) | Observation::Called { .. });
+        out.row.is_poll = failure == "refused" && step.seen.iter().all(is_quiet);
+        let which = lock_suffix(program, lock);
+        Some(
+            Action::new(format!("asks{which}, {short}"))
+                .summary(format!("asks{} and {long}", prefixed(" for", &which)))
+                .clause(format!(
+                    "{} asks for {} and {long}",
+                    self.name(),
+                    phrase::lock(program, lock)
+                ))
+                .failing(failure != "waits"),
+        )
+    }
+
+    /// A release that ends no lease.
+    fn empty_release(&self, out: &mut Narration) -> Option<Action> {
+        let (
+            Narrator {
+                program, before, ..
+            },
+            call,
+        ) = (self.narrator, self.calls[0]);
+        let [lock] = call.callee(program).can_clear[..] else {
+            return None;
+        };
+        let is_answered = matches!(self.failure(), None | Some("refused"));
+        if !self.only_releases()
+            || !is_answered
+            || !self.narrator.lease_events(self.seen).is_empty()
+        {
+            return None;
+        }
+        let result = match before.holders[usize::from(lock)].contains(&Some(self.client)) {
+            true => {
+                "keeps its lease".to_string()
+                    + &prefixed(", ", &self.narrator.changes(call.service, true).join(", "))
+            }
+            false => "has no lease".to_string(),
+        };
+        out.cell(
+            call.service,
+            format!("{} {result}", self.name()),
+            TextStyle::Plain,
+        );
+        let lane = format!("releases{}", lock_suffix(program, lock));
+        let clause = format!("{} calls {} but {result}", self.name(), self.operation());
+        Some(
+            Action::new(&lane)
+                .summary(format!("{lane}: it {result}"))
+                .clause(clause),
+        )
+    }
+
+    /// A read-only operation that answers yes or no.
+    fn check(&self, out: &mut Narration) -> Option<Action> {
+        let (
+            Narrator {
+                program, before, ..
+            },
+            call,
+        ) = (self.narrator, self.calls[0]);
+        if !self.code().iter().all(refusal::is_control_flow) {
+            return None;
+        }
+        let yes = self.failure().is_none();
+        let (answer, meaning) = if yes {
+            ("yes", "holds the lock")
+        } else {
+            ("no", "lost the lock")
+        };
+        let verb = self.verb();
+        out.aliases
+            .extend([answer, meaning].map(|it| format!("{verb}: {it}")));
+        let [lock] = queries::locks_of(program, call.service).collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        let is_accurate = queries::holders(program, before, lock).contains(&self.client) == yes;
+        let is_yes_or_no = call.results.is_empty() && self.failure() != Some("no answer");
+        if !is_accurate
+            || !is_yes_or_no
+            || !program.asks_for_the_holder(call.service, call.operation)
+        {
+            return None;
+        }
+        out.is_check = true;
+        self.show_holders(out, lock);
+        let fact = if yes {
+            "it holds the lock"
+        } else {
+            "it has lost the lock"
+        };
+        Some(
+            Action::new(format!("{verb}: {meaning}"))
+                .summary(format!("{verb}: {fact}"))
+                .clause(format!("{} learns that {fact}", self.name()))
+                .failing(!yes),
+        )
+    }
+
+    fn plain_call(&self, out: &mut Narration) -> Action {
+        let (narrator, call) = (self.narrator, self.calls[0]);
+        let skips_write = self
+            .seen
+            .iter()
+            .any(|it| matches!(it, Observation::WriteRefused(..)));
+        let failure = self
+            .failure()
+            .or(skips_write.then_some("writes nothing"))
+            .unwrap_or("");
+        let answered = self.calls.iter().filter(|it| !it.results.is_empty());
+        let results = grouped(answered.map(|it| (narrator.results(it), it.server))).into_iter();
+        let results = results.map(|(text, servers)| match servers == self.servers {
+            true => text,
+            false => format!("{text} on {}", phrase::numbers(&servers)),
+        });
+        let mut outcome: Vec<_> = results
+            .chain(narrator.changes(call.service, true))
+            .collect();
+        out.cell(call.service, outcome.join(", "), TextStyle::Plain);
+        outcome.push(failure.to_string());
+        if failure == "refused" {
+            outcome.push(self.refusal(out));
+        }
+        outcome.retain(|it| !it.is_empty());
+        let calls = format!(
+            "calls {}{}",
+            self.operation(),
+            narrator.details(call, &self.servers)
+        );
+        Action::new(calls.clone() + &prefixed(": ", failure))
+            .summary(calls.clone() + &prefixed(": ", &outcome.join(", ")))
+            .clause(format!(
+                "{} {calls}{}",
+                self.name(),
+                phrase::bracketed(&[failure.to_string()])
+            ))
+            .failing(!matches!(failure, "" | "waits"))
+    }
+}

@@ -1,0 +1,65 @@
+//! Narrates a `when` rule or declared fault by its name and by what it changed.
+
+use super::{Narration, Narrator};
+use crate::phrase::{self, bracketed, plain, prefixed};
+use crate::rule::Rule;
+use crate::timeline::cell::TextStyle;
+
+impl Narrator<'_> {
+    pub(super) fn rule(&self, out: &mut Narration) {
+        let program = self.program;
+        let Some(rule) = Rule::of(program, &self.step.event) else {
+            return;
+        };
+        let service = rule.service;
+        let bindings = rule
+            .bindings
+            .iter()
+            .map(|(variable, value)| self.binding(variable, value));
+        let bindings = bracketed(&bindings.collect::<Vec<_>>());
+        let (who, which) = match rule.server {
+            Some(server) => (
+                phrase::server(program, service, server),
+                phrase::which(program, service, server),
+            ),
+            None => (phrase::service(program, service), String::new()),
+        };
+        let name = plain(rule.name.unwrap_or("a rule"));
+        let (title, head) = match rule.trigger {
+            Some(trigger) => {
+                out.clauses.push(format!("{who} runs {name}{bindings}"));
+                (format!("runs {name}"), plain(rule.name.unwrap_or(trigger)))
+            }
+            None => {
+                out.clauses
+                    .push(format!("the fault {name}{bindings} occurs at {who}"));
+                (
+                    format!("fault: {name}"),
+                    format!("fault, {}", name.replace('-', " ")),
+                )
+            }
+        };
+        out.row.service = Some(service);
+        out.cell(service, format!("{which}{title}{bindings}"), self.style());
+        let leases = self.leases(out);
+        let mut effects = [
+            self.notices(),
+            self.changes(service, true),
+            self.changes(service, false),
+        ]
+        .concat();
+        for effect in &effects {
+            out.cell(service, effect.clone(), TextStyle::Plain);
+        }
+        effects.extend(leases);
+        let who = phrase::server(program, service, rule.server.unwrap_or(0));
+        let summary = |head: &str| {
+            format!(
+                "{who}: {head}{}{bindings}",
+                prefixed(": ", &effects.join(", "))
+            )
+        };
+        out.summary.push(summary(&head));
+        out.aliases.extend(rule.trigger.map(summary));
+    }
+}

@@ -1,0 +1,299 @@
+//! Narrates what a step does at the services: leases, protected values, variables, notices and results.
+
+use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::{
+    Base, ClientId, DataId, Instruction, LockId, ReplyMode, ServerId, ServiceId, Type, Variable,
+};
+use fencepost_semantics::interpreter::{ClearedBy, Observation, Value};
+
+use super::{Narration, Narrator, grouped};
+use crate::calls::{Call, Stage};
+use crate::phrase::{self, bracketed, on_some, plain, prefixed};
+use crate::timeline::cell::{TextStyle, non_breaking};
+use crate::{Grant, time, variables};
+
+/// What happens to a client's lease at one server.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum LeaseChange {
+    /// It is granted or renewed until this instant.
+    Until(Option<u64>),
+    /// It is copied or ends, as this verb phrase says.
+    Other(&'static str),
+}
+
+/// A change with its lock and client.
+type LeaseEvent = (LockId, ClientId, LeaseChange);
+
+impl Narrator<'_> {
+    pub(super) fn lease_events(&self, seen: &[Observation]) -> Vec<(LeaseEvent, Vec<ServerId>)> {
+        grouped(seen.iter().filter_map(|seen| {
+            let (lock, server, client, change) = match *seen {
+                Observation::Granted {
+                    lock,
+                    server,
+                    client,
+                    lease,
+                    ..
+                } => {
+                    let end = lease.map(|length| self.step.seen_at() + u64::from(length));
+                    (lock, server, client, LeaseChange::Until(end))
+                }
+                Observation::Joined {
+                    lock,
+                    server,
+                    client,
+                } => (lock, server, client, LeaseChange::Other("is copied")),
+                Observation::Expired {
+                    lock,
+                    server,
+                    client,
+                } => (lock, server, client, LeaseChange::Other("expires")),
+                Observation::Cleared {
+                    lock,
+                    server,
+                    client,
+                    by,
+                    ..
+                } => {
+                    let verb = match by {
+                        ClearedBy::Client(_) => "ends",
+                        ClearedBy::Contract => "is revoked",
+                        ClearedBy::Nobody => "is forgotten",
+                    };
+                    (lock, server, client, LeaseChange::Other(verb))
+                }
+                _ => return None,
+            };
+            Some(((lock, client, change), server))
+        }))
+    }
+
+    /// The grant that begins in this step.
+    pub(super) fn grant(&self, lock: LockId, client: ClientId) -> Option<&Grant> {
+        self.step
+            .began
+            .iter()
+            .find(|it| (it.lock, it.client) == (lock, client))
+    }
+
+    /// The timeline text and the clause of a lease event. `on` names the servers.
+    pub(super) fn lease_text(
+        &self,
+        (lock, client, change): LeaseEvent,
+        on: &str,
+    ) -> (String, String) {
+        let (name, of) = (self.name(client), phrase::of_lock(self.program, lock));
+        let end = match change {
+            LeaseChange::Until(end) => end,
+            LeaseChange::Other(verb) => {
+                let text = format!("{name}'s lease{of} {verb}{on}");
+                return (text.clone(), text);
+            }
+        };
+        let lease = non_breaking(&time::interval(self.program, self.step.seen_at(), end));
+        let grant = self.grant(lock, client);
+        let token = grant
+            .and_then(|it| it.token)
+            .map(|it| non_breaking(&format!("token {it}")));
+        let token = prefixed(", ", &token.unwrap_or_default());
+        let clause = match grant {
+            Some(grant) => format!(
+                "{name} acquires {}{} (lease {lease}{token})",
+                phrase::lock(self.program, lock),
+                self.quorum(grant)
+            ),
+            None => format!("{name} gets the lease {lease}{of}{on}"),
+        };
+        (format!("{name} {lease}{of}{on}{token}"), clause)
+    }
+
+    /// " on servers 1, 2 of 3", or nothing if all servers granted.
+    pub(super) fn quorum(&self, grant: &Grant) -> String {
+        let mut servers: Vec<_> = grant.servers.iter().map(|it| it.0).collect();
+        servers.sort_unstable();
+        on_some(self.program, grant.lock, &servers)
+    }
+
+    /// Shows the lease events of the step, and returns their texts.
+    pub(super) fn leases(&self, out: &mut Narration) -> Vec<String> {
+        let mut texts = Vec::new();
+        for (event @ (lock, client, _), servers) in self.lease_events(&self.step.seen) {
+            let service = self.program.locks[usize::from(lock)].service;
+            let (text, clause) = self.lease_text(event, &on_some(self.program, lock, &servers));
+            out.cell(service, text.clone(), TextStyle::Plain);
+            if !out.clauses.contains(&clause) {
+                out.clauses.push(clause);
+            }
+            texts.push(text);
+            let Some(grant) = self.grant(lock, client) else {
+                continue;
+            };
+            for (server, token) in grant.servers.iter().filter(|it| it.1 != grant.token) {
+                let which = phrase::which(self.program, service, *server);
+                let text = token.map(|token| format!("{which}returns {token}"));
+                out.cell(service, text.unwrap_or_default(), TextStyle::Plain);
+            }
+        }
+        texts
+    }
+
+    /// A protected value after the step.
+    pub(super) fn value(&self, data: DataId) -> String {
+        self.trace.show(&self.step.after.values[usize::from(data)])
+    }
+
+    /// "tells A: lost", for each notice sent.
+    pub(super) fn notices(&self) -> Vec<String> {
+        let text = |seen: &Observation| match *seen {
+            Observation::Notified(client, notice) => Some(format!(
+                "tells {}: {}",
+                self.name(client),
+                self.notice(notice)
+            )),
+            _ => None,
+        };
+        self.step.seen.iter().filter_map(text).collect()
+    }
+
+    /// The new values of a service's scalar variables, or of its others: "last 2", "line [B]".
+    pub(super) fn changes(&self, service: ServiceId, scalars: bool) -> Vec<String> {
+        let servers = 0..self.program.services[usize::from(service)].servers;
+        let owners = servers.map(|it| VariableOwner::Server(service, it));
+        let mut texts = Vec::new();
+        for owner in owners.chain([VariableOwner::Service(service)]) {
+            for (index, variable) in self.program.variables_of(owner).iter().enumerate() {
+                let is_scalar = matches!(
+                    variable.ty,
+                    Type::YesNo
+                        | Type::Number { .. }
+                        | Type::Client
+                        | Type::Server(_)
+                        | Type::Counter(_)
+                );
+                let [old, new] = [self.before, &self.step.after].map(|now| {
+                    variables::entries(self.trace, now, variable, &now.node.state.of(owner)[index])
+                });
+                for (name, value) in new
+                    .iter()
+                    .filter(|it| is_scalar == scalars && !old.contains(it))
+                {
+                    let text = format!("{name} {}", if value == "nobody" { "none" } else { value });
+                    if !texts.contains(&text) {
+                        texts.push(text);
+                    }
+                }
+            }
+        }
+        texts
+    }
+
+    /// The messages that a service's servers send: "sends copy to 2, 3".
+    pub(super) fn forwarded(&self, service: ServiceId) -> Vec<String> {
+        let program = self.program;
+        let is_its = |call: &&Call| {
+            call.stage == Stage::Sent
+                && program
+                    .sent_by(call.thread)
+                    .server
+                    .is_some_and(|it| it.0 == service)
+        };
+        let sends = self
+            .calls
+            .iter()
+            .filter(is_its)
+            .map(|it| ((it.service, it.operation), it.server));
+        let text = |((to, operation), mut servers): (_, Vec<_>)| {
+            servers.sort_unstable();
+            servers.dedup();
+            let whom = match to == service {
+                true => phrase::numbers(&servers),
+                false => phrase::service(program, to) + &phrase::some(program, " ", to, &servers),
+            };
+            format!(
+                "sends {} to {whom}",
+                phrase::operation(program, to, operation)
+            )
+        };
+        grouped(sends).into_iter().map(text).collect()
+    }
+
+    /// "c = A".
+    pub(super) fn binding(&self, variable: &Variable, value: &Value) -> String {
+        let value = variables::describe(self.trace, self.before, &variable.ty, value, 0);
+        non_breaking(&format!("{} = ", plain(&variable.name))) + &value
+    }
+
+    /// A request's plain arguments and, unless it goes to all, its servers: " (job = 1, server 2)".
+    pub(super) fn details(&self, call: &Call, servers: &[ServerId]) -> String {
+        let locals = &self.program.codes[usize::from(call.callee(self.program).code)].locals;
+        let is_plain = |(_, value): &(_, &Value)| {
+            matches!(
+                value,
+                Value::YesNo(_)
+                    | Value::Number(_)
+                    | Value::Choice(_)
+                    | Value::Client(_)
+                    | Value::Server(_)
+                    | Value::Counter(_)
+            )
+        };
+        let arguments = locals.iter().zip(&call.arguments).filter(is_plain);
+        let mut details: Vec<_> = arguments
+            .map(|(name, value)| self.binding(name, value))
+            .collect();
+        let noun = if servers.len() == 1 {
+            "server "
+        } else {
+            "servers "
+        };
+        details.push(phrase::some(self.program, noun, call.service, servers));
+        details.retain(|it| !it.is_empty());
+        bracketed(&details)
+    }
+
+    /// "returns left = 3". A result is named after the variable that receives it.
+    pub(super) fn results(&self, call: &Call) -> String {
+        let types = &call.callee(self.program).answers;
+        let text = |(index, (ty, value))| match self.receiver(call, index) {
+            Some(variable) => self.binding(variable, value),
+            None => variables::describe(self.trace, self.before, ty, value, 0),
+        };
+        let results: Vec<_> = types
+            .iter()
+            .zip(&call.results)
+            .enumerate()
+            .map(text)
+            .collect();
+        prefixed("returns ", &results.join(", "))
+    }
+
+    fn receiver(&self, call: &Call, index: usize) -> Option<&Variable> {
+        let (program, thread) = (self.program, self.program.sender(call.thread));
+        let line = self.call_site(call).map(|it| it.1).or_else(|| {
+            match variables::line(program, self.before, thread)? {
+                Instruction::Call(line)
+                    if (line.service, line.operation) == (call.service, call.operation) =>
+                {
+                    Some(line)
+                }
+                _ => None,
+            }
+        })?;
+        let place = line
+            .into
+            .get(index)
+            .filter(|it| it.path.is_empty() && line.answer == ReplyMode::Value)?;
+        let (variables, index) = match place.base {
+            Base::Local(index) => (&program.thread_code(thread).locals[..], index),
+            Base::Client(index) => (
+                program.variables_of(VariableOwner::Client(program.client_of(thread))),
+                index,
+            ),
+            _ => return None,
+        };
+        // Generated variables have names that are not identifiers.
+        variables
+            .get(usize::from(index))
+            .filter(|it| !it.name.is_empty() && !it.name.contains(' '))
+    }
+}

@@ -1,0 +1,237 @@
+//! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
+
+use fencepost_language::program::{ClientId, Instruction, ThreadId};
+use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue};
+
+use super::{Narration, Narrator};
+use crate::phrase::{self, plain, prefixed};
+use crate::timeline::cell::TextStyle;
+use crate::variables;
+
+/// One thing that a client does, as a verb phrase.
+#[derive(Default)]
+pub(super) struct Action {
+    /// The text in the client's lane.
+    pub lane: String,
+    /// The text in the step's summary, if it differs.
+    pub summary: Option<String>,
+    /// The clause in an explanation, with its subject, if it differs.
+    pub clause: Option<String>,
+    pub fails: bool,
+}
+
+impl Action {
+    pub(super) fn new(lane: impl Into<String>) -> Action {
+        Action {
+            lane: lane.into(),
+            ..Action::default()
+        }
+    }
+
+    pub(super) fn summary(self, summary: String) -> Action {
+        Action {
+            summary: Some(summary),
+            ..self
+        }
+    }
+
+    pub(super) fn clause(self, clause: String) -> Action {
+        Action {
+            clause: Some(clause),
+            ..self
+        }
+    }
+
+    pub(super) fn failing(self, fails: bool) -> Action {
+        Action { fails, ..self }
+    }
+}
+
+impl Narrator<'_> {
+    pub(super) fn thread_step(&self, out: &mut Narration, thread: ThreadId) {
+        let client = self.program.client_of(thread);
+        let mut actions: Vec<_> = self.failed_call(thread).into_iter().collect();
+        actions.extend(self.actions(out, client));
+        let fallback = self.fallback(thread);
+        out.aliases.push(fallback.lane.clone());
+        if actions.is_empty() {
+            actions.push(fallback);
+        }
+        out.aliases.extend(actions.iter().map(|it| it.lane.clone()));
+
+        out.row.is_poll &= actions.len() == 1;
+        self.show(out, client, &phrase::thread(self.program, thread), actions);
+        self.leases(out);
+    }
+
+    pub(super) fn handler(&self, out: &mut Narration, client: ClientId, handler: u8) {
+        let kind = self.program.clients[usize::from(client)].kind;
+        let notice = self
+            .notice(self.program.kinds[usize::from(kind)].handlers[usize::from(handler)].notice);
+        let clause = format!("{} receives the notice {notice}", self.name(client));
+        let mut actions = vec![Action::new(format!("hears: {notice}")).clause(clause)];
+        actions.extend(self.actions(out, client));
+        self.show(out, client, &self.name(client), actions);
+        self.leases(out);
+    }
+
+    /// Shows the effects, `serve`s and `hold`s of code that runs outside a client's own step.
+    pub(super) fn outputs(&self, out: &mut Narration) {
+        for seen in &self.step.seen {
+            let client = match *seen {
+                Observation::Effect { thread, .. } | Observation::Served(thread, ..) => {
+                    self.program.client_of(thread)
+                }
+                Observation::Held { client, .. } => client,
+                _ => continue,
+            };
+            let action = self.local_action(out, seen);
+            self.show(out, client, &self.name(client), action);
+        }
+    }
+
+    fn show(
+        &self,
+        out: &mut Narration,
+        client: ClientId,
+        subject: &str,
+        actions: impl IntoIterator<Item = Action>,
+    ) {
+        let mut summary = Vec::new();
+        for action in actions {
+            out.row
+                .act(client, &action.lane, TextStyle::refused_if(action.fails));
+            let clause = action
+                .clause
+                .unwrap_or_else(|| format!("{} {}", self.name(client), action.lane));
+            out.clauses.push(clause);
+            summary.push(action.summary.unwrap_or(action.lane));
+        }
+        if !summary.is_empty() {
+            out.summary
+                .push(format!("{subject} {}", summary.join("; ")));
+        }
+    }
+
+    fn actions(&self, out: &mut Narration, client: ClientId) -> Vec<Action> {
+        let mut actions = self.requests(out, client);
+        // Acquiring implies `hold`, and releasing implies `drop`.
+        let releases = actions
+            .iter()
+            .any(|(_, it)| it.lane.starts_with("releases"));
+        for (at, seen) in self.step.seen.iter().enumerate() {
+            let is_implied = match *seen {
+                Observation::Held { lock, now, .. } => now && self.grant(lock, client).is_some(),
+                Observation::Dropped(_, lock) => {
+                    let holds = self.step.seen[..at]
+                        .iter()
+                        .any(|it| matches!(it, Observation::Held { .. }));
+                    releases
+                        || !holds && !self.before.believes[usize::from(client)][usize::from(lock)]
+                }
+                Observation::Wanted(..) => !self.calls.is_empty(),
+                _ => false,
+            };
+            if !is_implied {
+                actions.extend(self.local_action(out, seen).map(|it| (at, it)));
+            }
+        }
+        actions.sort_by_key(|it| it.0);
+        actions.into_iter().map(|it| it.1).collect()
+    }
+
+    fn local_action(&self, out: &mut Narration, seen: &Observation) -> Option<Action> {
+        let program = self.program;
+        Some(Action::new(match *seen {
+            Observation::Wanted(_, lock) => format!("wants {}", phrase::lock(program, lock)),
+            Observation::Held {
+                lock, token, now, ..
+            } => {
+                let text = format!("acts as holder{}", phrase::of_lock(program, lock));
+                let token = token
+                    .map(|it| format!(" with token {it}"))
+                    .unwrap_or_default();
+                if now {
+                    text + &token
+                } else {
+                    format!("runs hold{token} on an expired timer")
+                }
+            }
+            Observation::Dropped(_, lock) => {
+                format!("stops acting as holder{}", phrase::of_lock(program, lock))
+            }
+            Observation::Served(_, data, _) => {
+                format!("serves its copy of {}", phrase::data(program, data))
+            }
+            Observation::Effect { effect, job, .. } => {
+                let name = plain(&program.effects[usize::from(effect)]);
+                let job = (job != ObservedValue::None).then(|| variables::shown(program, job));
+                format!(
+                    "performs {name}{}",
+                    prefixed(" for ", &job.unwrap_or_default())
+                )
+            }
+            Observation::LookedAtTimer(thread, runs) => {
+                let state = if runs { "running" } else { "expired" };
+                out.is_check |=
+                    self.before.believes[usize::from(program.client_of(thread))].contains(&true);
+                return Some(Action::new(format!("finds its timer {state}")).failing(!runs));
+            }
+            _ => return None,
+        }))
+    }
+
+    /// The end of a call on a delayed network that did not get enough positive replies.
+    fn failed_call(&self, thread: ThreadId) -> Option<Action> {
+        let Instruction::Call(call) = variables::line(self.program, self.before, thread)? else {
+            return None;
+        };
+        let links = self
+            .program
+            .network
+            .links
+            .iter()
+            .zip(&self.before.node.state.letters);
+        let own =
+            links.filter(|(link, _)| (link.from.thread, link.service) == (thread, call.service));
+        let awaited: Vec<_> = own
+            .flat_map(|it| it.1)
+            .filter(|it| it.is_awaited)
+            .map(|it| &it.way)
+            .collect();
+        let positive = awaited
+            .iter()
+            .filter(|it| matches!(it, DeliveryStage::Answered(Some(_))))
+            .count();
+        let (result, verb) = match positive {
+            _ if awaited.is_empty() || positive >= usize::from(call.enough) => return None,
+            0 if awaited.contains(&&DeliveryStage::Answered(None)) => {
+                ("refused", "gets a refusal of")
+            }
+            0 => ("no answer", "times out on"),
+            _ => ("too few", "gets too few positive answers to"),
+        };
+        let operation = phrase::operation(self.program, call.service, call.operation);
+        let name = self.name(self.program.client_of(thread));
+        Some(
+            Action::new(format!("{operation}: {result}"))
+                .summary(format!("{verb} {operation}"))
+                .clause(format!("{name} {verb} {operation}"))
+                .failing(true),
+        )
+    }
+
+    /// Describes a step without visible actions by its place in the code.
+    fn fallback(&self, thread: ThreadId) -> Action {
+        if let Some(Instruction::NextTick) = variables::line(self.program, self.before, thread) {
+            return Action::new("ends its round");
+        }
+        let Some(label) = variables::label(self.program, self.before, thread) else {
+            return Action::new("goes on");
+        };
+        let name = self.name(self.program.client_of(thread));
+        Action::new(label.replace('-', " "))
+            .summary(format!("is at {label}"))
+            .clause(format!("{name} is at {label}"))
+    }
+}

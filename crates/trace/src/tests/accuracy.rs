@@ -1,0 +1,188 @@
+//! Compares rendered text with the observations: every fault and witness is shown, and no event is invented.
+
+use fencepost_language::program::Program;
+use fencepost_loader::ModelFile;
+use fencepost_oracle::Witness;
+use fencepost_semantics::interpreter::{Event, Observation, Product};
+use fencepost_semantics::property::Property;
+use fencepost_test_support::effort::{sample, scale};
+use fencepost_test_support::rng::Rng;
+use fencepost_test_support::{catalogue, random_model};
+
+use crate::explanation::{explain, witness};
+use crate::timeline::rows::{Line, rows};
+use crate::{Step, Trace};
+
+/// The word by which a step's fault must be named.
+fn fault_word<'a>(program: &'a Program, step: &Step) -> &'a str {
+    match step.event {
+        Event::Pause(_) => "pauses",
+        Event::Crash(_) => "crashes",
+        Event::Restart { .. } => "restarts",
+        Event::Part { .. } => "cut off",
+        Event::Jump { .. } => "jumps",
+        Event::Fault { service, fault, .. } => {
+            &program.services[usize::from(service)].faults[usize::from(fault)].name
+        }
+        _ if step
+            .seen
+            .iter()
+            .any(|it| matches!(it, Observation::Doubled { .. })) =>
+        {
+            "first copy"
+        }
+        _ => "lost",
+    }
+}
+
+/// For each event of a witness, its step and the words of which one must name it.
+fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
+    let (claim, action): (&[_], &[_]) = match witness {
+        Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) => {
+            (&["as holder", "acquires"], &[])
+        }
+        _ => (
+            &["[", "is copied"],
+            match witness {
+                Witness::TokenOrder(_) => &["token"],
+                Witness::ForeignRelease(..) => &["ends"],
+                Witness::DuplicateEffect(..) => &["performs"],
+                Witness::FalseRejection(..) => &["refused", "writes", "no answer"],
+                _ => &[" '", "serves"],
+            },
+        ),
+    };
+    let mut words: Vec<_> = witness.claims().iter().map(|it| (it.step, claim)).collect();
+    for it in witness.actions() {
+        words.push((it.step, action));
+        words.extend((it.issued != it.step).then_some((it.issued, &["sends", "calls"][..])));
+    }
+    words
+}
+
+pub(super) fn check(trace: &Trace, property: Property) {
+    let (story, lines) = (explain(trace, property), rows(trace, trace.model.asked));
+    let sentence = |tick: u64| {
+        let start = format!("At tick {tick}, ");
+        story
+            .split(". ")
+            .find(|it| it.starts_with(&start))
+            .unwrap_or("")
+    };
+    let assert_shown = |position: usize, words: &[&str]| {
+        let tick = trace.steps[position].seen_at();
+        let row = lines
+            .iter()
+            .rev()
+            .find_map(|line| match line {
+                Line::Row(row) if row.position <= position => Some(row),
+                _ => None,
+            })
+            .expect("a row");
+        assert_eq!((row.tick, row.folded), (tick, None), "{story}");
+        let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &*it.0);
+        let row: Vec<_> = row.actions.iter().map(|it| &*it.1).chain(cells).collect();
+        for text in [&row.join(" "), sentence(tick)] {
+            assert!(
+                words.iter().any(|it| text.contains(it)),
+                "no {words:?} in {text:?}: {story}"
+            );
+        }
+    };
+    for (position, step) in trace.steps.iter().enumerate() {
+        if step.faults > 0 {
+            assert_shown(position, &[fault_word(trace.program(), step)]);
+        }
+        assert_observed(trace, step.seen_at(), sentence(step.seen_at()));
+    }
+    for (position, words) in witness_words(&witness(trace, property).expect(&story)) {
+        assert_shown(position, words);
+    }
+}
+
+/// What a sentence says of a client was observed at that instant.
+fn assert_observed(trace: &Trace, tick: u64, sentence: &str) {
+    let program = trace.program();
+    let steps = trace.steps.iter().filter(|it| it.seen_at() == tick);
+    let observed: Vec<_> = steps
+        .flat_map(|it| &it.seen)
+        .filter_map(|seen| {
+            Some(match *seen {
+                Observation::Granted { client, .. } => (client, " acquires"),
+                Observation::Expired { client, .. } => (client, "'s lease expires"),
+                Observation::Held {
+                    client, now: true, ..
+                } => (client, " acts as holder"),
+                Observation::Dropped(client, _) => (client, " stops acting"),
+                Observation::Read(thread, _) => (program.client_of(thread), " reads"),
+                Observation::Wrote { thread, .. } => (program.client_of(thread), " writes"),
+                Observation::Effect { thread, .. } => (program.client_of(thread), " performs"),
+                _ => return None,
+            })
+        })
+        .collect();
+    for (id, client) in (0..).zip(&program.clients) {
+        for verb in [
+            " acquires",
+            "'s lease expires",
+            " acts as holder",
+            " stops acting",
+            " reads",
+            " writes",
+            " performs",
+        ] {
+            let is_said = sentence.contains(&format!(" {}{verb}", client.name));
+            assert!(!is_said || observed.contains(&(id, verb)), "{sentence}");
+        }
+    }
+}
+
+/// A random path through each of some catalogue variants and generated models.
+pub(super) fn walks() -> impl Iterator<Item = Trace> {
+    let known = sample(catalogue::entries()).flat_map(|(name, _)| {
+        let file = ModelFile::parse(name, catalogue::text(name)).unwrap();
+        let variants = sample(&file.variants);
+        variants
+            .map(|it| file.model(Some(&it.name), &[]).unwrap())
+            .collect::<Vec<_>>()
+    });
+    let generated = (0..scale(10, 100)).filter_map(|seed| {
+        ModelFile::parse("random", &random_model::text(seed))
+            .ok()?
+            .model(None, &[])
+            .ok()
+    });
+    (0..).zip(known.chain(generated)).map(|(seed, model)| {
+        let asked = Property::ALL
+            .into_iter()
+            .filter(|it| it.not_asked(&model.program).is_none());
+        let product = Product::new(&model.program, asked.collect());
+        let (mut rng, mut node, mut path) = (Rng::new(seed), product.initial(), Vec::new());
+        while path.len() < 80 {
+            let events = product.events(&node);
+            let Some(event) = events.get(rng.below(events.len().max(1))) else {
+                break;
+            };
+            let Ok(next) = product.step(&node, event) else {
+                break;
+            };
+            node = next;
+            path.push(event.clone());
+        }
+        Trace::replay(&product, &path, None).unwrap()
+    })
+}
+
+#[test]
+fn every_fault_and_witness_has_a_row_and_is_named() {
+    let mut checked = 0;
+    for trace in walks() {
+        for property in trace.model.asked.iter() {
+            if let Some(position) = trace.violation(property) {
+                check(&trace.until(position), property);
+                checked += 1;
+            }
+        }
+    }
+    assert!(checked >= scale(5, 150), "{checked}");
+}
