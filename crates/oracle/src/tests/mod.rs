@@ -100,7 +100,12 @@ fn storing_an_absent_value_is_the_same_error_in_both_back_ends() {
             asked: [Property::DuplicateEffect].into_iter().collect(),
         };
         let failure = |engine: &dyn Engine| engine.explore(&task, &Limits::default()).unwrap_err();
-        assert!(failure(&Reference).message.contains("`none` is stored"));
+        let code = if client == "s.op" { "s.op" } else { "c" };
+        assert!(
+            failure(&Reference)
+                .message
+                .starts_with(&format!("in `{code}`: `none` is stored"))
+        );
         assert_eq!(failure(&Fast::default()), failure(&Reference));
     }
 }

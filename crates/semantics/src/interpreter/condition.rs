@@ -56,7 +56,7 @@ way_out: Some("a condition is evaluated in every state; guard the value, as in `
         }
         let (mut state, mut seen) = (self.clone(), Vec::new());
         let mut run = Run::for_condition(program, &mut state, &mut seen, &[]);
-        run.taken.lines.push((condition.code, 0));
+        run.at = Some((condition.code, 0));
         evaluate(&mut run, &mut frame)
     }
 }

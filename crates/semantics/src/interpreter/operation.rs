@@ -51,7 +51,10 @@ impl Run<'_> {
             locals,
             executor,
         };
-        self.run_server_code(&mut frame, Some(operation), 0, false)
+        let call = self.at;
+        let outcome = self.run_server_code(&mut frame, Some(operation), 0, false)?;
+        self.at = call;
+        Ok(outcome)
     }
 
     /// The initial locals of an operation, arguments included.

@@ -98,6 +98,8 @@ pub(super) struct Run<'a> {
     /// Whether the event exceeded a bound and must be discarded.
     pub(super) is_pruned: bool,
     pub(super) taken: ExecutedCode,
+    /// The line at which an error is reported.
+    pub(super) at: Option<(CodeId, Pc)>,
     /// The current nesting of sends.
     pub(super) depth: u32,
     /// The loss rules already charged in this event.
@@ -181,6 +183,7 @@ impl<'a> Run<'a> {
             cutoff: None,
             written: Vec::new(),
             signals: Vec::new(),
+            at: None,
         }
     }
 
@@ -213,6 +216,7 @@ impl<'a> Run<'a> {
     }
 
     pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Fallible<()> {
+        self.at = Some((code, pc));
         self.taken.lines.push((code, pc));
         if self.taken.lines.len() > MAX_INSTRUCTIONS {
             return Err(self.error(format!(
@@ -224,7 +228,7 @@ impl<'a> Run<'a> {
 
     /// A model error at the current instruction.
     pub(super) fn error(&self, message: impl Into<String>) -> ModelError {
-        let at = self.taken.lines.last().copied();
+        let at = self.at;
         let place = at.map(|(code, _)| &self.program().codes[usize::from(code)].name);
         let message = message.into();
         ModelError {
