@@ -198,7 +198,7 @@ impl<'a> Cursor<'a> {
             .help(["assign part of it to a variable".to_string()]));
         }
         self.depth += 1;
-        let result = read(self);
+        let result = stacker::maybe_grow(256 << 10, 4 << 20, || read(self));
         self.depth -= 1;
         result
     }
