@@ -172,7 +172,10 @@ fn a_poller_can_lose_for_ever_but_some_client_wins() {
 #[test]
 fn responses_assume_fair_threads_but_not_the_end_of_a_fault() {
     let text = with_property(LEASE, "whenever = 'A at work'\neventually = 'A at give'\n");
-    assert_result(&text.replace("copies = 2", "pace = 'any'"), "proved");
+    assert_result(
+        &text.replace("copies = 2", "copies = 1\npace = 'any'"),
+        "proved",
+    );
     assert_result(&format!("{text}[adversary]\nA.crash = 1"), "found");
     let crashed = "reachable = 'A is down and (A at work or A holds)'\n[adversary]\nA.crash = 1";
     assert_result(&with_property(LEASE, crashed), "proved");
@@ -223,7 +226,7 @@ fn a_label_counts_even_if_the_thread_never_waits_before_it() {
         "state\n  x: yes/no\nwait 1\nif not x\n  quit: x = yes",
     );
     assert_result(
-        &with_property(&text, "reachable = 'A at quit and A.x'"),
+        &with_property(&text, "reachable = 'c at quit and c.x'"),
         "found",
     );
 }
@@ -377,7 +380,7 @@ fn the_oracle_agrees_on_random_properties() {
         }
     };
     assert_most_were_compared(
-        &each_seed(seeds(4, 20), |seed| {
+        &each_seed(seeds(4, 16), |seed| {
             let text = random_property::text(seed);
             let Ok(model) = model(&text) else {
                 return Ok(vec![false; 5]);

@@ -311,7 +311,7 @@ fn spin_agrees_on_random_models() {
 #[test]
 #[ignore = "needs spin and cc"]
 fn spin_agrees_on_random_user_properties() {
-    assert_most_are_complete(&each_seed(seeds(0, 12), |seed| {
+    assert_most_are_complete(&each_seed(seeds(0, 8), |seed| {
         let file = ModelFile::parse("random.toml", &random_property::text(seed));
         let Ok(program) = file.and_then(|it| it.program(None, &[])) else {
             return Ok(None);

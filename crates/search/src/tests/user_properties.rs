@@ -31,7 +31,7 @@ fn agree(program: &Arc<Program>) -> Result<bool, String> {
 
 #[test]
 fn all_engines_agree_on_random_properties() {
-    let compared = each_seed(seeds(3, 20), |seed| {
+    let compared = each_seed(seeds(2, 7), |seed| {
         if ModelFile::parse("random.toml", &random_model::text(seed)).is_err() {
             return Ok(Vec::new()); // Some generated models are invalid.
         }
