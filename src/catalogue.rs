@@ -42,6 +42,7 @@ macro_rules! catalogue {
                 "sealed",
                 "independent-counters",
                 "seeded-faults",
+                "user-properties",
             ],
             "cases/": [
                 "child-outlives-its-lock",
@@ -56,6 +57,7 @@ macro_rules! catalogue {
                 "granted-after-its-lease-ended",
                 "handed-out-past-its-validity",
                 "heartbeat-revives-a-released-lock",
+                "leader-quits-in-an-outage",
                 "lease-judged-by-anothers-length",
                 "lease-shorter-than-the-work",
                 "majority-of-lost-keys",

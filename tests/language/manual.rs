@@ -149,6 +149,18 @@ fn agenda_prints_the_quoted_counterexample_and_boundary() {
     );
 }
 
+#[test]
+fn failover_takes_one_lease() {
+    let failover = sample("failover");
+    let (code, printed) = run(&failover, "check m.toml");
+    assert_eq!(code, 0, "{printed}");
+    assert_verdict(
+        &replace(&failover, "limit = 4", "limit = 3"),
+        "failover-time",
+        "violated",
+    );
+}
+
 /// A model whose clients call each operation of this service in turn.
 fn with_callers(service: &str) -> String {
     let operations = service
