@@ -31,6 +31,7 @@ mod reachable;
 pub mod resolve;
 mod rewrite;
 mod roles;
+pub mod sharing;
 pub mod syntax_hints;
 pub mod timing;
 mod versions;

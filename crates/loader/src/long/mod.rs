@@ -44,6 +44,7 @@ pub(super) struct LongForm {
     /// A one-line summary of the settings that affect verdicts.
     pub line: String,
     pub fencing: Option<Fencing>,
+    pub fair_polling: bool,
     pub broken: Broken,
 }
 
@@ -85,9 +86,13 @@ pub(super) fn read(
     let mut bounds = Vec::new();
     let mut has_invalid_durations = false;
     let mut properties = Vec::new();
+    let mut fair_polling = false;
     if let Some(fields) = reader.fields("", root, &keys::model()) {
         bounds = reader.front_matter(&fields);
         reader.times = Times::read(&fields, reader.errors);
+        if let Some(field) = fields.optional("fair-polling") {
+            fair_polling = reader.errors.take(field.flag()) == Some(true);
+        }
         parameter::read_all(&mut reader, &fields);
         service::read_all(&mut reader, &fields);
         reader.broken.services = reader.broken.any;
@@ -105,6 +110,8 @@ pub(super) fn read(
     LongForm {
         fencing: reader.fencing(),
         line: summary::line(&reader.decl, &reader.times),
+        fair_polling,
+
         decl: reader.decl,
         times: reader.times,
         has_invalid_durations,

@@ -3,6 +3,7 @@
 mod explore;
 mod laws;
 mod protocols;
+mod sharing;
 mod thresholds;
 mod timed;
 mod user_properties;
@@ -102,7 +103,12 @@ fn storing_an_absent_value_is_the_same_error_in_both_back_ends() {
             asked: [Property::DuplicateEffect].into_iter().collect(),
         };
         let failure = |engine: &dyn Engine| engine.explore(&task, &Limits::default()).unwrap_err();
-        assert!(failure(&Reference).message.contains("`none` is stored"));
+        let code = if client == "s.op" { "s.op" } else { "c" };
+        assert!(
+            failure(&Reference)
+                .message
+                .starts_with(&format!("in `{code}`: `none` is stored"))
+        );
         assert_eq!(failure(&Fast::default()), failure(&Reference));
     }
 }
@@ -153,23 +159,6 @@ fn a_negative_within_is_an_error() {
             "{error}"
         );
     }
-}
-
-#[test]
-fn a_belief_timer_with_a_variable_index_prevents_proofs() {
-    let program = with_code(
-        "state\n  owner: grant\noperation take\n  owner = caller",
-        "state\n  t: timer per 0..1\n  i: 0..1\ns.take\ni = 1\nstart t[i] for 2\nhold while t[i]",
-    )
-    .unwrap()
-    .program;
-    let asked = [Property::BeliefOverlap].into_iter().collect();
-    let (outcome, _) =
-        fencepost_search::explore_widened(&Reference, &program, asked, &Limits::default()).unwrap();
-    assert_eq!(
-        outcome.verdict(Property::BeliefOverlap, &[]).word(),
-        "unknown"
-    );
 }
 
 #[test]

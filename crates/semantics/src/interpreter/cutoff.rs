@@ -31,8 +31,6 @@ pub enum Cutoff {
     ClockDrift,
     /// A write can miss a snapshot in a deferred `send` or a pending reply.
     BufferedSnapshot,
-    /// The timer of a `hold while` has a variable index.
-    TimerIndex,
     /// In continuous time, a running timer is passed to a machine with another clock.
     MovedTimer,
     /// It is not known which lock of a table a call asks for.
@@ -43,7 +41,7 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 16] = [
+    pub const ALL: [Cutoff; 15] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -56,7 +54,6 @@ impl Cutoff {
         Cutoff::WaitingRead,
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
-        Cutoff::TimerIndex,
         Cutoff::MovedTimer,
         Cutoff::LockIndex,
         Cutoff::LiveIds,
@@ -100,9 +97,6 @@ impl Cutoff {
             }
             Cutoff::BufferedSnapshot => {
                 "an operation sends or returns a snapshot that a write in the same step may replace; write before the `send`, and give the receiving service a `delay`"
-            }
-            Cutoff::TimerIndex => {
-                "the timer of a `hold while` has a variable index; use a separate timer"
             }
             Cutoff::MovedTimer => {
                 "a running timer is passed between clocks that drift or jump; start a new timer at the receiver"

@@ -110,7 +110,7 @@ impl Run<'_> {
             }
             Instruction::Wait { least, most } => {
                 let left = self.length(frame, least, most.as_ref())?;
-                if left == 0 {
+                if left == 0 && self.program().timing.is_none() {
                     return Err(self.error("a thread waits for 0 ticks; the next tick is `wait 1`"));
                 }
                 Next::Yield(pc, self.pace(id, left))
