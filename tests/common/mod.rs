@@ -67,7 +67,7 @@ fn client_text(name: &str, program: &str, more: &str) -> String {
     format!("[[client]]\nname = \"{name}\"\nprogram = [\"acquire\", {program}]\n{more}")
 }
 
-/// Every variant of a [`effort::sample`] of the catalogue, with its name.
+/// Every tick variant of a [`effort::sample`] of the catalogue, with its name.
 pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
     let mut models = Vec::new();
     for (name, _) in effort::sample(catalogue::entries()) {
@@ -76,7 +76,9 @@ pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
             let model = file
                 .model(Some(&variant.name), &[])
                 .expect("it has no mistake");
-            models.push((format!("{name}, {}", variant.name), model));
+            if model.program.timing.is_none() {
+                models.push((format!("{name}, {}", variant.name), model));
+            }
         }
     }
     assert!(

@@ -34,6 +34,7 @@ mod roles;
 pub mod sharing;
 pub mod syntax_hints;
 pub mod timing;
+mod untimed;
 mod versions;
 pub mod waiting_writes;
 

@@ -47,7 +47,12 @@ impl<'a> History<'a> {
         };
         let mut in_flight = BTreeMap::new();
         for step in &execution.steps {
-            if step.event.as_time().is_some() {
+            if step.event.as_time().is_some() && step.event.duration() > 0 {
+                history.records.push(Record {
+                    tick: history.now,
+                    what: What::Seen(&Observation::Ticked),
+                    message: None,
+                });
                 history.now += step.event.duration();
             }
             for at in 0..=step.seen.len() {

@@ -5,6 +5,28 @@
 
 use super::rng::Rng;
 
+/// A tick model with one second for each tick. Numbers in code are steps already.
+pub fn in_seconds(text: &str) -> String {
+    let (mut timed, mut key, mut is_code) = (String::new(), "", false);
+    for word in text.split_inclusive(|it: char| !it.is_alphanumeric() && it != '-') {
+        let (token, rest) = word.split_at(
+            word.trim_end_matches(|it: char| !it.is_alphanumeric())
+                .len(),
+        );
+        if token.parse::<i32>().is_ok()
+            && !is_code
+            && ["delay", "length", "ahead", "back", "offset", "within"].contains(&key)
+        {
+            timed += &format!("\"{token}s\"{rest}");
+            continue;
+        }
+        timed += word;
+        is_code ^= timed.ends_with("\"\"\"") || timed.ends_with("'''");
+        key = if token.is_empty() { key } else { token };
+    }
+    timed + "\n[time]\nstep = \"1s\"\n"
+}
+
 /// Something that a program can have.
 #[derive(Clone, Copy, Debug)]
 struct Piece {

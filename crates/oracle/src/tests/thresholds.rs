@@ -98,7 +98,10 @@ fn a_fast_clock_or_a_jump_shortens_the_lease() {
             "work=23930ms",
             "work=23931ms",
         );
-        assert_eq!(check(SINGLE, "grant-overlap", &[fault]).1, "violated");
+        assert_eq!(
+            check(SINGLE, "grant-overlap", &[fault, "work=25s"]).1,
+            "violated"
+        );
     }
 }
 

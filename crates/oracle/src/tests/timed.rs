@@ -11,6 +11,7 @@ use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use fencepost_semantics::property::{PropertyId, PropertySet, carrier, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
 use fencepost_test_support::effort::scale;
+use fencepost_test_support::random_model::in_seconds;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{random_model, random_property};
 
@@ -75,28 +76,6 @@ impl StateSpace for Grid {
     fn lagged(&self) -> Option<ClassId> {
         None
     }
-}
-
-/// A tick model with one second for each tick. Numbers in code are steps already.
-fn in_seconds(text: &str) -> String {
-    let (mut timed, mut key, mut is_code) = (String::new(), "", false);
-    for word in text.split_inclusive(|it: char| !it.is_alphanumeric() && it != '-') {
-        let (token, rest) = word.split_at(
-            word.trim_end_matches(|it: char| !it.is_alphanumeric())
-                .len(),
-        );
-        if token.parse::<i32>().is_ok()
-            && !is_code
-            && ["delay", "length", "ahead", "back", "offset", "within"].contains(&key)
-        {
-            timed += &format!("\"{token}s\"{rest}");
-            continue;
-        }
-        timed += word;
-        is_code ^= timed.ends_with("\"\"\"") || timed.ends_with("'''");
-        key = if token.is_empty() { key } else { token };
-    }
-    timed + "\n[time]\nstep = \"1s\"\n"
 }
 
 /// Compares the verdicts, on finer grids while one misses a violation. `false` if the grid has too many states.
@@ -195,85 +174,4 @@ fn zones_agree_with_a_grid_on_single_properties() {
     let count: usize = compared.iter().sum();
     println!("{count} searches compared");
     assert!(2 * count >= compared.len());
-}
-
-#[test]
-#[ignore = "scratch"]
-fn scratch() {
-    let args = std::env::var("ARGS").unwrap();
-    let args: Vec<&str> = args.split(';').collect();
-    let text = match args[0].parse::<u64>() {
-        Ok(seed) => {
-            let t = in_seconds(&if seed % 2 == 0 {
-                Protocol::new(seed).text()
-            } else {
-                random_model::text(seed)
-            });
-            std::fs::write("/tmp/seed.toml", &t).unwrap();
-            t
-        }
-        _ => std::fs::read_to_string(args[0]).unwrap(),
-    };
-    let sets: Vec<_> = args[3..]
-        .iter()
-        .map(|it| fencepost_loader::Override::parse(it).unwrap())
-        .collect();
-    let m = fencepost_loader::ModelFile::parse("x", &text)
-        .and_then(|f| f.model(Some(args[1]).filter(|it| *it != "-"), &sets))
-        .unwrap_or_else(|e| panic!("{}", e[0].render(false)));
-    let asked = super::explore::asked(&m.program)
-        .iter()
-        .filter(|it| {
-            args[2] == "all" || args[2] == "safety" && !it.is_about_loops() || args[2] == it.name()
-        })
-        .collect();
-    let limits = Limits {
-        time: Some(std::time::Duration::from_secs(
-            std::env::var("T").map_or(15, |it| it.parse().unwrap()),
-        )),
-        ..Limits::default()
-    };
-    let (o, p) =
-        fencepost_search::explore_widened(&fencepost_search::Reference, &m.program, asked, &limits)
-            .unwrap();
-    print!(
-        "= zones {} trans {} cut {:?} {:?} ",
-        o.states,
-        o.transitions,
-        o.cut_off,
-        o.bounds
-            .iter()
-            .map(|it| &it[it.len().saturating_sub(30)..])
-            .collect::<Vec<_>>()
-    );
-    for (k, v) in &o.violations {
-        print!("{}:{} ", k.name(), v.choices.len());
-    }
-    println!("{:?}", crate::confirm_all(&p, &o).map_err(|it| it.message));
-    if std::env::var("V").is_ok() {
-        for (k, v) in &o.violations {
-            println!("= {k:?} {:?}", v.loop_from);
-            let pr = Product::new(&p, asked);
-            let mut n = pr.initial();
-            let mut t = 0;
-            for (i, c) in v.choices.iter().enumerate() {
-                let e = pr.event(&n, *c).unwrap();
-                t += e.duration();
-                let mut seen = vec![];
-                pr.step_for_people(&n, &e, &mut seen).unwrap();
-                if e.duration() == 0 && (i < 45 || i + 25 > v.choices.len()) {
-                    seen.retain(|it| !format!("{it:?}").starts_with(['F', 'I']));
-                    println!(
-                        "= {i} {} {} {seen:?}",
-                        t as f64 / 1e9,
-                        match e.as_time() {
-                            Some(TimeEvent::Expiry(x)) => format!("{:?}", n.state.timers[x].site),
-                            _ => format!("{e:?}"),
-                        }
-                    );
-                }
-                n = pr.step(&n, &e).unwrap();
-            }
-        }
-    }
 }

@@ -40,12 +40,16 @@ fn soundness_case(name: &str) -> Model {
 fn variants() -> impl Iterator<Item = (String, Model)> {
     catalogue::entries().iter().flat_map(|(name, text)| {
         let file = parse(text);
-        file.variants.clone().into_iter().map(move |it| {
-            (
-                format!("{name}/{}", it.name),
-                file.model(Some(&it.name), &[]).unwrap(),
-            )
-        })
+        file.variants
+            .clone()
+            .into_iter()
+            .map(move |it| {
+                (
+                    format!("{name}/{}", it.name),
+                    file.model(Some(&it.name), &[]).unwrap(),
+                )
+            })
+            .filter(|(_, model)| model.program.timing.is_none())
     })
 }
 

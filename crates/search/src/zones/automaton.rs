@@ -30,8 +30,8 @@ pub(super) struct Automaton {
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
     pub(super) lagged: Option<ClassId>,
-    /// Whether pauses are left out, and threads and handlers have no deadlines instead. That adds behaviour.
-    pub(super) omits_pauses: bool,
+    /// Whether the deadlines of handlers are ignored.
+    pub(super) has_slow_handlers: bool,
     polls: usize,
 }
 
@@ -83,7 +83,7 @@ impl Edge {
 }
 
 impl Automaton {
-    pub(super) fn new(product: Product, omits_pauses: bool) -> Automaton {
+    pub(super) fn new(product: Product) -> Automaton {
         let mut automaton = Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
             product,
@@ -91,7 +91,7 @@ impl Automaton {
             edges: Vec::new(),
             loops: LoopCache::default(),
             lagged: None,
-            omits_pauses,
+            has_slow_handlers: false,
             polls: 0,
         };
         automaton.intern(automaton.product.initial());
@@ -151,17 +151,14 @@ impl Automaton {
                 true => (Vec::new(), false),
                 false => self.product.untimed_events(node),
             };
-            let actions = events
-                .into_iter()
-                .filter(|it| !(self.omits_pauses && matches!(it, Event::Pause(_))))
-                .map(|event| Action {
-                    guard: node
-                        .state
-                        .awaited_timer(&self.product.world.program, &event),
-                    event,
-                    edges: None,
-                    findings: None,
-                });
+            let actions = events.into_iter().map(|event| Action {
+                guard: node
+                    .state
+                    .awaited_timer(&self.product.world.program, &event),
+                event,
+                edges: None,
+                findings: None,
+            });
             Location {
                 may_wait,
                 actions: actions.collect(),

@@ -31,14 +31,10 @@ pub(super) type LoopCache =
 impl Automaton {
     /// Whether a timer is a deadline that the search ignores.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
-        if self.omits_pauses {
-            return matches!(
-                self.timers(at)[timer].site,
-                Site::Step(_) | Site::Handler(..)
-            );
-        }
-        let Site::Step(thread) = self.timers(at)[timer].site else {
-            return false;
+        let thread = match self.timers(at)[timer].site {
+            Site::Step(thread) => thread,
+            Site::Handler(..) => return self.has_slow_handlers,
+            _ => return false,
         };
         self.loops
             .get(&(at, thread, loops))

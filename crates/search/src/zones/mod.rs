@@ -17,6 +17,7 @@ mod safety;
 mod successor;
 mod times;
 mod unroll;
+mod untimed;
 mod witness;
 
 use std::time::Instant;
@@ -44,7 +45,7 @@ enum Answer<T> {
     Undecided,
 }
 
-/// Checks all properties of a timed program. The counts are those of the last pass.
+/// Checks all properties of a timed program. The counts are the sums over the passes.
 pub(crate) fn explore(task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
     let (begin, program) = (Instant::now(), &task.program);
     let deadline = Deadline::new(limits, begin);
@@ -53,42 +54,30 @@ pub(crate) fn explore(task: &Task, limits: &Limits) -> Result<Outcome, Failure> 
         cheapest: true,
         ..Outcome::default()
     };
-    // Safety properties that hold at any pace are proved with far fewer locations without pauses.
-    let may_omit_pauses = program
-        .adversary
-        .pauses
-        .iter()
-        .any(|it| it.count != Some(0))
-        && program.properties.selected.is_none()
-        && !task.asked.iter().any(Property::is_about_loops);
-    let (mut open, mut omits_pauses) = (task.asked, may_omit_pauses);
+    let mut open = task.asked;
     loop {
-        let mut pass = Pass::new(Product::new(program, open), omits_pauses, &mut outcome);
+        let mut pass = Pass::new(Product::new(program, open), &mut outcome);
         let result = deadline.run(|| pass.run());
         let Pass {
             automaton, reach, ..
         } = pass;
-        (outcome.states, outcome.transitions) = (reach.zones, reach.taken().count());
-        outcome.lagged = automaton.lagged.filter(|_| !omits_pauses);
-        open = open
-            .iter()
-            .filter(|it| !outcome.violations.contains_key(it))
-            .collect();
-        let is_over = match result {
-            Ok(_) if outcome.lagged.is_some() => true,
-            Ok(result) => result? || open.is_empty() && !omits_pauses,
-            Err(limit) => {
-                outcome.cut_off = Some(limit);
-                true
+        outcome.states += reach.zones;
+        outcome.transitions += reach.taken().count();
+        outcome.lagged = automaton.lagged;
+        match result {
+            Err(limit) => outcome.cut_off = Some(limit),
+            Ok(_) if outcome.lagged.is_some() => {}
+            Ok(decided) => {
+                let decided = decided?;
+                open = open.iter().filter(|it| !decided.contains(*it)).collect();
             }
-        };
-        if is_over {
+        }
+        if open.is_empty() || !outcome.is_whole() {
             outcome.bounds.extend(automaton.product.cutoffs.reasons());
             return Ok(Outcome {
                 time: begin.elapsed(),
                 ..outcome
             });
         }
-        omits_pauses = may_omit_pauses && !omits_pauses;
     }
 }

@@ -4,7 +4,7 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_semantics::interpreter::{Product, may_stop_time};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::trap::{self, Traps};
 
 use super::automaton::{Automaton, INITIAL, LocationId};
@@ -15,7 +15,7 @@ use super::reach::{Join, Reach};
 use super::safety::Goal;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, liveness, unconfirmed};
+use super::{Answer, liveness, unconfirmed, untimed};
 use crate::{Cause, Counterexample, Coverage, Failure, Outcome};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
@@ -35,9 +35,9 @@ pub(super) struct Pass<'a> {
 }
 
 impl<'a> Pass<'a> {
-    pub(super) fn new(product: Product, omits_pauses: bool, outcome: &'a mut Outcome) -> Self {
+    pub(super) fn new(product: Product, outcome: &'a mut Outcome) -> Self {
         Pass {
-            automaton: Automaton::new(product, omits_pauses),
+            automaton: Automaton::new(product),
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             facts: Facts::new(),
             suspects: BTreeMap::new(),
@@ -45,42 +45,59 @@ impl<'a> Pass<'a> {
         }
     }
 
-    /// Returns whether the search is over. Otherwise another pass must follow.
-    pub(super) fn run(&mut self) -> Result<bool, Failure> {
+    /// Returns the properties that it has finished with. The others need another pass.
+    pub(super) fn run(&mut self) -> Result<PropertySet, Failure> {
         let initial = self.reach.abstraction.initial(&mut self.automaton, 0);
         self.reach.add(&self.automaton, INITIAL, initial);
-        let is_complete = match self.automaton.omits_pauses {
-            true => self.finds_nothing(),
-            false => self.approximate()?,
-        };
-        if is_complete {
-            self.decide()?;
-            self.outcome.coverage = Some(Coverage::of(
-                self.automaton.program(),
-                &self.automaton.coverage,
-            ));
+        if let Some(decided) = self.approximate()? {
+            return Ok(decided);
         }
-        Ok(is_complete)
+        self.decide()?;
+        self.outcome.coverage = Some(Coverage::of(
+            self.automaton.program(),
+            &self.automaton.coverage,
+        ));
+        Ok(self.automaton.product.asked)
     }
 
-    /// Whether the whole over-approximation is free of violations, errors and cutoffs.
-    fn finds_nothing(&mut self) -> bool {
-        while let Some(at) = self.reach.next(&mut self.automaton, &|_, _| true) {
-            self.examine(at, 0);
-            if !self.suspects.is_empty()
-                || self.automaton.lagged.is_some()
-                || self.automaton.product.cutoffs.bits() != 0
-            {
-                return false;
-            }
+    /// Tries to decide properties before the over-approximation is complete, and returns them.
+    fn probe(&mut self, faults: u32, is_first: bool) -> Result<PropertySet, Failure> {
+        let (program, asked) = (
+            self.automaton.product.world.program.clone(),
+            self.automaton.product.asked,
+        );
+        let safety = asked.iter().filter(|it| !it.is_about_loops()).collect();
+        if is_first
+            && self.suspects.is_empty()
+            && let Some(search) = untimed::prove(&program, safety)
+        {
+            (self.automaton, self.reach) = search;
+            self.outcome.coverage = Some(Coverage::of(&program, &self.automaton.coverage));
+            return Ok(safety);
         }
-        true
+        let loops = self.reach.abstraction.loops;
+        for property in Vec::from_iter(self.suspects.keys().copied()) {
+            self.decide_safety(property, &|goal, automaton| {
+                goal.probe(
+                    automaton,
+                    if goal.faults < faults {
+                        Loops::WithoutFaults
+                    } else {
+                        loops
+                    },
+                )
+            })?;
+        }
+        Ok(asked
+            .iter()
+            .filter(|it| self.outcome.violations.contains_key(it))
+            .collect())
     }
 
-    /// Computes the over-approximation, and returns whether it is complete. It stops when the rank abstraction fails.
-    /// A large one also stops after a violation, because it is smaller without that property's monitor.
-    fn approximate(&mut self) -> Result<bool, Failure> {
-        let (known, mut next_probe) = (self.outcome.violations.len(), FIRST_PROBE);
+    /// Computes the over-approximation. A large one stops as soon as some properties are decided, and returns them,
+    /// because it is smaller without their monitors. It also stops when the rank abstraction fails.
+    fn approximate(&mut self) -> Result<Option<PropertySet>, Failure> {
+        let mut next_probe = FIRST_PROBE;
         for faults in 0..=COUNTED_FAULTS + 1 {
             let loops = if faults > COUNTED_FAULTS {
                 Loops::All
@@ -95,25 +112,14 @@ impl<'a> Pass<'a> {
                 changed.insert(at);
                 self.examine(at, faults);
                 if self.automaton.lagged.is_some() {
-                    return Ok(false);
+                    return Ok(Some(PropertySet::EMPTY));
                 }
                 if self.reach.zones >= next_probe {
+                    let decided = self.probe(faults, next_probe == FIRST_PROBE)?;
+                    if !decided.is_empty() {
+                        return Ok(Some(decided));
+                    }
                     next_probe = 2 * self.reach.zones;
-                    for property in Vec::from_iter(self.suspects.keys().copied()) {
-                        self.decide_safety(property, &|goal, automaton| {
-                            goal.probe(
-                                automaton,
-                                if goal.faults < faults {
-                                    Loops::WithoutFaults
-                                } else {
-                                    loops
-                                },
-                            )
-                        })?;
-                    }
-                    if self.outcome.violations.len() > known {
-                        return Ok(false);
-                    }
                 }
             }
             let zones = changed
@@ -125,7 +131,7 @@ impl<'a> Pass<'a> {
                     .expand(&mut self.automaton, at, &zone, &|_, edge| edge.faults > 0);
             }
         }
-        Ok(true)
+        Ok(None)
     }
 
     /// Decides the properties that the complete over-approximation does not prove.
@@ -217,7 +223,7 @@ impl<'a> Pass<'a> {
 }
 
 /// Whether a location follows a model error, or stops time.
-fn is_error(automaton: &Automaton, at: LocationId) -> bool {
+pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
     let state = automaton.state(at);
     state.is_mistake
         || !automaton.location(at).may_wait && may_stop_time(automaton.program()) && {
