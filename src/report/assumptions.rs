@@ -51,7 +51,12 @@ impl Assumptions {
             pace: grouped(paces),
             message_delays: grouped(delays),
             faults_off: faults_off(program),
-            fairness: "time advances and every runnable thread eventually steps",
+            fairness: match program.checks_starvation() && program.sharing.fair_polling {
+                true => {
+                    "time advances and every runnable thread eventually steps; for starvation, a poller eventually wins a lock that is free infinitely often"
+                }
+                false => "time advances and every runnable thread eventually steps",
+            },
         }
     }
 }

@@ -446,6 +446,8 @@ const _: () = { fn f(x: &language::ast::TypeExpr) { match x {
     language::ast::TypeExpr::Queue { 0: x0, 1: x1 } => { is::<Box<language::ast::At<language::ast::TypeExpr>>>(x0); is::<Option<Box<language::ast::ExprAt>>>(x1); }
     language::ast::TypeExpr::Set { 0: x0, 1: x1 } => { is::<Box<language::ast::At<language::ast::TypeExpr>>>(x0); is::<Option<Box<language::ast::ExprAt>>>(x1); }
     language::ast::TypeExpr::Named { 0: x0 } => { is::<String>(x0); }
+    // EXCEPTION language::ast::TypeExpr: gains `SharedGrant`.
+    language::ast::TypeExpr::SharedGrant { .. } => {}
 } } };
 const _: () = { fn f() { implements!(language::ast::TypeExpr: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq + Eq); } };
 
@@ -909,7 +911,7 @@ const _: () = { fn f(x: &language::program::Place) { match x { language::program
 const _: () = { fn f() { implements!(language::program::Place: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Clone + Debug + PartialEq); } };
 
 use fencepost::{language::program::Program as _};
-// EXCEPTION language::program::Program: gains `properties`, which the engines can only receive through it.
+// EXCEPTION language::program::Program: gains `properties` and `sharing`, which the engines can only receive through it.
 const _: () = { fn f(x: &language::program::Program) { match x { language::program::Program { services, clients, kinds, nodes, threads, codes, locks, data, notices, effects, classes, adversary, network, .. } => { is::<Vec<language::program::Service>>(services); is::<Vec<language::program::Client>>(clients); is::<Vec<language::program::ClientKind>>(kinds); is::<Vec<language::program::Node>>(nodes); is::<Vec<language::program::Thread>>(threads); is::<Vec<language::program::Code>>(codes); is::<Vec<language::program::Lock>>(locks); is::<Vec<language::program::DataField>>(data); is::<Vec<language::program::Notice>>(notices); is::<Vec<String>>(effects); is::<Vec<language::program::Class>>(classes); is::<language::program::Adversary>(adversary); is::<language::program::Network>(network); } } } };
 const _: () = { fn f(a: &language::program::Program) -> Vec<String> { <language::program::Program>::assumptions(a) } };
 const _: () = { fn f(a: &language::program::Program) -> bool { <language::program::Program>::is_open(a) } };

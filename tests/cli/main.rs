@@ -19,6 +19,7 @@ mod own_models;
 mod readme;
 mod sanitise;
 mod schedules;
+mod shared_locks;
 mod stateright;
 mod stopped;
 mod study_guide;

@@ -74,7 +74,10 @@ impl Compiled {
         let first = system.monitor_slots.start;
         Ok(Compiled {
             findings: Findings::new(&system.program),
-            symmetric_clients: symmetry::clients(&system.program),
+            symmetric_clients: match system.monitors.names_clients() {
+                true => Vec::new(),
+                false => symmetry::clients(&system.program),
+            },
             symmetric_services: symmetry::services(&system.program),
             derived: system.derived.iter().map(|it| it.slot).collect(),
             lists: system

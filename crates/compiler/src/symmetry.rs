@@ -108,10 +108,10 @@ pub(crate) fn services(program: &Program) -> Vec<ServiceId> {
 /// Whether a table of locks or data has this index. Permutations do not move the monitors' entries for them.
 fn indexes_monitors(program: &Program, domain: &Domain) -> bool {
     let is_monitored = |ty: &Type| matches!(ty, Type::Grant(_) | Type::Data(_));
-    has_type(
-        program,
-        |ty| matches!(ty, Type::Table(index, entry) if index == domain && contains(entry, &is_monitored)),
-    )
+    has_type(program, |ty| {
+        program.sharing.holders_of(ty).is_none()
+            && matches!(ty, Type::Table(index, entry) if index == domain && contains(entry, &is_monitored))
+    })
 }
 
 /// Whether the order in which one call visits the servers decides which quorums form, or which forms first.

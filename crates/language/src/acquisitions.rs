@@ -150,6 +150,9 @@ impl Program {
                 else {
                     continue;
                 };
+                if requires_membership(lines, place) {
+                    continue;
+                }
                 let locks = self.entries(place, &value);
                 let is_retried = caller.is_retry(site.pc)
                     && code == operation
@@ -163,7 +166,30 @@ impl Program {
                 }
             }
         }
-        found
+        // An operation that grants either mode of a read-write lock asks for the one that `want` names. For
+        // `starvation` the same goes for unrelated locks, since a client may keep getting only one of them.
+        let all: BTreeSet<LockId> = found.iter().flatten().copied().collect();
+        let has_modes = all
+            .iter()
+            .any(|lock| self.sharing.conflicts(*lock).any(|it| all.contains(&it)));
+        match has_modes || found.len() > 1 && self.checks_starvation() {
+            true => [all.into_iter().collect()].into(),
+            false => found,
+        }
+    }
+
+    /// The `retry`s by which a client polls for a lock: acquisitions, and any in a thread that has its `want`.
+    pub fn polls_of(&self, client: ClientId, lock: LockId) -> Vec<(ThreadId, Pc)> {
+        let mut polls = self.retries_of(lock);
+        polls.retain(|it| self.client_of(it.0) == client);
+        for thread in self.clients[usize::from(client)].threads.clone() {
+            let code = self.thread_code(thread);
+            if code.lines.contains(&Instruction::Want(lock)) {
+                let retries = (0..).take(code.lines.len()).filter(|pc| code.is_retry(*pc));
+                polls.extend(retries.map(|pc| (thread, pc)));
+            }
+        }
+        polls
     }
 
     /// The locks that a place may refer to, given the indexes that are known.
@@ -183,10 +209,11 @@ impl Program {
                     .collect();
             }
         }
-        offsets
+        let locks: BTreeSet<_> = offsets
             .into_iter()
-            .filter_map(|it| (first..=LockId::MAX).nth(it))
-            .collect()
+            .map(|it| self.lock_at(first, it))
+            .collect();
+        locks.into_iter().collect()
     }
 
     fn literals(&self, domain: &Domain) -> Vec<Literal> {
@@ -231,6 +258,19 @@ fn constant(
     }
 }
 
+/// Whether an operation begins by refusing callers that lack this shared grant, and so only renews it.
+fn requires_membership(lines: &[Instruction], entry: &Place) -> bool {
+    let [
+        Instruction::Branch(Expr::Not(test), _),
+        Instruction::Refuse,
+        ..,
+    ] = lines
+    else {
+        return false;
+    };
+    matches!(&**test, Expr::In(who, holders) if **who == Expr::Caller && holders.base == entry.base && entry.path.starts_with(&holders.path))
+}
+
 /// Whether an operation checks the caller or an id, and never whether the lock is free or has expired.
 fn only_renews(lines: &[Instruction]) -> bool {
     let (mut checks_identity, mut checks_vacancy) = (false, false);
@@ -246,7 +286,12 @@ fn only_renews(lines: &[Instruction]) -> bool {
                         matches!(**operand, Expr::Value(Literal::None) | Expr::First(..));
                 }
             }
-            Expr::IsRunning(_) | Expr::Less(..) => checks_vacancy = true,
+            Expr::IsRunning(_)
+            | Expr::Less(..)
+            | Expr::LengthOf(Place {
+                ty: Type::Table(..),
+                ..
+            }) => checks_vacancy = true,
             _ => {}
         });
     }

@@ -188,6 +188,13 @@ pub enum TypeExpr {
     Instant,
     /// `grant`.
     Grant,
+    /// `shared grant at most 2 excluding writer`.
+    SharedGrant {
+        /// How many clients may have it at once; all if absent.
+        permits: Option<Box<SpannedExpr>>,
+        /// The grant that no other client may have at the same time.
+        excluding: Option<Name>,
+    },
     /// `data`.
     Data,
     /// `copy of store.value`.
@@ -218,6 +225,8 @@ pub enum Stmt {
         value: SpannedExpr,
     },
     /// `owner = caller for ttl [promised p]`.
+    ///
+    /// `push c to readers for d` is parsed as a grant of `readers[c]` whose index is the very node `to`.
     Grant {
         /// The grant field.
         target: SpannedExpr,

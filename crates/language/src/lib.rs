@@ -30,6 +30,7 @@ mod reachable;
 pub mod resolve;
 mod rewrite;
 mod roles;
+pub mod sharing;
 pub mod syntax_hints;
 mod versions;
 pub mod waiting_writes;

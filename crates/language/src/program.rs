@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use super::ast::Span;
 use super::clocks::{ClockOwner, Clocks};
 use super::properties::Properties;
+pub use super::sharing::Sharing;
 
 /// A number of ticks. One tick is the time a running thread needs for one step.
 pub type Ticks = u16;
@@ -50,6 +51,8 @@ pub struct Program {
     pub codes: Vec<Code>,
     /// The locks: `grant` fields, one for each index if they have any.
     pub locks: Vec<Lock>,
+    /// Which clients may have them at the same time.
+    pub sharing: Sharing,
     /// The protected values: `data` fields, one for each index if they have any.
     pub data: Vec<DataField>,
     /// The notifications.

@@ -244,6 +244,12 @@ impl Program {
             .any(|it| it.code == code)
     }
 
+    /// Whether the selected property is `starvation`.
+    #[must_use]
+    pub fn checks_starvation(&self) -> bool {
+        self.properties.selected == Some(Selection::Starvation)
+    }
+
     /// The selected property, if it is a named one.
     #[must_use]
     pub fn selected_property(&self) -> Option<&NamedProperty> {

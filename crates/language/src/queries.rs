@@ -13,7 +13,7 @@ impl Program {
         for line in &self.codes[usize::from(operation.code)].lines {
             visit::each_expr(line, &mut |part| compares |= is_with_caller(part));
         }
-        has_lock && compares
+        has_lock && !self.sharing.is_implicit() && compares
     }
 }
 

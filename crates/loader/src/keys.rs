@@ -32,6 +32,7 @@ pub(super) const TOP: &[Key] = &[
     key("summary", r#""a one-line description""#),
     key("source", r#""where this comes from""#),
     key("bounds", r#"["at most 2 rounds for each client"]"#),
+    key("fair-polling", "true"),
 ];
 
 const TABLES: &[Key] = &[

@@ -164,6 +164,10 @@ impl ModelBuilder {
             let found = found.iter().filter(|found| read.is_independent(found));
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });
+        let program = program.map(|mut program| {
+            program.sharing.fair_polling = read.fair_polling;
+            program
+        });
         match program {
             Ok(program) => errors.unless(|| Model {
                 bounds: [read.bounds, program.assumptions()].concat(),

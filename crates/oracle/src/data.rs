@@ -51,7 +51,7 @@ pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Opt
     let writes = writes(history, grants, true);
     writes
         .iter()
-        .filter(|late| late.grant.is_some())
+        .filter(|late| late.grant.is_some() && history.program.sharing.permits(late.lock) == 1)
         .find_map(|late| {
             let early = writes.iter().rfind(|early| {
                 early.at < late.at && early.data == late.data && early.grant > late.grant
@@ -76,7 +76,9 @@ pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Opt
             .clients()
             .filter_map(|client| grants.latest(it.lock, client, it.at))
             .max();
-        it.grant == newest && grants.holds(it.lock, it.client, it.at)
+        it.grant == newest
+            && history.program.sharing.permits(it.lock) == 1
+            && grants.holds(it.lock, it.client, it.at)
     })?;
     Some(Witness::FalseRejection(write.data, write.action(grants)))
 }

@@ -6,7 +6,7 @@ use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type}
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::history::{History, Position, What};
-use super::witness::{Action, Claim, Conflict, Witness};
+use super::witness::{Action, Claim, Witness};
 
 /// One promise of one server. A renewal is another lease.
 struct Lease {
@@ -39,7 +39,10 @@ impl<'a> Grants<'a> {
             foreign_release: None,
         };
         // Whom the `grant` fields name. A server may forget a lease that still runs.
-        let mut fields: BTreeMap<(LockId, ServerId), ClientId> = BTreeMap::new();
+        let mut fields = BTreeMap::new();
+        let sharing = &history.program.sharing;
+        let field =
+            |lock, server, client| (lock, server, sharing.is_shared(lock).then_some(client));
         for (at, seen) in history.seen() {
             match *seen {
                 Observation::Granted {
@@ -49,7 +52,8 @@ impl<'a> Grants<'a> {
                     lease,
                     ..
                 } => {
-                    let is_renewal = fields.insert((lock, server), client) == Some(client);
+                    let is_renewal =
+                        fields.insert(field(lock, server, client), client) == Some(client);
                     let named = fields
                         .iter()
                         .filter(|(key, to)| key.0 == lock && **to == client)
@@ -72,7 +76,7 @@ impl<'a> Grants<'a> {
                     server,
                     client,
                 } => {
-                    fields.insert((lock, server), client);
+                    fields.insert(field(lock, server, client), client);
                     let expires = grants
                         .running(lock, client, at)
                         .map(|it| it.expires)
@@ -91,8 +95,25 @@ impl<'a> Grants<'a> {
                         false,
                     );
                 }
-                Observation::Expired { lock, server, .. } => {
-                    fields.remove(&(lock, server));
+                Observation::Held {
+                    client,
+                    lock,
+                    now: true,
+                    ..
+                }
+                | Observation::Believes {
+                    client,
+                    lock,
+                    now: true,
+                } if sharing.is_implicit() && !history.believes(client, lock, at) => {
+                    grants.begun.push((at, lock, client))
+                }
+                Observation::Expired {
+                    lock,
+                    server,
+                    client,
+                } => {
+                    fields.remove(&field(lock, server, client));
                 }
                 Observation::Cleared {
                     lock,
@@ -101,7 +122,7 @@ impl<'a> Grants<'a> {
                     by,
                     ..
                 } => {
-                    fields.remove(&(lock, server));
+                    fields.remove(&field(lock, server, client));
                     let is_own = by == ClearedBy::Client(client)
                         && !grants.is_late(lock, server, client, at);
                     if is_own || by == ClearedBy::Contract {
@@ -220,9 +241,12 @@ impl<'a> Grants<'a> {
         servers.collect::<std::collections::BTreeSet<_>>().len()
     }
 
-    /// Whether a client has a live quorum just before a position.
+    /// Whether a client has a live quorum just before a position. Without a `grant`, its belief stands for one.
     pub(super) fn holds(&self, lock: LockId, client: ClientId, at: Position) -> bool {
-        self.servers(lock, client, at) >= self.quorum(lock)
+        match self.history.program.sharing.is_implicit() {
+            true => self.history.believes(client, lock, at),
+            false => self.servers(lock, client, at) >= self.quorum(lock),
+        }
     }
 
     /// The client's latest grant before a position, identified by where it began.
@@ -265,6 +289,28 @@ impl<'a> Grants<'a> {
             .then(|| self.history.claim(client, lock, began))
     }
 
+    /// Whether a quorum of servers could promise the lock to a client just before a position, without an overlap.
+    pub(super) fn is_free(&self, lock: LockId, client: ClientId, at: Position) -> bool {
+        let (history, program) = (self.history, self.history.program);
+        let (new, known) = (
+            history.claim(client, lock, at),
+            &program.locks[usize::from(lock)],
+        );
+        let servers = if known.shared {
+            1
+        } else {
+            program.services[usize::from(known.service)].servers
+        };
+        let is_free = |server: &ServerId| {
+            let claim = |client, lock| match program.sharing.is_implicit() {
+                true => history.belief(client, lock, at),
+                false => self.lease(lock, *server, client, at),
+            };
+            history.conflict(new, claim).is_none()
+        };
+        (0..servers).filter(is_free).count() >= self.quorum(lock)
+    }
+
     /// The action at a position, with the grant under which it was issued.
     pub(super) fn action(&self, lock: LockId, client: ClientId, at: Position) -> Action {
         let grant = self.under(lock, client, self.history.issued(at));
@@ -274,25 +320,27 @@ impl<'a> Grants<'a> {
         }
     }
 
-    /// Two leases of one server overlap.
+    /// Conflicting leases of one server overlap.
     pub(super) fn leases_overlap(&self) -> Option<Witness> {
         self.leases
             .iter()
             .filter(|new| !new.is_copy)
             .find_map(|new| {
-                let others = self.history.clients().filter(|other| *other != new.client);
-                let rivals = others.filter_map(|it| self.lease(new.lock, new.server, it, new.from));
+                let lease = |client, lock| self.lease(lock, new.server, client, new.from);
                 let claim = self.history.claim(new.client, new.lock, new.from);
-                Conflict::of(claim, rivals).map(|it| Witness::GrantOverlap(new.server, it))
+                self.history
+                    .conflict(claim, lease)
+                    .map(|it| Witness::GrantOverlap(new.server, it))
             })
     }
 
-    /// Two clients hold a live quorum at the same instant.
+    /// Clients that exclude each other hold a live quorum at the same instant.
     pub(super) fn quorums_overlap(&self) -> Option<Witness> {
         self.begun.iter().find_map(|&(at, lock, client)| {
-            let others = self.history.clients().filter(|other| *other != client);
-            let rivals = others.filter_map(|it| self.live(lock, it, at + 1));
-            Conflict::of(self.history.claim(client, lock, at), rivals).map(Witness::DoubleGrant)
+            let new = self.history.claim(client, lock, at);
+            self.history
+                .conflict(new, |client, lock| self.live(lock, client, at + 1))
+                .map(Witness::DoubleGrant)
         })
     }
 

@@ -155,15 +155,34 @@ impl<'a> History<'a> {
         Some(self.claim(client, lock, *began))
     }
 
-    /// Two clients act as holders at the same instant.
+    /// Clients that exclude each other act as holders at the same instant.
     pub(super) fn beliefs_overlap(&self) -> Option<Witness> {
         self.beliefs.iter().find_map(|(&(client, lock), changes)| {
             changes.keys().find_map(|at| {
-                let others = self.clients().filter(|it| *it != client);
-                let rivals = others.filter_map(|it| self.belief(it, lock, *at));
-                Conflict::of(self.belief(client, lock, at + 1)?, rivals).map(Witness::BeliefOverlap)
+                let new = self.belief(client, lock, at + 1)?;
+                self.conflict(new, |client, lock| self.belief(client, lock, *at))
+                    .map(Witness::BeliefOverlap)
             })
         })
+    }
+
+    /// The claims of other clients that rule out a new one: those to a conflicting lock, or else all permits of its own.
+    pub(super) fn conflict(
+        &self,
+        new: Claim,
+        claim: impl Fn(ClientId, LockId) -> Option<Claim>,
+    ) -> Option<Conflict> {
+        let sharing = &self.program.sharing;
+        let claims = |lock| -> Vec<Claim> {
+            let others = self.clients().filter(|it| *it != new.client);
+            others.filter_map(|it| claim(it, lock)).collect()
+        };
+        let conflicting = sharing
+            .conflicts(new.lock)
+            .map(claims)
+            .find(|it| !it.is_empty());
+        let same = Some(claims(new.lock)).filter(|it| it.len() >= sharing.permits(new.lock));
+        conflicting.or(same).map(|rivals| Conflict { new, rivals })
     }
 
     /// The step that contains a record.

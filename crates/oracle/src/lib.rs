@@ -24,7 +24,7 @@ use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use grants::Grants;
 use history::History;
 use progress::Cycle;
-pub use witness::{Action, Claim, Conflict, Contention, OutdatedUse, Witness};
+pub use witness::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 
 /// The properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
 fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Property, Witness> {
@@ -35,6 +35,11 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         _ if carrier::of_user_property(history.program) == Some(property) => {
             user::is_violated(execution, history, loop_from.filter(|_| cycle.is_some()))
                 .then_some(Witness::UserProperty)
+        }
+        Property::DoubleGrant | Property::TokenOrder | Property::BeliefWithoutEnd
+            if history.program.sharing.is_implicit() =>
+        {
+            None
         }
         Property::GrantOverlap => grants.leases_overlap(),
         Property::DoubleGrant => grants.quorums_overlap(),
@@ -48,6 +53,10 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         Property::FalseRejection => data::false_rejection(history, grants),
         Property::UnlockedWrite => data::unlocked_write(history, grants),
         Property::BeliefWithoutEnd => cycle.as_ref().and_then(Cycle::belief_without_end),
+        Property::StuckLock if history.program.checks_starvation() => {
+            cycle.as_ref().and_then(Cycle::starvation)
+        }
+        Property::WorkDone if history.program.checks_starvation() => None,
         Property::StuckLock => cycle.as_ref().and_then(Cycle::stuck_lock),
         Property::WorkDone => cycle.as_ref().and_then(Cycle::no_work_done),
     };

@@ -1,5 +1,7 @@
 //! The liveness properties, judged on a prefix and a loop that repeats for ever.
 
+mod starvation;
+
 use fencepost_language::acquisitions::{Acquisitions, CallSite};
 use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
 use fencepost_semantics::interpreter::concrete::Step;
@@ -8,7 +10,7 @@ use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::grants::Grants;
 use super::history::{History, Position, What};
-use super::witness::{Contention, Witness};
+use super::witness::{Claim, Contention, Witness};
 
 /// The repeating part of an execution.
 pub(super) struct Cycle<'a> {
@@ -71,9 +73,7 @@ impl<'a> Cycle<'a> {
     /// A client asks for ever, nobody is granted the lock, and no live holder has it.
     pub(super) fn stuck_lock(&self) -> Option<Witness> {
         let lock = self.locks().find(|&lock| {
-            self.is_asked(lock)
-                && self.grantees(lock).next().is_none()
-                && !self.has_live_holder(lock)
+            self.is_asked(lock) && !self.is_granted(lock) && !self.has_live_holder(lock)
         })?;
         Some(Witness::StuckLock(self.contention(lock)))
     }
@@ -81,7 +81,7 @@ impl<'a> Cycle<'a> {
     /// A client asks for ever, no write is accepted, and it is not just waiting for a live holder that keeps the lock.
     pub(super) fn no_work_done(&self) -> Option<Witness> {
         let is_excused = |lock| {
-            self.grantees(lock).next().is_none()
+            !self.is_granted(lock)
                 && self.has_live_holder(lock)
                 && !self
                     .wants(lock)
@@ -90,35 +90,77 @@ impl<'a> Cycle<'a> {
         let writes = self
             .seen()
             .any(|seen| matches!(seen, Observation::Wrote { .. }));
-        let lock = self
-            .locks()
-            .find(|&lock| !writes && self.is_asked(lock) && !is_excused(lock))?;
+        let lock = self.locks().find(|&lock| {
+            !writes
+                && !self.history.program.sharing.is_read_lock(lock)
+                && self.is_asked(lock)
+                && !is_excused(lock)
+        })?;
         Some(Witness::NoWorkDone(self.contention(lock)))
     }
 
     fn contention(&self, lock: LockId) -> Contention {
         let clients = || self.history.clients();
-        let keeps = |it: &ClientId| self.ends.iter().all(|at| self.grants.holds(lock, *it, *at));
+        let keeps = |it: &Claim| {
+            self.ends
+                .iter()
+                .all(|at| self.grants.holds(it.lock, it.client, *at))
+        };
         Contention {
             lock,
             askers: clients().filter(|it| self.asks(*it, lock)).collect(),
-            holders: clients()
+            holders: self
+                .family(lock)
+                .flat_map(|lock| {
+                    clients().filter_map(move |it| self.grants.live(lock, it, self.begin))
+                })
                 .filter(keeps)
-                .filter_map(|it| self.grants.live(lock, it, self.begin))
                 .collect(),
         }
     }
 
-    /// The lock has a holder, and every holder is live.
+    /// The lock or a conflicting one has a holder that is not itself a waiter, and every holder is live.
     fn has_live_holder(&self, lock: LockId) -> bool {
-        let is_live = |client| {
+        let holders = || {
+            self.family(lock)
+                .flat_map(|held| self.holders(held).map(move |it| (it, held)))
+        };
+        let is_waiter = |(client, held)| {
+            self.ends
+                .iter()
+                .all(|at| self.is_converting(client, held, *at))
+        };
+        let is_live = |(client, held)| {
             let mut working = self
                 .threads(client)
                 .filter(|it| self.history.program.is_working_thread(*it));
-            !working.any(|thread| self.is_hung(thread))
-                && !self.locks().any(|other| self.starves(client, lock, other))
+            let is_stuck = working.any(|it| self.is_hung(it))
+                || self.locks().any(|it| self.stays_open(client, it));
+            (!is_stuck || is_waiter((client, held)))
+                && !self
+                    .locks()
+                    .any(|other| self.tries_in_vain(client, held, other))
         };
-        self.holders(lock).next().is_some() && self.holders(lock).all(is_live)
+        !holders().all(is_waiter) && holders().all(is_live)
+    }
+
+    /// Whether a client has an attempt open for a lock that conflicts with `held`.
+    fn is_converting(&self, client: ClientId, held: LockId, at: Position) -> bool {
+        self.history
+            .program
+            .sharing
+            .conflicts(held)
+            .any(|it| self.is_open(client, it, at))
+    }
+
+    fn family(&self, lock: LockId) -> impl Iterator<Item = LockId> {
+        self.history.program.sharing.family(lock)
+    }
+
+    /// Whether the lock, or one that conflicts with it, is granted in the loop.
+    fn is_granted(&self, lock: LockId) -> bool {
+        self.family(lock)
+            .any(|it| self.grantees(it).next().is_some())
     }
 
     /// The running clients that have not ended and act as holders under a live quorum.
@@ -242,19 +284,19 @@ impl<'a> Cycle<'a> {
         self.wants(lock).any(|(_, it)| it == client)
             || self.running().any(|it| it == client)
                 && (self.stays_open(client, lock) || self.threads(client).any(retries))
-            || self.grantees(lock).next().is_none()
-                && self.acquires(lock).iter().any(|it| it.1 == client)
+            || !self.is_granted(lock) && self.acquires(lock).iter().any(|it| it.1 == client)
     }
 
     /// A holder of `held` asks for a lock for ever, and neither is granted it nor holds it.
-    fn starves(&self, client: ClientId, held: LockId, lock: LockId) -> bool {
+    fn tries_in_vain(&self, client: ClientId, held: LockId, lock: LockId) -> bool {
         let holds = |seen: &Observation| matches!(*seen, Observation::Held { client: c, lock: l, .. } if (c, l) == (client, lock));
         let is_served = self.grantees(lock).any(|it| it == client) || self.seen().any(holds);
-        let wants_again = self
-            .wants(lock)
-            .chain(self.acquires(lock))
-            .any(|(at, it)| it == client && self.history.believes(client, held, at));
-        self.stays_open(client, lock) || wants_again && !is_served
+        let wants_again = self.wants(lock).chain(self.acquires(lock)).any(|(at, it)| {
+            it == client
+                && self.history.believes(client, held, at)
+                && !self.is_converting(client, held, at)
+        });
+        wants_again && !is_served
     }
 
     /// Where in the loop, and by whom, `want` is executed for a lock.
@@ -271,7 +313,12 @@ impl<'a> Cycle<'a> {
 
     /// Whether an attempt is open after every step of the loop.
     fn stays_open(&self, client: ClientId, lock: LockId) -> bool {
-        let changes = self.history.seen().filter_map(|(at, seen)| match *seen {
+        self.ends.iter().all(|at| self.is_open(client, lock, *at))
+    }
+
+    /// Whether an attempt is open just before a position.
+    fn is_open(&self, client: ClientId, lock: LockId, end: Position) -> bool {
+        let mut changes = self.history.seen().filter_map(|(at, seen)| match *seen {
             Observation::Wanted(c, l) => ((c, l) == (client, lock)).then_some((at, true)),
             Observation::Held {
                 client: c, lock: l, ..
@@ -280,13 +327,9 @@ impl<'a> Cycle<'a> {
             Observation::Rests(c) => (c == client).then_some((at, false)),
             _ => None,
         });
-        let changes: std::collections::BTreeMap<Position, bool> = changes.collect();
-        self.ends.iter().all(|end| {
-            let last = changes.range(..end).next_back();
-            last.is_some_and(|(at, opens)| {
-                *opens && self.grants.latest(lock, client, *end) < Some(*at)
-            })
-        })
+        changes
+            .rfind(|it| it.0 < end)
+            .is_some_and(|(at, opens)| opens && self.grants.latest(lock, client, end) < Some(at))
     }
 
     fn grantees(&self, lock: LockId) -> impl Iterator<Item = ClientId> {

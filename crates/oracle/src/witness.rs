@@ -38,14 +38,6 @@ pub struct Conflict {
     pub rivals: Vec<Claim>,
 }
 
-impl Conflict {
-    /// `None` if there is no rival.
-    pub(super) fn of(new: Claim, rivals: impl Iterator<Item = Claim>) -> Option<Conflict> {
-        let rivals: Vec<_> = rivals.collect();
-        (!rivals.is_empty()).then_some(Conflict { new, rivals })
-    }
-}
-
 /// The use of a version that is no longer current.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -70,6 +62,22 @@ pub struct Contention {
     pub askers: Vec<ClientId>,
     /// The grants that are live throughout the loop.
     pub holders: Vec<Claim>,
+}
+
+/// A client that is passed over throughout a loop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Starvation {
+    /// The client.
+    pub client: ClientId,
+    /// The lock that it requests.
+    pub lock: LockId,
+    /// The grants of that lock, or of a conflicting one, that begin in the loop.
+    pub winners: std::collections::BTreeSet<(ClientId, LockId)>,
+    /// Whether the lock is free for the client at some point of the loop.
+    pub is_ever_free: bool,
+    /// Whether the client repeats its request.
+    pub polls: bool,
 }
 
 /// Why a history violates a property. The enum is exhaustive, so that a new variant needs an explanation.
@@ -105,6 +113,8 @@ pub enum Witness {
     NoWorkDone(Contention),
     /// The selected user property. The interpreter's `Evidence` has the values.
     UserProperty,
+    /// The lock is granted again and again, but never to one waiter.
+    Starvation(Starvation),
 }
 
 impl Witness {

@@ -1,9 +1,7 @@
 //! The cutoffs that follow from the text of a program, before any search.
 
 use fencepost_language::clocks::Rate;
-use fencepost_language::program::{
-    Code, CrashRule, Expr, Instruction, PathStep, PauseRule, Program,
-};
+use fencepost_language::program::{Code, CrashRule, PauseRule, Program};
 use fencepost_language::waiting_writes::has_disturbed_write;
 
 use crate::interpreter::cutoff::Cutoff;
@@ -15,10 +13,6 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
         (Cutoff::InstantRange, program.instants_overflow()),
         (Cutoff::Snapshots, program.compares_snapshots()),
         (Cutoff::BufferedSnapshot, program.has_buffered_snapshots()),
-        (
-            Cutoff::TimerIndex,
-            program.reachable_lines().any(has_variable_timer),
-        ),
         (
             Cutoff::PauseRules,
             order_matters(&program.adversary.pauses)
@@ -56,17 +50,6 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
     ];
     let met = guards.into_iter().filter(|(_, is_met)| *is_met);
     met.map(|(cutoff, _)| cutoff.reason().to_owned()).collect()
-}
-
-/// Whether the line is a `hold while` whose timer can be a different one later.
-fn has_variable_timer(line: &Instruction) -> bool {
-    let is_fixed = |step: &PathStep| {
-        matches!(
-            step,
-            PathStep::Field(_) | PathStep::Index(Expr::Value(_) | Expr::MeClient, _)
-        )
-    };
-    matches!(line, Instruction::Hold { while_: Some(timer), .. } if !timer.path.iter().all(is_fixed))
 }
 
 /// Whether a crash can be charged to a bounded rule that another machine needs, although a later rule allows it too.

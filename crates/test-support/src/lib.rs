@@ -7,5 +7,6 @@ pub mod effort;
 pub mod random_model;
 pub mod random_program;
 pub mod random_property;
+pub mod random_sharing;
 pub mod rng;
 pub mod study_guide;

@@ -10,7 +10,7 @@ use fencepost_language::program::{
     DataField, DataPlace, DeadVariables, Delay, Domain, Expr, Fault, Handler, Instruction,
     InternalAction, Literal, Lock, LossKind, LossRule, Machine, Network, Node, Notification,
     Operation, PartitionRule, PathStep, PauseRule, PauseTarget, Place, Program, ReplyMode, Service,
-    Snapshot, Thread, ThreadKind, Type, Variable, YieldPoint,
+    Sharing, Snapshot, Thread, ThreadKind, Type, Variable, YieldPoint,
 };
 
 use super::rng::{Rng, each_seed};
@@ -165,6 +165,7 @@ fn frame(servers: u8, clients: u8) -> Program {
         .push(variable("value", Type::Data(0), Literal::None));
     let name = |client: u8| ["A", "B"][usize::from(client)].to_owned();
     Program {
+        sharing: Sharing::default(),
         services,
         clients: (0..clients)
             .map(|client| Client {

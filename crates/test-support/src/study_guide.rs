@@ -3,7 +3,7 @@
 use fencepost_language::program::{
     Adversary, Base, Basis, Call, CallTarget, Client, ClientKind, Code, CounterClass, DataField,
     DataPlace, DeadVariables, Expr, Instruction, Literal, Lock, Node, Operation, PauseRule,
-    PauseTarget, Place, Program, ReplyMode, Service, Thread, ThreadKind, Type, Variable,
+    PauseTarget, Place, Program, ReplyMode, Service, Sharing, Thread, ThreadKind, Type, Variable,
     YieldPoint,
 };
 
@@ -276,6 +276,7 @@ pub fn program(clients: u8, servers: u8, ttl: u16, fencing: Fencing) -> Program 
     let write = Instruction::Write(value(), Basis::LastRead);
     let [acquire, release] = lock_codes(ttl.into());
     Program {
+        sharing: Sharing::default(),
         services: services(servers),
         clients: numbers
             .clone()

@@ -1,7 +1,7 @@
 //! A replayed state, extended with what the search omits: data values, concrete tokens and clock
 //! readings.
 
-use fencepost_language::program::{ClientId, PauseTarget, Program};
+use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ServerId};
 use fencepost_semantics::interpreter::ProductState;
 
 /// The state between two steps of a trace.
@@ -13,7 +13,7 @@ pub struct Frame {
     pub values: Vec<DataValue>,
     /// Per thread and protected value, what it last read or wrote, if that is still usable.
     pub memory: Vec<Vec<Option<DataValue>>>,
-    /// Per lock and server, the recorded holder.
+    /// Per lock and server, the recorded holder. A shared grant has an entry per server and client.
     pub holders: Vec<Vec<Option<ClientId>>>,
     /// Per client and lock, the token given to `hold`.
     pub tokens: Vec<Vec<Option<u16>>>,
@@ -37,16 +37,35 @@ impl Frame {
             node,
             values: vec![DataValue::new(); data],
             memory: vec![vec![None; data]; threads],
-            holders: program
-                .locks
-                .iter()
-                .map(|lock| vec![None; servers(lock)])
+            holders: (0..)
+                .zip(&program.locks)
+                .map(|(id, lock)| vec![None; servers(lock) * Frame::fields(program, id)])
                 .collect(),
             tokens: vec![vec![None; locks]; clients],
             believes: vec![vec![false; locks]; clients],
             paused: Vec::new(),
             clocks: vec![0; program.adversary.clocks.all.len()],
         }
+    }
+
+    /// How many entries of `holders` a lock has per server.
+    pub(super) fn fields(program: &Program, lock: LockId) -> usize {
+        if program.sharing.is_shared(lock) {
+            program.clients.len()
+        } else {
+            1
+        }
+    }
+
+    /// The entry of `holders` in which a server records this client.
+    pub(super) fn field(
+        program: &Program,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+    ) -> usize {
+        let fields = Frame::fields(program, lock);
+        usize::from(server) * fields + usize::from(client) % fields
     }
 
     /// Whether a client is paused: its node, or all of its threads.

@@ -3,7 +3,7 @@
 //! An interval is what was promised, which can outlast the server's own record. The `grant-overlap`
 //! monitor decides which releases end a promise, so traces agree with verdicts.
 
-use fencepost_language::program::{ClientId, LockId, Program, ServerId};
+use fencepost_language::program::{ClientId, LockId, Program, ServerId, Sharing};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, ObservedValue, Response};
 use fencepost_semantics::property::{Monitors, Property};
 
@@ -78,6 +78,7 @@ pub(super) struct LeaseTracker {
     clients: Vec<ClientId>,
     /// The service of each lock.
     services: Vec<u8>,
+    sharing: Sharing,
     /// Decides which calls end a promise; `memory` is its state.
     ledger: Monitors,
     memory: Vec<u16>,
@@ -95,6 +96,7 @@ impl LeaseTracker {
                 .map(|thread| program.client_of(thread))
                 .collect(),
             services: program.locks.iter().map(|lock| lock.service).collect(),
+            sharing: program.sharing.clone(),
             intervals: Vec::new(),
         }
     }
@@ -147,8 +149,12 @@ impl LeaseTracker {
                     lease.token = lease.token.or(token);
                 }
             }
-            Observation::Expired { lock, server, .. } => {
-                if let Some(outstanding) = self.outstanding(*lock, *server) {
+            Observation::Expired {
+                lock,
+                server,
+                client,
+            } => {
+                if let Some(outstanding) = self.outstanding(*lock, *server, *client) {
                     outstanding.ended = Some(match outstanding.covers(tick) {
                         true => LeaseEnd::TooEarly(tick),
                         false => LeaseEnd::Expired,
@@ -187,7 +193,7 @@ impl LeaseTracker {
         if self.renewed(tick, lock, server, client, end) {
             return;
         }
-        if let Some(outstanding) = self.outstanding(lock, server) {
+        if let Some(outstanding) = self.outstanding(lock, server, client) {
             outstanding.ended = Some(LeaseEnd::GrantedOver(client, tick));
         }
         self.intervals.push(LeaseInterval {
@@ -237,7 +243,7 @@ impl LeaseTracker {
         if self.renewed(tick, lock, server, client, last.end) {
             return;
         }
-        if let Some(outstanding) = self.outstanding(lock, server) {
+        if let Some(outstanding) = self.outstanding(lock, server, client) {
             outstanding.ended = Some(LeaseEnd::Forgotten(tick));
         }
         self.intervals.push(LeaseInterval {
@@ -262,11 +268,17 @@ impl LeaseTracker {
             .filter(move |lease| (lease.lock, lease.client) == (lock, client) && lease.covers(tick))
     }
 
-    /// The server's outstanding lease.
-    fn outstanding(&mut self, lock: LockId, server: ServerId) -> Option<&mut LeaseInterval> {
+    /// The server's outstanding lease. A shared grant has one per client.
+    fn outstanding(
+        &mut self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+    ) -> Option<&mut LeaseInterval> {
         self.intervals
             .iter_mut()
             .rev()
+            .filter(|lease| lease.client == client || !self.sharing.is_shared(lock))
             .find(|lease| (lease.lock, lease.server) == (lock, server))
             .filter(|lease| lease.ended.is_none())
     }
@@ -280,7 +292,7 @@ impl LeaseTracker {
         by: ClearedBy,
     ) {
         let runs_on = self.is_promised(lock, server, client);
-        if let Some(outstanding) = self.outstanding(lock, server) {
+        if let Some(outstanding) = self.outstanding(lock, server, client) {
             outstanding.ended = Some(match by {
                 ClearedBy::Client(own) if own == client && runs_on => LeaseEnd::FreedLate(tick),
                 ClearedBy::Client(own) if own == client => LeaseEnd::Released,

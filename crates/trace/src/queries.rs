@@ -168,7 +168,7 @@ impl Trace {
         holders(self.program(), self.before(after), lock)
     }
 
-    /// Whether no two leases of one server overlap.
+    /// Whether no two leases of one server overlap, other than as a shared grant allows.
     #[must_use]
     pub fn leases_are_disjoint(&self) -> bool {
         self.overlapping_leases().is_none()
@@ -185,7 +185,26 @@ impl Trace {
             .map(|(place, lease)| (lease, &self.leases[place + 1..]));
         with_later
             .flat_map(|(lease, later)| later.iter().map(move |other| (lease, other)))
-            .find(|(lease, other)| !other.is_copy && lease.overlaps(other))
+            .find(|(lease, other)| !other.is_copy && self.excludes(lease, other))
+    }
+
+    /// Whether a lease rules out a later one: by a conflicting lock, or by taking one of permits that are all in use.
+    fn excludes(&self, earlier: &LeaseInterval, later: &LeaseInterval) -> bool {
+        let sharing = &self.program().sharing;
+        if earlier.lock == later.lock {
+            let before = self
+                .leases
+                .iter()
+                .take_while(|it| !std::ptr::eq(*it, later));
+            return earlier.overlaps(later)
+                && before.filter(|it| it.overlaps(later)).count() >= sharing.permits(later.lock);
+        }
+        earlier.client != later.client
+            && sharing.conflicts(later.lock).any(|it| it == earlier.lock)
+            && later.overlaps(&LeaseInterval {
+                lock: later.lock,
+                ..earlier.clone()
+            })
     }
 
     pub(super) fn lease_groups(&self) -> Vec<LeaseGroup> {
@@ -327,6 +346,12 @@ impl Trace {
 
 /// The clients that a quorum of servers records as holder.
 pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<ClientId> {
+    if program.sharing.is_implicit() {
+        return (0..)
+            .zip(&now.believes)
+            .filter_map(|(client, it)| it[0].then_some(client))
+            .collect();
+    }
     let quorum = usize::from(program.locks[usize::from(lock)].quorum);
     let named = |client: ClientId| {
         let fields = now.holders[usize::from(lock)].iter();
@@ -341,7 +366,7 @@ pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<Clien
 pub(super) fn locks_of(program: &Program, service: ServiceId) -> impl Iterator<Item = LockId> {
     (0..)
         .zip(&program.locks)
-        .filter(move |(_, lock)| lock.service == service)
+        .filter(move |(_, lock)| lock.service == service && !program.sharing.is_implicit())
         .map(|(id, _)| id)
 }
 

@@ -263,11 +263,22 @@ impl Replay<'_> {
                 server,
                 client,
             } => {
-                now.holders[usize::from(lock)][usize::from(server)] = Some(client);
+                now.holders[usize::from(lock)][Frame::field(self.program, lock, server, client)] =
+                    Some(client);
             }
-            Observation::Cleared { lock, server, .. }
-            | Observation::Expired { lock, server, .. } => {
-                now.holders[usize::from(lock)][usize::from(server)] = None;
+            Observation::Cleared {
+                lock,
+                server,
+                client,
+                ..
+            }
+            | Observation::Expired {
+                lock,
+                server,
+                client,
+            } => {
+                now.holders[usize::from(lock)][Frame::field(self.program, lock, server, client)] =
+                    None;
             }
             Observation::Held {
                 client,

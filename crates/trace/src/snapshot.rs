@@ -91,7 +91,13 @@ impl Trace {
     }
 
     fn servers(&self, now: &Frame) -> Vec<ServerState> {
-        let Some(holders) = now.holders.first() else {
+        // This view has one holder per server, so it is only given for an exclusive `grant`.
+        let sharing = &self.program().sharing;
+        let Some(holders) = now
+            .holders
+            .first()
+            .filter(|_| !sharing.is_shared(0) && !sharing.is_implicit())
+        else {
             return Vec::new();
         };
         let state = |(server, holder): (u8, &Option<ClientId>)| ServerState {

@@ -187,6 +187,11 @@ pub(super) fn describe(
             });
             format!("({})", parts.collect::<Vec<_>>().join(", "))
         }
+        (Type::Table(_, of), Value::Table(fields)) if program.sharing.holders_of(ty).is_some() => {
+            let mut holders = fields.clone();
+            holders.retain(|it| matches!(it, Value::Grant { to: Some(_), .. }));
+            format!("[{}]", each(of, &holders).join(", "))
+        }
         (Type::Table(domain, of), Value::Table(values)) => {
             let parts = values.iter().enumerate().map(|(index, value)| {
                 let value = match **of {

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Base, ClientId, Code, Domain, Expr, Instruction, Machine, Operation, PathStep, Pc, Place,
-    ThreadId,
+    Base, ClientId, Code, Domain, Expr, Instruction, Literal, Machine, Operation, PathStep, Pc,
+    Place, ThreadId,
 };
 use fencepost_semantics::next_state::Owner;
 
@@ -16,6 +16,7 @@ use super::durations::max_wait;
 use super::services::server_name;
 use super::shape::Shape;
 use super::slots::{Belief, Continuation, Mailbox, Storage, ThreadSlots, mailbox, status};
+use super::types::lowest;
 use crate::inspect::client_lines;
 use crate::ir::TimerKind;
 
@@ -206,9 +207,9 @@ impl Allocator<'_> {
                 ..
             } = line
             {
-                let timer = self.fixed_slot(client, thread, place).ok_or(
-                    "`hold while` needs a timer that outlives the step and has no variable index",
-                )?;
+                let timer = self
+                    .fixed_slot(client, thread, place)
+                    .ok_or("`hold while` needs a timer that outlives the step")?;
                 let timers = by_lock.entry(*lock).or_default();
                 if !timers.contains(&timer) {
                     timers.push(timer);
@@ -249,6 +250,17 @@ impl Allocator<'_> {
                 (PathStep::Field(field), _) => shape.field((*field).into())?,
                 (PathStep::Index(Expr::MeClient, _), Shape::Table(_, element)) => {
                     (u16::from(client) * element.size(), &**element)
+                }
+                (PathStep::Index(Expr::Value(index), domain), Shape::Table(_, element)) => {
+                    let position = match *index {
+                        Literal::Number(it) => u16::try_from(it - lowest(domain)).ok()?,
+                        Literal::Choice(it) | Literal::Client(it) | Literal::Server(it) => {
+                            it.into()
+                        }
+                        Literal::YesNo(it) => it.into(),
+                        _ => return None,
+                    };
+                    (position * element.size(), &**element)
                 }
                 _ => return None,
             };

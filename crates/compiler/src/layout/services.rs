@@ -55,13 +55,17 @@ impl Allocator<'_> {
             }
             let Type::Grant(first) = *ty else { continue };
             let size = self.shapes.of(ty, false).size();
-            for (holder, lock) in storage.slots().step_by(size.into()).zip(first..=u8::MAX) {
+            let mut clients = (0..).take(self.program.clients.len()).cycle();
+            for (position, holder) in storage.slots().step_by(size.into()).enumerate() {
                 let (lease, can_be_lost) = (
                     (size > 1).then_some(holder + 1),
                     can_crash && !variable.survives,
                 );
                 self.layout.grants.push(GrantField {
-                    lock,
+                    lock: self.program.lock_at(first, position),
+                    only_for: clients
+                        .next()
+                        .filter(|_| self.program.sharing.is_shared(first)),
                     server,
                     holder,
                     lease,

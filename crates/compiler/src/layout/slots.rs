@@ -124,12 +124,20 @@ impl Storage {
 /// A lock's field at one server.
 pub(crate) struct GrantField {
     pub(crate) lock: LockId,
+    /// In a shared grant, the one client that this field can name.
+    pub(crate) only_for: Option<ClientId>,
     pub(crate) server: ServerId,
     /// The client plus 1, or 0.
     pub(crate) holder: u16,
     pub(crate) lease: Option<u16>,
     /// Whether a crash can reset it.
     pub(crate) can_be_lost: bool,
+}
+
+impl GrantField {
+    pub(crate) fn can_name(&self, client: ClientId) -> bool {
+        self.only_for.is_none_or(|it| it == client)
+    }
 }
 
 /// An internal action or declared fault at one server, with its parameters bound.

@@ -123,18 +123,18 @@ impl Builder<'_> {
                 if let Shape::Queue(_, capacity) | Shape::Set(_, capacity) = *address.shape {
                     return Value::number(self.cell(&address, 0), 0, capacity.into());
                 }
-                let value = self.load(&address);
+                let members = self.members_at(&address);
                 Value::number(
-                    sum(value.items().iter().map(|it| &it.0)),
+                    sum(members.iter().map(|it| &it.0)),
                     0,
-                    to_i32(value.items().len()),
+                    to_i32(members.len()),
                 )
             }
             Source::In(member, place) => {
                 let member = self.value(scope, member, member_type(place));
-                let collection = self.load_place(scope, place);
-                Value::boolean(any(collection
-                    .items()
+                let address = self.address(scope, place);
+                Value::boolean(any(self
+                    .members_at(&address)
                     .iter()
                     .map(|(exists, it)| exists.and(it.equals(&member)))))
             }
@@ -143,8 +143,8 @@ impl Builder<'_> {
                 self.first(scope, &collection, filter)
             }
             Source::Pick(place, filter) => {
-                let collection = self.load_place(scope, place);
-                self.pick(scope, collection.items(), filter)
+                let address = self.address(scope, place);
+                self.pick(scope, &self.members_at(&address), filter)
             }
             Source::AnyOf(domain, filter) => {
                 let members = self.layout.shapes(self.program).members(domain);
@@ -353,6 +353,8 @@ pub(super) fn type_of(source: &Source) -> Option<&Type> {
 pub(super) fn member_type(place: &Place) -> Option<&Type> {
     match &place.ty {
         Type::Queue(member, _) | Type::Set(member, _) => Some(member),
+        // The holders of a shared grant.
+        Type::Table(..) => Some(&Type::Client),
         _ => None,
     }
 }

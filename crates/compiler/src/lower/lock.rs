@@ -91,11 +91,10 @@ impl Builder<'_> {
     }
 
     fn completes_quorum(&self, field: &Address, client: ClientId) -> Expr {
-        let others = self
-            .layout
-            .grants
-            .iter()
-            .filter(|it| it.lock == field.lock && it.holder != field.offset);
+        let others =
+            self.layout.grants.iter().filter(|it| {
+                it.lock == field.lock && it.holder != field.offset && it.can_name(client)
+            });
         let names_client = |slot| self.get(slot).is(client + 1);
         let quorum = self.program.locks[usize::from(field.lock)].quorum.max(1);
         names_client(field.offset)

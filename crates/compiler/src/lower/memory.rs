@@ -10,7 +10,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 
 use super::builder::Builder;
 use super::scope::{Actor, Address, Cells, Index, Scope};
-use super::value::{Number, Value};
+use super::value::{Item, Number, Value};
 use crate::ir::{BinOp, Expr, Stmt, Var, ZERO, sum};
 use crate::layout::{Scalar, Shape, Sort, Storage, lowest};
 
@@ -190,6 +190,20 @@ impl<'a> Builder<'a> {
         Value::decode(&address.shape, &cells)
     }
 
+    /// The members of a queue or set, or the holders of a shared grant.
+    pub(super) fn members_at(&self, address: &Address) -> Vec<Item> {
+        let Shape::Table(clients, field) = &*address.shape else {
+            return self.load(address).items().to_vec();
+        };
+        let holder = |client| {
+            (
+                self.cell(address, client * field.size()).gt(0),
+                Value::int(i32::from(client)),
+            )
+        };
+        (0..*clients).map(holder).collect()
+    }
+
     /// Splits on the indices, and emits `body` for each resulting constant address.
     pub(super) fn with_target(
         &mut self,
@@ -207,7 +221,7 @@ impl<'a> Builder<'a> {
             };
             if let Shape::Grant { .. } = *address.shape {
                 let skipped = position * rest.iter().map(|it| it.count).product::<u16>();
-                element.lock += u8::try_from(skipped).expect("a program has at most 256 locks");
+                element.lock = b.program.lock_at(address.lock, skipped.into());
             }
             b.with_target(&element, body);
         });

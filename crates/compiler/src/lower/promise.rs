@@ -19,7 +19,7 @@ impl Builder<'_> {
             .iter()
             .filter(|it| self.options.derives_promises && self.mirrors_promise(it))
         {
-            for client in self.clients() {
+            for client in self.clients().filter(|it| field.can_name(*it)) {
                 let key = (field.holder, u16::from(client) + 1);
                 let define = |slot, source| Derived {
                     slot: self.layout.monitors.start + slot,

@@ -350,15 +350,7 @@ impl Cursor<'_> {
                 self.advance();
                 Stmt::Stop(self.optional_place()?)
             }
-            Some("push") => {
-                self.advance();
-                let value = self.sum_without_call()?;
-                self.expect(&["to"])?;
-                Stmt::Push {
-                    value,
-                    to: self.place()?,
-                }
-            }
+            Some("push") => self.push()?,
             Some("remove") => {
                 self.advance();
                 let value = self.sum_without_call()?;
@@ -638,22 +630,39 @@ impl Cursor<'_> {
             return Err(self.unexpected("one lock to grant"));
         };
         let to = self.or()?;
-        let length = if self.take(&["for"]) {
-            Some(self.sum()?)
-        } else {
-            None
-        };
-        let promised = if self.take(&["promised"]) {
-            Some(self.sum()?)
-        } else {
-            None
-        };
+        let (length, promised) = (self.lease_clause("for")?, self.lease_clause("promised")?);
         Ok(Stmt::Grant {
             target,
             to,
             joins,
             length,
             promised,
+        })
+    }
+
+    fn lease_clause(&mut self, word: &'static str) -> ParseResult<Option<SpannedExpr>> {
+        self.take(&[word]).then(|| self.sum()).transpose()
+    }
+
+    fn push(&mut self) -> ParseResult<Stmt> {
+        self.advance();
+        let joins = self.take(&["copy", "of"]);
+        let value = self.sum_without_call()?;
+        self.expect(&["to"])?;
+        let target = self.place()?;
+        let (length, promised) = (self.lease_clause("for")?, self.lease_clause("promised")?);
+        Ok(match joins || length.is_some() || promised.is_some() {
+            true => Stmt::Grant {
+                target: Spanned {
+                    span: target.span.clone(),
+                    node: Expr::Index(Box::new(target), Box::new(value.clone())),
+                },
+                to: value,
+                joins,
+                length,
+                promised,
+            },
+            false => Stmt::Push { value, to: target },
         })
     }
 

@@ -78,6 +78,17 @@ impl Cursor<'_> {
                 false => TypeExpr::Set(of, most),
             });
         }
+        if self.take(&["shared", "grant"]) {
+            let permits = match self.take(&["at", "most"]) {
+                true => Some(Box::new(self.sum()?)),
+                false => None,
+            };
+            let excluding = match self.take(&["excluding"]) {
+                true => Some(self.name("the name of a grant")?),
+                false => None,
+            };
+            return Ok(TypeExpr::SharedGrant { permits, excluding });
+        }
         let plain = [
             ("client", TypeExpr::Client),
             ("id", TypeExpr::Id),

@@ -8,14 +8,14 @@ use super::env::{
     SourceScope, ThreadEnv, VariableEnv, innermost,
 };
 use super::number::to_id;
-use super::size;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
+use super::{sharing, size};
 use crate::ast::{self, Item, Span, StateKind};
 use crate::declaration::{ModelDecl, Parameter};
 use crate::document::wording::{listed, quoted};
 use crate::limits;
-use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Type};
+use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, Type};
 
 const RESERVED: [&str; 16] = [
     "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
@@ -30,6 +30,7 @@ pub(super) fn declare<'p>(decl: &'p ModelDecl, report: &mut Diagnostics) -> Env<
         nodes: Vec::new(),
         clients: Vec::new(),
         locks: Vec::new(),
+        sharing: Sharing::default(),
         data: Vec::new(),
         shapes: BTreeMap::new(),
         notices: Vec::new(),
@@ -96,6 +97,7 @@ pub(super) fn declare<'p>(decl: &'p ModelDecl, report: &mut Diagnostics) -> Env<
     env.promises = vec![(0, false); env.locks.len()];
     for service in 0..env.services.len() {
         service_state(&mut env, service, report);
+        sharing::exclusions(&mut env, service, report);
     }
     guards(&mut env, report);
     for service in 0..env.services.len() {
@@ -296,7 +298,7 @@ fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
     report.error(&head(&item.span), format!("this {why}"));
 }
 
-fn state_fields(decl: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
+pub(super) fn state_fields(decl: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
     let blocks = items(decl, source)
         .iter()
         .filter_map(|item| match &item.node {
@@ -317,7 +319,8 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
         let shared = kind == StateKind::Shared;
         let owner = Owner::Service(service);
         match field.ty.node {
-            ast::TypeExpr::Grant => {
+            ast::TypeExpr::Grant | ast::TypeExpr::SharedGrant { .. } => {
+                let permits = sharing::permits(env, service, field, report);
                 let domains = domains(env, &owner, field, report);
                 let names = names_of(env, service, &field.name.node, None, &domains);
                 for name in names {
@@ -328,6 +331,9 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                         quorum: quorum(env, service, shared),
                         longest: Some(0),
                     };
+                    if let Some(permits) = permits {
+                        env.sharing.permits.insert(to_id(env.locks.len()), permits);
+                    }
                     env.locks.push(lock);
                 }
             }
@@ -448,7 +454,7 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
         match innermost_mut(&mut variable.ty) {
             Type::Grant(lock) => {
                 *lock = to_id(locks);
-                locks += places;
+                locks += env.lock_count(&variable.ty);
             }
             Type::Data(first) => {
                 *first = to_id(data);
@@ -516,7 +522,10 @@ fn variable(
         .unwrap_or_else(|| env.decl.parameters.iter().collect());
     check_name(&field.name, &parameters, report);
     check_shadowing(env, owner, &field.name, report);
-    let mut ty = type_exprs::type_of(env, owner, &field.ty, &field.name.node, report)?;
+    let mut ty = match field.ty.node {
+        ast::TypeExpr::SharedGrant { .. } => Type::Table(Domain::Client, Box::new(Type::Grant(0))),
+        _ => type_exprs::type_of(env, owner, &field.ty, &field.name.node, report)?,
+    };
     if field.guarded_by.is_some() && ty != Type::Data(0) {
         report
             .error(&field.name.span, "only `data` is guarded by a lock")
@@ -625,9 +634,11 @@ fn guard(
     report: &mut Diagnostics,
 ) -> Option<(LockId, usize)> {
     let Some(guarded_by) = &field.guarded_by else {
-        return match env.locks.len() {
-            0 => None,
-            1 => Some((0, 1)),
+        let locks = (0..).take(env.locks.len());
+        let for_writing: Vec<LockId> = locks.filter(|it| !env.sharing.is_read_lock(*it)).collect();
+        return match for_writing[..] {
+            [] => None,
+            [only] => Some((only, 1)),
             _ => {
                 let title = format!("which lock guards {}?", quoted(&field.name.node));
                 let names = env.locks.iter().map(|lock| lock.name.as_str());

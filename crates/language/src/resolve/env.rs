@@ -9,7 +9,7 @@ use crate::ast::{self, Span};
 use crate::declaration::{ModelDecl, PropertyDecl};
 use crate::program::{
     ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
-    ServiceId, Ticks, Type,
+    ServiceId, Sharing, Ticks, Type,
 };
 
 pub(super) struct Env<'p> {
@@ -19,6 +19,7 @@ pub(super) struct Env<'p> {
     pub nodes: Vec<NodeEnv>,
     pub clients: Vec<ClientEnv>,
     pub locks: Vec<Lock>,
+    pub sharing: Sharing,
     pub data: Vec<DataField>,
     /// The shape of each protected field, by its first value.
     pub shapes: BTreeMap<DataId, Shape>,
@@ -256,6 +257,16 @@ impl Env<'_> {
                 Type::Grant(lock) => Some(*lock),
                 _ => None,
             })
+    }
+
+    /// The number of locks in a grant variable, or in a row of one.
+    pub(super) fn lock_count(&self, ty: &Type) -> usize {
+        match ty {
+            Type::Table(domain, row) if self.sharing.holders_of(ty).is_none() => {
+                members(self, domain).saturating_mul(self.lock_count(row))
+            }
+            _ => 1,
+        }
     }
 
     pub(super) fn fields(&self, service: usize) -> impl Iterator<Item = &VariableEnv> {

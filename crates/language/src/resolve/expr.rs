@@ -634,6 +634,9 @@ impl Lower<'_, '_> {
             Ty::Is(Type::Queue(member, most) | Type::Set(member, most)) => {
                 Some((found.place, *member, most))
             }
+            Ty::Is(ty) if self.env.sharing.holders_of(&ty).is_some() => {
+                Some((found.place, Type::Client, to_id(self.env.clients.len())))
+            }
             Ty::Is(ty) => {
                 self.wrong_type(of, &type_name(&ty), "a queue or a set");
                 None
@@ -710,7 +713,9 @@ impl Lower<'_, '_> {
                 let Some((place, member, _)) = self.collection(of) else {
                     return Typed::unknown();
                 };
-                if pick.first && matches!(self.type_of(place.base), Some(Type::Set(..))) {
+                let is_set = matches!(self.type_of(place.base), Some(Type::Set(..)))
+                    || self.env.sharing.holders_of(&place.ty).is_some();
+                if pick.first && is_set {
                     self.report
                         .error(&expr.span, "a set has no first member")
                         .help("`any p in s` chooses nondeterministically");

@@ -22,6 +22,7 @@ mod place;
 mod program;
 mod property;
 mod reads;
+mod sharing;
 mod size;
 mod statement;
 pub(super) mod summary;
@@ -197,12 +198,7 @@ fn locks(env: &Env<'_>) -> Vec<Lock> {
                 continue;
             };
             let first = usize::from(*first);
-            let mut count = 1;
-            let mut ty = &variable.ty;
-            while let Type::Table(domain, member) = ty {
-                count *= env::members(env, domain);
-                ty = member;
-            }
+            let count = env.lock_count(&variable.ty);
             let (longest, endless) = env.promises.get(first).copied().unwrap_or_default();
             for lock in locks.iter_mut().skip(first).take(count) {
                 lock.longest = (!endless).then_some(longest);

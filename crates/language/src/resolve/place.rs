@@ -1,6 +1,6 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
 
-use super::env::{Part, innermost, member_at};
+use super::env::{Part, Variable, innermost, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::types::{Ty, number, type_name};
@@ -27,6 +27,22 @@ impl Lower<'_, '_> {
 
     /// Resolves an assignment target. An undeclared name becomes a local.
     pub(super) fn target(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
+        let found = self.variable_to_assign(expr)?;
+        if self.is_in_shared_grant(&found) {
+            self.report
+                .error(&expr.span, "a shared grant cannot be assigned")
+                .help("write `push caller to readers` or `remove caller from readers`");
+            return None;
+        }
+        Some(found)
+    }
+
+    /// Whether a place is a shared grant, a table of them, or one client's entry.
+    fn is_in_shared_grant(&self, found: &ResolvedPlace) -> bool {
+        matches!(innermost(&found.place.ty), Type::Grant(lock) if self.env.sharing.is_shared(*lock))
+    }
+
+    pub(super) fn variable_to_assign(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
         let Expr::Name(name) = &expr.node else {
             return self.place(expr);
         };
@@ -180,7 +196,7 @@ impl Lower<'_, '_> {
                 .note("only variables declared with `per` can be indexed");
             return None;
         };
-        let expected = self.member_type(&domain, &found);
+        let expected = self.member_type(&domain, found.variable.as_ref());
         let typed = self.expected(index, &expected)?;
         let index = match innermost(&member) {
             Type::Grant(_) | Type::Data(_) => self.chosen_once(typed, &index.span),
@@ -210,7 +226,7 @@ impl Lower<'_, '_> {
         program::Expr::Load(place)
     }
 
-    fn member_type(&self, domain: &Domain, found: &ResolvedPlace) -> Type {
+    pub(super) fn member_type(&self, domain: &Domain, variable: Option<&Variable>) -> Type {
         match domain {
             Domain::Client => Type::Client,
             Domain::Server(service) => Type::Server(*service),
@@ -218,9 +234,7 @@ impl Lower<'_, '_> {
             Domain::YesNo => Type::YesNo,
             Domain::Choice(count) => {
                 // The domain only has a count; the words come from the declaration.
-                let words = found
-                    .variable
-                    .as_ref()
+                let words = variable
                     .map(|variable| self.env.index_words(variable).to_vec())
                     .filter(|words| words.len() == usize::from(*count));
                 Type::Choice {
@@ -361,6 +375,10 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn load(&mut self, expr: &SpannedExpr, found: ResolvedPlace) -> Typed {
+        if matches!(found.place.ty, Type::Table(..)) && self.is_in_shared_grant(&found) {
+            self.report.error(&expr.span, "a shared grant has no single holder").help("test it as a set: `caller in readers`, `readers is empty`, `length of readers`");
+            return Typed::unknown();
+        }
         self.reads(&found);
         if let Type::Data(first) = found.place.ty {
             return match self.data_place(expr) {

@@ -72,6 +72,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         threads,
         codes,
         locks: env.locks.clone(),
+        sharing: env.sharing.clone(),
         data: env.data.clone(),
         notices: notices.collect(),
         effects: env.effects.clone(),

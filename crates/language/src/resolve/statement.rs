@@ -4,6 +4,7 @@
 mod control_flow;
 mod grants;
 mod holders;
+mod lock_indices;
 mod notifications;
 mod procedures;
 mod replies;
@@ -17,6 +18,7 @@ use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
 use crate::document::wording::{listed, quoted};
 use crate::limits;
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
+use grants::Lease;
 
 impl Lower<'_, '_> {
     pub(super) fn block(&mut self, block: &Block) {
@@ -57,7 +59,7 @@ impl Lower<'_, '_> {
                 joins,
                 length,
                 promised,
-            } => self.grant(target, to, *joins, length.as_ref(), promised.as_ref(), span),
+            } => self.grant(target, to, &Lease::new(*joins, length, promised), span),
             Stmt::Revoke(target) => self.revoke(target, span),
             Stmt::Raise(target) => self.raise(target, span),
             Stmt::StartTimer { timer, length } => self.start_timer(timer, length, span),
@@ -102,19 +104,11 @@ impl Lower<'_, '_> {
             Stmt::Wait { least, most } => self.wait(least, most.as_ref(), span),
             Stmt::WaitUntil(condition) => self.wait_until(condition, span),
             Stmt::WaitAny => self.wait_any(span),
-            Stmt::Want(lock) => {
-                if let Some(lock) = self.own_lock(lock.as_ref(), "want", span) {
-                    self.emit.line(Instruction::Want(lock), span);
-                }
-            }
+            Stmt::Want(lock) => self.want_or_drop(lock.as_ref(), "want", Instruction::Want, span),
             Stmt::Hold { lock, while_, with } => {
                 self.hold(lock.as_ref(), while_.as_ref(), with.as_ref(), span);
             }
-            Stmt::Drop(lock) => {
-                if let Some(lock) = self.own_lock(lock.as_ref(), "drop", span) {
-                    self.emit.line(Instruction::Drop(lock), span);
-                }
-            }
+            Stmt::Drop(lock) => self.want_or_drop(lock.as_ref(), "drop", Instruction::Drop, span),
             Stmt::Serve(what) => self.serve(what, span),
             Stmt::Effect { name, job } => self.effect(name, job.as_ref(), span),
             Stmt::Error => {}
@@ -375,6 +369,11 @@ impl Lower<'_, '_> {
 
     fn push(&mut self, value: &SpannedExpr, to: &SpannedExpr, span: &Span) {
         let found = self.place(to);
+        if let Some(found) = &found
+            && self.env.sharing.holders_of(&found.place.ty).is_some()
+        {
+            return self.push_grant(found, to, value, &Lease::default(), span);
+        }
         let collection = self.collection_of(found, to);
         let Some((found, member)) = collection else {
             self.expr(value, None);
@@ -394,6 +393,11 @@ impl Lower<'_, '_> {
 
     fn remove(&mut self, value: &SpannedExpr, from: &SpannedExpr, span: &Span) {
         let found = self.place(from);
+        if let Some(found) = &found
+            && let Some(lock) = self.env.sharing.holders_of(&found.place.ty)
+        {
+            return self.remove_grant(&found.place, lock, value, span);
+        }
         let collection = self.collection_of(found, from);
         let Some((found, member)) = collection else {
             self.expr(value, None);

@@ -78,8 +78,8 @@ fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
     let Type::Grant(first) = place.ty else {
         return Vec::new();
     };
-    let count: usize = place
-        .path
+    let indices = place.path.len() - usize::from(env.sharing.is_shared(first));
+    let count: usize = place.path[..indices]
         .iter()
         .map(|step| match step {
             crate::program::PathStep::Index(_, domain) => members(env, domain),

@@ -2,7 +2,7 @@
 
 use super::constant::{self, Parameters};
 use super::diagnostics::Diagnostics;
-use super::env::{Env, SourceScope, initial_value_count, members};
+use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
 use super::size;
 use super::types::{can_be_none, initial, number, type_name};
@@ -104,6 +104,15 @@ pub(super) fn type_of(
         TypeExpr::Timer => Some(Type::Timer(0)),
         TypeExpr::Instant => Some(Type::Instant { past: 0, ahead: 0 }),
         TypeExpr::Grant => Some(Type::Grant(0)),
+        TypeExpr::SharedGrant { .. } => {
+            report
+                .error(
+                    &ty.span,
+                    "only a variable of a service can be a shared grant",
+                )
+                .help("declare it under `state`");
+            None
+        }
         TypeExpr::Data => Some(Type::Data(0)),
         TypeExpr::Copy(of) => named_data(env, owner, of, report).map(Type::Copy),
         TypeExpr::Queue(member, most) => {
@@ -520,18 +529,10 @@ pub(super) fn named_lock(
         };
         first = to_id(
             offset
-                .saturating_mul(entries(env, row))
+                .saturating_mul(env.lock_count(row))
                 .saturating_add(first.into()),
         );
         ty = row;
     }
-    Some((first, entries(env, ty)))
-}
-
-/// The number of entries of a table with any number of indices.
-fn entries(env: &Env<'_>, ty: &Type) -> usize {
-    match ty {
-        Type::Table(domain, row) => members(env, domain).saturating_mul(entries(env, row)),
-        _ => 1,
-    }
+    Some((first, env.lock_count(ty)))
 }

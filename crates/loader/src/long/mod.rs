@@ -40,6 +40,7 @@ pub(super) struct LongForm {
     /// A one-line summary of the settings that affect verdicts.
     pub line: String,
     pub fencing: Option<Fencing>,
+    pub fair_polling: bool,
     pub broken: Broken,
 }
 
@@ -79,8 +80,12 @@ pub(super) fn read(
     };
     let mut bounds = Vec::new();
     let mut properties = Vec::new();
+    let mut fair_polling = false;
     if let Some(fields) = reader.fields("", root, &keys::model()) {
         bounds = reader.front_matter(&fields);
+        if let Some(field) = fields.optional("fair-polling") {
+            fair_polling = reader.errors.take(field.flag()) == Some(true);
+        }
         parameter::read_all(&mut reader, &fields);
         service::read_all(&mut reader, &fields);
         reader.broken.services = reader.broken.any;
@@ -95,6 +100,7 @@ pub(super) fn read(
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
     LongForm {
         fencing: reader.fencing(),
+        fair_polling,
         line: summary::line(&reader.decl),
         decl: reader.decl,
         properties,

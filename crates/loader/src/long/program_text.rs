@@ -135,9 +135,12 @@ fn read_relative(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, 
 pub(super) fn grants_per_server(code: &Code) -> bool {
     use fencepost_language::ast::StateKind::Shared;
     code.items.iter().any(|item| match &item.node {
-        Item::State { kind, fields } if *kind != Shared => fields
-            .iter()
-            .any(|field| matches!(field.ty.node, TypeExpr::Grant)),
+        Item::State { kind, fields } if *kind != Shared => fields.iter().any(|field| {
+            matches!(
+                field.ty.node,
+                TypeExpr::Grant | TypeExpr::SharedGrant { .. }
+            )
+        }),
         _ => false,
     })
 }

@@ -25,6 +25,10 @@ fn of_model(key: &str) -> Value {
             json!({ "type": "array", "items": words() }),
             "The bounds that qualify every proof, one phrase each.",
         ),
+        "fair-polling" => described(
+            json!({ "type": "boolean" }),
+            "For `starvation`, assume that a poller eventually wins a lock that is free infinitely often.",
+        ),
         "parameter" => described(
             named(parameter()),
             "Constants of a check: numbers, yes or no, or one of several words.",

@@ -55,7 +55,7 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<O
     }
     let can_write = Property::WorkDone
         .not_asked(&program)
-        .is_none_or(|why| !why.contains("write"));
+        .is_none_or(|why| !why.contains("write") && !why.contains("data"));
     for (property, execution) in concrete_violations(&program, effort) {
         // Not asked: `unlocked-write` if the lock is never granted, `work-done` if nobody can write.
         let is_trivial = (property.is_note() || property == Property::WorkDone && !can_write)

@@ -3,6 +3,7 @@
 mod explore;
 mod laws;
 mod protocols;
+mod sharing;
 mod user_properties;
 
 use fencepost_loader::{Model, ModelFile};
@@ -156,23 +157,6 @@ fn a_negative_within_is_an_error() {
             "{error}"
         );
     }
-}
-
-#[test]
-fn a_belief_timer_with_a_variable_index_prevents_proofs() {
-    let program = with_code(
-        "state\n  owner: grant\noperation take\n  owner = caller",
-        "state\n  t: timer per 0..1\n  i: 0..1\ns.take\ni = 1\nstart t[i] for 2\nhold while t[i]",
-    )
-    .unwrap()
-    .program;
-    let asked = [Property::BeliefOverlap].into_iter().collect();
-    let (outcome, _) =
-        fencepost_search::explore_widened(&Reference, &program, asked, &Limits::default()).unwrap();
-    assert_eq!(
-        outcome.verdict(Property::BeliefOverlap, &[]).word(),
-        "unknown"
-    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Tracks which clients want one lock and which believe that they hold it; checks `belief-overlap`.
+//! Tracks which clients want one lock and which believe that they hold it.
 //!
 //! Liveness is not checked. If it is asked, its variables are still kept, so that state counts match the checker's.
 
@@ -9,7 +9,7 @@ use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::property::Property;
 
 use super::shared::Context;
-use crate::syntax::{Block, all, any, clear, set};
+use crate::syntax::{Block, any, clear, set};
 use crate::variables::Variables;
 
 pub(super) struct Beliefs {
@@ -36,34 +36,28 @@ impl Beliefs {
         }
     }
 
-    pub(super) fn believe(&self, cx: &Context<'_>, client: ClientId, holds: &str) -> Block {
-        let rivals = self
-            .holds
-            .iter()
-            .filter(|it| *it.0 != client)
-            .map(|it| it.1.clone());
-        let mut block = cx.violate(
-            Property::BeliefOverlap,
-            &all([holds.to_owned(), any(rivals)]),
-        );
-        block.extend(self.holds.get(&client).map(|it| set(it, holds)));
-        block
+    pub(super) fn holds(&self, client: ClientId) -> String {
+        any(self.holds.get(&client).cloned())
+    }
+
+    pub(super) fn believe(&self, client: ClientId, holds: &str) -> Block {
+        Vec::from_iter(self.holds.get(&client).map(|it| set(it, holds)))
     }
 
     pub(super) fn end_attempt(&self, client: ClientId) -> Block {
         clear(self.wants.get(&client))
     }
 
-    pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
+    pub(super) fn observe(&self, seen: &Observation) -> Block {
         match *seen {
             Observation::Wanted(client, lock) if lock == self.lock => {
                 Vec::from_iter(self.wants.get(&client).map(|it| set(it, 1)))
             }
             Observation::Believes { client, lock, now } if lock == self.lock => {
-                self.believe(cx, client, if now { "1" } else { "0" })
+                self.believe(client, if now { "1" } else { "0" })
             }
             Observation::Dropped(client, lock) if lock == self.lock => {
-                [self.believe(cx, client, "0"), self.end_attempt(client)].concat()
+                [self.believe(client, "0"), self.end_attempt(client)].concat()
             }
             Observation::Rests(client) => self.end_attempt(client),
             _ => Vec::new(),

@@ -67,7 +67,10 @@ impl Grants {
                 variables.number(&format!("rank of {name} in {lock}"), MAX_GRANT),
             );
             for (data, value) in guarded() {
-                if cx.asked.contains(Property::StaleOverwrite) && can_write(data) {
+                if cx.asked.contains(Property::StaleOverwrite)
+                    && cx.program.sharing.permits(id) == 1
+                    && can_write(data)
+                {
                     let flag = variables.number(&format!("{name} overtaken in {}", value.name), 1);
                     grants
                         .overtaken

@@ -1,4 +1,4 @@
-//! Tracks the leases that the servers of one lock have promised; checks `grant-overlap` and `foreign-release`.
+//! Tracks the leases that the servers of one lock have promised; checks `foreign-release`.
 //!
 //! Invariant: a lease lasts until it expires in true time, its owner releases it or the service revokes it. A crash
 //! or a fast clock at the server does not end it, and neither does a delayed release of an earlier lease.
@@ -120,17 +120,11 @@ impl Leases {
     /// Starts or extends a lease, at the request of `caller`.
     pub(super) fn grant(
         &self,
-        cx: &Context<'_>,
         server: ServerId,
         client: ClientId,
         caller: Option<ThreadId>,
         length: Option<&str>,
     ) -> Block {
-        let rivals = cx
-            .clients()
-            .filter(|it| it.0 != client)
-            .map(|it| self.is_live(Some(server), it.0));
-        let mut block = cx.violate(Property::GrantOverlap, &any(rivals));
         let affected = self.releases.iter().filter(|(_, it)| {
             it.client == client && self.scope(it.server).is_none_or(|it| it == server)
         });
@@ -146,10 +140,10 @@ impl Leases {
                 None => set_if(&format!("({refers_to} == {CURRENT})"), refers_to, EARLIER),
             },
         );
-        block.extend(when(
+        let mut block = when(
             &not(&self.is_live(self.scope(Some(server)), client)),
             updates.collect(),
-        ));
+        );
         block.extend(self.at(Some(server), client).map(|lease| match length {
             Some(length) => set_max(lease, length),
             None => set(lease, self.forever),

@@ -30,7 +30,7 @@ use self::leases::Leases;
 use self::reads::Reads;
 use self::shared::Context;
 use self::tokens::Tokens;
-use crate::syntax::{Block, all, any, not, set, when};
+use crate::syntax::{Block, all, any, not, set, sum, when};
 use crate::variables::Variables;
 
 /// The name of a property, or of the selected one that it carries.
@@ -135,7 +135,7 @@ impl<'a> Monitors<'a> {
                 for lock in &self.locks {
                     block.extend(lock.leases.observe(cx, seen));
                     block.extend(lock.grants.observe(cx, seen));
-                    block.extend(lock.beliefs.observe(cx, seen));
+                    block.extend(lock.beliefs.observe(seen));
                 }
                 block.extend(self.reads.iter().flat_map(|it| it.observe(cx, seen)));
                 block
@@ -153,7 +153,11 @@ impl<'a> Monitors<'a> {
                 let begins = any([leases.completes_quorum(server, client), is_regranted]);
                 let length = lease.as_ref().map(print);
                 let mut block = when(&begins, self.begin_grant(lock, client));
-                block.extend(leases.grant(cx, server, client, thread, length.as_deref()));
+                let overlaps = self.is_full(lock, client, |it, other| {
+                    it.leases.is_live(Some(server), other)
+                });
+                block.extend(cx.violate(Property::GrantOverlap, &overlaps));
+                block.extend(leases.grant(server, client, thread, length.as_deref()));
                 match (lease, length) {
                     (Some(Expr::Const(1..)), _) | (_, None) => block,
                     (_, Some(length)) => when(&format!("({length} > 0)"), block),
@@ -165,13 +169,15 @@ impl<'a> Monitors<'a> {
                 ref token,
                 ref now,
             } => {
+                let (token, now) = (print(token), print(now));
+                let check = self.check_belief(lock, client, &now);
                 let lock = self.lock(lock);
-                let token = print(token);
                 let mut block = when(
                     &format!("({token} >= 0)"),
                     lock.tokens.show(cx, &lock.grants, client, &token),
                 );
-                block.extend(lock.beliefs.believe(cx, client, &print(now)));
+                block.extend(check);
+                block.extend(lock.beliefs.believe(client, &now));
                 block.extend(lock.beliefs.end_attempt(client));
                 block
             }
@@ -211,6 +217,17 @@ impl<'a> Monitors<'a> {
                 ]
                 .concat()
             }
+            Observation::Believes {
+                client,
+                lock,
+                now: true,
+            } => {
+                let mut block = self.check_belief(lock, client, "1");
+                if program.sharing.is_implicit() {
+                    block.extend(self.lock(lock).beliefs.end_attempt(client));
+                }
+                block
+            }
             Observation::Wanted(client, lock) if program.has_separate_rounds(client, lock) => {
                 self.end_lapsed_grant(lock, client)
             }
@@ -228,6 +245,7 @@ impl<'a> Monitors<'a> {
                     Observation::Wrote { .. } => {
                         cx.violate(Property::UnlockedWrite, &not(&is_locked))
                     }
+                    _ if program.sharing.permits(guard) > 1 => Vec::new(),
                     _ => cx.violate(
                         Property::FalseRejection,
                         &all([is_locked, grants.is_newest(cx, thread)]),
@@ -247,15 +265,40 @@ impl<'a> Monitors<'a> {
         &self.locks[usize::from(lock)]
     }
 
+    /// Whether other clients have all permits of a lock, or a lock that conflicts with it.
+    fn is_full(
+        &self,
+        lock: LockId,
+        client: ClientId,
+        has: impl Fn(&Lock, ClientId) -> String,
+    ) -> String {
+        let sharing = &self.cx.program.sharing;
+        let others = |lock| -> Vec<String> {
+            let clients = self.cx.clients().filter(|it| it.0 != client);
+            clients.map(|it| has(self.lock(lock), it.0)).collect()
+        };
+        let mut reasons = match sharing.permits(lock) {
+            1 => others(lock),
+            permits if permits >= self.cx.program.clients.len() => Vec::new(),
+            permits => vec![format!("({} >= {permits})", sum(others(lock)))],
+        };
+        reasons.extend(sharing.conflicts(lock).flat_map(others));
+        any(reasons)
+    }
+
+    fn check_belief(&self, lock: LockId, client: ClientId, believes: &str) -> Block {
+        let overlaps = self.is_full(lock, client, |it, other| it.beliefs.holds(other));
+        self.cx.violate(
+            Property::BeliefOverlap,
+            &all([believes.to_owned(), overlaps]),
+        )
+    }
+
     fn begin_grant(&self, lock: LockId, client: ClientId) -> Block {
+        let overlaps = self.is_full(lock, client, |it, other| it.leases.has_quorum(other));
         let lock = self.lock(lock);
-        let rivals = self
-            .cx
-            .clients()
-            .filter(|it| it.0 != client)
-            .map(|it| lock.leases.has_quorum(it.0));
         [
-            self.cx.violate(Property::DoubleGrant, &any(rivals)),
+            self.cx.violate(Property::DoubleGrant, &overlaps),
             lock.grants.begin(client),
             lock.tokens.begin(client),
             lock.beliefs.end_attempt(client),

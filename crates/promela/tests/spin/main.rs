@@ -12,7 +12,9 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{catalogue, random_model, random_program, random_property};
+use fencepost_test_support::{
+    catalogue, random_model, random_program, random_property, random_sharing,
+};
 
 use self::harness::{Spin, Summary, compare};
 
@@ -320,5 +322,14 @@ fn spin_agrees_on_random_user_properties() {
             ["assertions", "always", "reachable", "deadline"][usize::try_from(seed % 4).unwrap()];
         let program = PropertyId::from_name(name).select(&program).unwrap();
         compare(&program, carrier::asked(&program), &Reference, 5_000)
+    }));
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
+fn spin_agrees_on_shared_grants() {
+    assert_most_are_complete(&each_seed(seeds(0, 8), |seed| {
+        let model = model(&random_sharing::text(seed));
+        compare(&model.program, safety(&model), &Reference, 5_000)
     }));
 }

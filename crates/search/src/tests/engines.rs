@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_language::program::Program;
+use fencepost_language::properties::Selection;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertySet;
 use fencepost_test_support::random_model::text;
 use fencepost_test_support::random_program::each;
+use fencepost_test_support::random_sharing;
 use fencepost_test_support::rng::{each_seed, seeds};
 
 use crate::fast::{Fast, Reductions};
@@ -116,6 +118,19 @@ fn all_engines_agree_on_random_texts() {
         let with_source = |what: String| format!("{what}\n{text}");
         lockstep(&model.program, all(), whole(), 300).map_err(with_source)?;
         agree(&model.program).map_err(with_source)
+    });
+    assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
+}
+
+#[test]
+fn all_engines_agree_on_shared_grants_and_starvation() {
+    let explored = each_seed(seeds(1, 12), |seed| {
+        let text = random_sharing::text(seed + 3);
+        let model = ModelFile::parse("random.toml", &text).and_then(|file| file.model(None, &[]));
+        let program = model.expect("a valid model").program;
+        let with_source = |what: String| format!("{what}\n{text}");
+        agree(&program).map_err(with_source)?;
+        agree(&Arc::new(program.select(Selection::Starvation))).map_err(with_source)
     });
     assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
 }

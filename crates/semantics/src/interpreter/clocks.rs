@@ -5,14 +5,14 @@
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    ClientId, Instruction, LockId, Program, ServerId, ServiceId, ThreadId, Ticks, Type, Variable,
+    Instruction, Program, ServerId, ServiceId, ThreadId, Ticks, Type, Variable,
 };
 
 use super::Observation;
 use super::instance::acts;
 use super::run::{Executor, Fallible, Run};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
-use super::time::{Elapsed, pass};
+use super::time::{Elapsed, ExpiredField, pass};
 
 fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
@@ -131,7 +131,7 @@ impl Run<'_> {
         let program = self.program();
         let it = &program.services[usize::from(service)];
         let state = &mut self.state.services[usize::from(service)];
-        let mut expired: Vec<(LockId, ClientId)> = Vec::new();
+        let mut expired = Vec::new();
         for (variable, value) in it.state.iter().zip(&mut state.servers[usize::from(server)]) {
             pass(&variable.ty, value, elapsed, &mut expired);
         }
@@ -200,10 +200,10 @@ impl Run<'_> {
         self.emit_expired(0, expired);
     }
 
-    fn emit_expired(&mut self, server: ServerId, expired: Vec<(LockId, ClientId)>) {
-        for (lock, client) in expired {
+    fn emit_expired(&mut self, server: ServerId, expired: Vec<ExpiredField>) {
+        for (first, position, client) in expired {
             self.emit(Observation::Expired {
-                lock,
+                lock: self.program().lock_at(first, position),
                 server,
                 client,
             });

@@ -108,7 +108,7 @@ impl<'a> Run<'a> {
         let value = &self.state.services[usize::from(service)].servers[usize::from(server)];
         for (variable, value) in variables.iter().zip(value) {
             if !variable.survives {
-                promised(&variable.ty, value, 0, &mut forgotten);
+                promised(self.program(), &variable.ty, value, 0, &mut forgotten);
             }
         }
         for (lock, client) in forgotten {
@@ -135,7 +135,7 @@ impl<'a> Run<'a> {
             .flat_map(|value| known.state.iter().zip(value));
         let mut named = Vec::new();
         for (variable, value) in servers.chain(known.shared.iter().zip(&state.shared)) {
-            promised(&variable.ty, value, 0, &mut named);
+            promised(self.program(), &variable.ty, value, 0, &mut named);
         }
         named.into_iter().filter(|it| *it == (lock, client)).count()
     }
@@ -256,18 +256,24 @@ fn lose(program: &Program, variables: &[Variable], value: &mut [Value]) {
 }
 
 /// Collects the granted locks in a value. `offset` is its index in the enclosing tables.
-fn promised(ty: &Type, value: &Value, offset: u8, found: &mut Vec<(LockId, ClientId)>) {
+fn promised(
+    program: &Program,
+    ty: &Type,
+    value: &Value,
+    offset: usize,
+    found: &mut Vec<(LockId, ClientId)>,
+) {
     match (ty, value) {
         (
             Type::Grant(lock),
             Value::Grant {
                 to: Some(client), ..
             },
-        ) => found.push((lock + offset, *client)),
+        ) => found.push((program.lock_at(*lock, offset), *client)),
         (Type::Table(_, of), Value::Table(parts)) => {
-            let each = u8::try_from(parts.len()).unwrap_or(u8::MAX);
+            let each = parts.len();
             for (at, part) in (0..each).zip(parts) {
-                promised(of, part, offset * each + at, found);
+                promised(program, of, part, offset * each + at, found);
             }
         }
         _ => {}

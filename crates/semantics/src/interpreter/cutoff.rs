@@ -31,8 +31,6 @@ pub enum Cutoff {
     ClockDrift,
     /// A write can miss a snapshot in a deferred `send` or a pending reply.
     BufferedSnapshot,
-    /// The timer of a `hold while` has a variable index.
-    TimerIndex,
     /// It is not known which lock of a table a call asks for.
     LockIndex,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
@@ -41,7 +39,7 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 15] = [
+    pub const ALL: [Cutoff; 14] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -54,7 +52,6 @@ impl Cutoff {
         Cutoff::WaitingRead,
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
-        Cutoff::TimerIndex,
         Cutoff::LockIndex,
         Cutoff::LiveIds,
     ];
@@ -97,9 +94,6 @@ impl Cutoff {
             }
             Cutoff::BufferedSnapshot => {
                 "an operation sends or returns a snapshot that a write in the same step may replace; write before the `send`, and give the receiving service a `delay`"
-            }
-            Cutoff::TimerIndex => {
-                "the timer of a `hold while` has a variable index; use a separate timer"
             }
             Cutoff::LockIndex => {
                 "a call acquires a lock whose index is only known at run time; pass a constant index, or put a `want` before each try"

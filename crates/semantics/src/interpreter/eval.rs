@@ -101,16 +101,12 @@ impl<'a> Run<'a> {
                 }
                 _ => Value::YesNo(false), // `none` is never up.
             },
-            Expr::LengthOf(place) => match self.load(frame, place)? {
-                Value::List(members) => Value::Number(i32::try_from(members.len()).unwrap_or(0)),
-                _ => Value::Number(0),
-            },
+            Expr::LengthOf(place) => {
+                Value::Number(i32::try_from(self.members_of(frame, place)?.len()).unwrap_or(0))
+            }
             Expr::In(value, place) => {
                 let value = self.eval(frame, value)?;
-                match self.load(frame, place)? {
-                    Value::List(members) => Value::YesNo(members.contains(&value)),
-                    _ => Value::YesNo(false),
-                }
+                Value::YesNo(self.members_of(frame, place)?.contains(&value))
             }
             Expr::First(place, condition) => {
                 let members = self.members_of(frame, place)?;
@@ -213,6 +209,12 @@ impl<'a> Run<'a> {
     fn members_of(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Vec<Value>> {
         match self.load(frame, place)? {
             Value::List(members) => Ok(members),
+            // The holders of a shared grant.
+            Value::Table(fields) => Ok(fields
+                .iter()
+                .filter_map(holder)
+                .map(Value::Client)
+                .collect()),
             _ => Ok(Vec::new()),
         }
     }

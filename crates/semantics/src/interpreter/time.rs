@@ -102,12 +102,15 @@ impl Elapsed {
     }
 }
 
+/// The first lock of a variable, the position of a field in it, and the client that the field named.
+pub(super) type ExpiredField = (LockId, usize, ClientId);
+
 /// Advances the timers within a value and collects the locks that expire.
 pub(super) fn pass(
     ty: &Type,
     value: &mut Value,
     elapsed: Elapsed,
-    expired: &mut Vec<(LockId, ClientId)>,
+    expired: &mut Vec<ExpiredField>,
 ) {
     pass_in_table(ty, value, 0, elapsed, expired);
 }
@@ -116,9 +119,9 @@ pub(super) fn pass(
 fn pass_in_table(
     ty: &Type,
     value: &mut Value,
-    offset: u8,
+    offset: usize,
     elapsed: Elapsed,
-    expired: &mut Vec<(LockId, ClientId)>,
+    expired: &mut Vec<ExpiredField>,
 ) {
     match (ty, value) {
         (Type::Grant(lock), Value::Grant { to, left }) => {
@@ -126,7 +129,7 @@ fn pass_in_table(
                 *left = Some(elapsed.off(before));
                 if *left == Some(0) {
                     (*to, *left) = (None, None);
-                    expired.push((lock + offset, client));
+                    expired.push((*lock, offset, client));
                 }
             }
         }
@@ -135,7 +138,7 @@ fn pass_in_table(
             *at = (*at - elapsed.real).max(-i32::from(*past));
         }
         (Type::Table(_, of), Value::Table(parts)) => {
-            let each = u8::try_from(parts.len()).unwrap_or(u8::MAX);
+            let each = parts.len();
             for (at, part) in (0..each).zip(parts) {
                 pass_in_table(of, part, offset * each + at, elapsed, expired);
             }

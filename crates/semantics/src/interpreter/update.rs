@@ -243,7 +243,7 @@ impl Run<'_> {
                 at = at * size + position.unwrap_or(0);
             }
         }
-        let lock = first + u8::try_from(at).unwrap_or(0);
+        let lock = self.program().lock_at(first, at);
         let server = match frame.executor {
             Executor::Server { server, .. } if !self.program().locks[usize::from(lock)].shared => {
                 server

@@ -2,7 +2,7 @@
 //! *not asked*, with a reason, instead of *proved*.
 
 use fencepost_language::program::{
-    Basis, ClientId, DataId, Instruction, LockId, PauseTarget, Program,
+    Basis, ClientId, DataId, Expr, Instruction, LockId, PathStep, PauseTarget, Place, Program, Type,
 };
 
 use super::count::count;
@@ -27,16 +27,21 @@ impl Property {
             Property::TokenOrder => asked.no_grant().or_else(|| asked.no_token()),
             Property::ForeignRelease => asked.no_grant().or_else(|| asked.no_foreign_release()),
             Property::BeliefOverlap => asked.no_hold(),
-            Property::BeliefWithoutEnd => asked.no_hold(),
-            Property::StaleOverwrite | Property::UnlockedWrite => {
-                asked.no_write().or_else(|| asked.no_guarded_write())
-            }
+            Property::BeliefWithoutEnd => asked
+                .no_hold()
+                .or_else(|| because(program.sharing.is_implicit(), "no service has a lock")),
+            Property::StaleOverwrite => asked
+                .no_write()
+                .or_else(|| asked.no_guarded_write())
+                .or_else(|| asked.no_exclusive_guard()),
+            Property::UnlockedWrite => asked.no_write().or_else(|| asked.no_guarded_write()),
             Property::LostUpdate => asked.no_write().or_else(|| asked.only_blind_writes()),
             Property::StaleRead => asked.no_serve(),
             Property::DuplicateEffect => asked.no_effect(),
             Property::FalseRejection => asked
                 .no_write()
                 .or_else(|| asked.no_guarded_write())
+                .or_else(|| asked.no_exclusive_guard())
                 .or_else(|| asked.no_refused_write()),
             Property::StuckLock => asked.no_want().or_else(|| asked.nobody_asks_for_ever()),
             Property::WorkDone => asked
@@ -97,7 +102,8 @@ impl Applicability<'_> {
     }
 
     fn no_grant(&self) -> Option<String> {
-        because(self.program.locks.is_empty(), "no service has a lock").or_else(|| {
+        let has_none = self.program.locks.is_empty() || self.program.sharing.is_implicit();
+        because(has_none, "no service has a lock").or_else(|| {
             let is_granted = self.locks().any(|lock| self.uses.is_granted(lock));
             because(!is_granted, "no server ever grants a lock")
         })
@@ -127,6 +133,11 @@ impl Applicability<'_> {
             .filter(|code| code.lines.iter().any(|line| clears(line).is_some()))
             .collect();
         because(clearing.is_empty(), "no operation clears a lock").or_else(|| {
+            let is_callers_entry = |place: &Place| {
+                matches!(place.ty, Type::Grant(lock) if self.program.sharing.is_shared(lock))
+                    && matches!(place.path.last(), Some(PathStep::Index(Expr::Caller, _)))
+            };
+            let clears = |line: &Instruction| clears(line).filter(|it| !is_callers_entry(it));
             let is_foreign = clearing
                 .iter()
                 .any(|code| control_flow::can_clear_others(code, clears));
@@ -159,6 +170,14 @@ impl Applicability<'_> {
         });
         self.no_grant()
             .or_else(|| because(!is_guarded, "no lock guards what is written"))
+    }
+
+    fn no_exclusive_guard(&self) -> Option<String> {
+        let mut guards = self.program.data.iter().filter_map(|it| it.guard);
+        because(
+            guards.all(|it| self.program.sharing.permits(it) > 1),
+            "the holders of a shared grant may write in any order",
+        )
     }
 
     fn only_blind_writes(&self) -> Option<String> {

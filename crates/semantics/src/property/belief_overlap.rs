@@ -1,4 +1,4 @@
-//! `belief-overlap`: two clients act as holders at the same instant.
+//! `belief-overlap`: clients that exclude each other act as holders at the same instant.
 
 use fencepost_language::program::{ClientId, LockId};
 
@@ -19,29 +19,19 @@ fn begins(input: &Input<'_>) -> Option<(ClientId, LockId)> {
         .map(|(client, lock, _)| (client, lock))
 }
 
-/// Other clients that can believe they hold this lock.
-fn others(
-    ghost: &GhostState,
-    (client, lock): (ClientId, LockId),
-) -> impl Iterator<Item = ClientId> {
-    let others = ghost
-        .beliefs
-        .all()
-        .filter(move |other| other.0 != client && other.1 == lock);
-    others.map(|(other, _)| other)
-}
-
 impl Monitor for BeliefOverlap {
     fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
         let overlaps = begins(input).is_some_and(|(client, lock)| {
-            others(ghost, (client, lock)).any(|other| ghost.beliefs.believes(memory, other, lock))
+            ghost.is_excluded(client, lock, |other, lock| {
+                ghost.beliefs.believes(memory, other, lock)
+            })
         });
         overlaps.into()
     }
 
     fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((client, lock)) = begins(input) {
-            for other in others(ghost, (client, lock)) {
+            for (other, lock) in ghost.rivals(client, lock) {
                 ghost.beliefs.add_reads(other, lock, footprint);
             }
         }

@@ -45,11 +45,17 @@ impl CallMarks {
         let applies = |caller| match caller {
             Caller::Lacks(lock) => !believes(lock),
             Caller::HoldsAndLacks(held, lock) => {
-                owns(client, held) && believes(held) && !believes(lock)
+                owns(client, held)
+                    && believes(held)
+                    && !believes(lock)
+                    && !ghost.is_converting(memory, client, held)
             }
             Caller::Owns(lock) => {
                 let is_alone = candidates(ghost, lock).all(|it| it == client || !owns(it, lock));
-                owns(client, lock) && (stage == CallStage::Completed || believes(lock) || is_alone)
+                owns(client, lock)
+                    && (stage == CallStage::Completed
+                        || (believes(lock) || is_alone)
+                            && !ghost.is_converting(memory, client, lock))
             }
         };
         let possible = self.0.get(&(site, stage)).into_iter().flatten();
@@ -72,6 +78,7 @@ impl CallMarks {
             }
             if let Caller::Owns(lock) | Caller::HoldsAndLacks(lock, _) = *caller {
                 ghost.beliefs.add_reads(client, lock, &mut footprint);
+                ghost.add_conversion_reads(client, lock, &mut footprint);
                 for it in candidates(ghost, lock) {
                     ghost.ledger.add_quorum_reads(lock, it, &mut footprint);
                 }

@@ -1,4 +1,4 @@
-//! `double-grant`: two clients hold a live quorum at the same instant.
+//! `double-grant`: clients that exclude each other hold a live quorum at the same instant.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -13,16 +13,16 @@ impl Monitor for DoubleGrant {
     fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
         let ledger = &ghost.ledger;
         let is_double = input.grant.is_some_and(|(lock, client)| {
-            ledger
-                .others(client)
-                .any(|other| ledger.holds_quorum(memory, lock, other))
+            ghost.is_excluded(client, lock, |other, lock| {
+                ledger.holds_quorum(memory, lock, other)
+            })
         });
         is_double.into()
     }
 
     fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((lock, client)) = input.grant {
-            for other in ghost.ledger.others(client) {
+            for (other, lock) in ghost.rivals(client, lock) {
                 ghost.ledger.add_quorum_reads(lock, other, footprint);
             }
         }

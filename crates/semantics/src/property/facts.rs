@@ -5,6 +5,7 @@ use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
+use super::liveness::WaiterFact;
 use crate::interpreter::signal::Activity;
 
 /// The most fact bits that monitors use. The rest are reserved for thread fairness.
@@ -17,12 +18,15 @@ pub(crate) enum Fact {
     Asked(LockId, Vec<(ThreadId, Pc)>),
     /// A client that does not act as holder of the lock waits for the answer to one of these acquisitions.
     Queued(LockId, Vec<CallSite>),
-    /// The lock has no holder.
+    /// A fact for `starvation`, about one client and a lock.
+    Waiter(ClientId, LockId, WaiterFact),
+    /// Neither the lock nor a conflicting one has a holder.
     Unheld(LockId),
     /// One of these threads, which run the same code, belongs to a holder and is paused or waits for an answer.
     HolderHung(LockId, Vec<ThreadId>),
     /// A holder of the first lock has an attempt open for the second, or is queued at one of these acquisitions of it.
-    HolderAsks(LockId, LockId, Vec<CallSite>),
+    /// With a client, only that holder counts.
+    HolderAsks(LockId, LockId, Vec<CallSite>, Option<ClientId>),
     /// The client is running and acts as holder without any live lease.
     BelievesWithoutLease(ClientId, LockId),
 }
@@ -58,9 +62,11 @@ impl View<'_> {
                 self.stands_for_holder(ghost.client(*thread), *lock)
                     && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
             }),
-            Fact::HolderAsks(lock, other, sites) => candidates(ghost, *lock).any(|client| {
-                (ghost.attempts.wants(memory, client, *other)
-                    || self.queued(*other, sites).any(|it| it == client))
+            Fact::Waiter(client, lock, fact) => fact.holds(self, *client, *lock),
+            Fact::HolderAsks(lock, other, sites, only) => candidates(ghost, *lock).any(|client| {
+                only.is_none_or(|it| it == client)
+                    && (ghost.attempts.wants(memory, client, *other)
+                        || self.queued(*other, sites).any(|it| it == client))
                     && self.stands_for_holder(client, *lock)
             }),
             Fact::BelievesWithoutLease(client, lock) => {
@@ -72,7 +78,11 @@ impl View<'_> {
     }
 
     /// The clients for which [`Fact::Queued`] is true.
-    fn queued(&self, lock: LockId, sites: &[CallSite]) -> impl Iterator<Item = ClientId> {
+    pub(super) fn queued(
+        &self,
+        lock: LockId,
+        sites: &[CallSite],
+    ) -> impl Iterator<Item = ClientId> {
         let blocked = sites
             .iter()
             .filter(|it| (self.activity)(it.thread) == Activity::Blocked(it.pc));
@@ -81,9 +91,10 @@ impl View<'_> {
             .filter(move |it| !self.ghost.beliefs.believes(self.memory, *it, lock))
     }
 
-    /// Whether a client has a live quorum, is running and has not ended.
+    /// Whether a client has a live quorum, is running, has not ended and is not waiting for a conflicting lock.
     fn has_lock(&self, client: ClientId, lock: LockId) -> bool {
         self.ghost.ledger.holds_quorum(self.memory, lock, client)
+            && !self.ghost.is_converting(self.memory, client, lock)
             && (self.is_running)(client)
             && self
                 .ghost
@@ -92,8 +103,11 @@ impl View<'_> {
     }
 
     fn is_held(&self, lock: LockId) -> bool {
-        candidates(self.ghost, lock).any(|client| {
-            self.ghost.beliefs.believes(self.memory, client, lock) && self.has_lock(client, lock)
+        self.ghost.sharing.family(lock).any(|lock| {
+            candidates(self.ghost, lock).any(|client| {
+                self.ghost.beliefs.believes(self.memory, client, lock)
+                    && self.has_lock(client, lock)
+            })
         })
     }
 
@@ -107,13 +121,13 @@ impl View<'_> {
 impl Fact {
     /// Adds the slots that the fact reads.
     pub(crate) fn touches(&self, ghost: &GhostState, footprint: &mut Footprint) {
-        if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted, _) = self {
+        if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted, ..) = self {
             ghost
                 .attempts
                 .all()
                 .for_each(|(client, _)| ghost.attempts.add_reads(client, *wanted, footprint));
         }
-        if let Fact::Queued(lock, sites) | Fact::HolderAsks(_, lock, sites) = self {
+        if let Fact::Queued(lock, sites) | Fact::HolderAsks(_, lock, sites, _) = self {
             for site in sites {
                 ghost
                     .beliefs
@@ -125,10 +139,16 @@ impl Fact {
         | Fact::HolderAsks(lock, ..)
         | Fact::BelievesWithoutLease(_, lock) = self
         {
-            for client in candidates(ghost, *lock) {
-                ghost.beliefs.add_reads(client, *lock, footprint);
-                ghost.ledger.add_quorum_reads(*lock, client, footprint);
+            for lock in ghost.sharing.family(*lock) {
+                for client in candidates(ghost, lock) {
+                    ghost.beliefs.add_reads(client, lock, footprint);
+                    ghost.ledger.add_quorum_reads(lock, client, footprint);
+                    ghost.add_conversion_reads(client, lock, footprint);
+                }
             }
+        }
+        if let Fact::Waiter(client, lock, fact) = self {
+            fact.touches(ghost, *client, *lock, footprint);
         }
     }
 }

@@ -15,7 +15,10 @@ pub(super) struct FalseRejection;
 /// The lock that guards the value whose write was refused, and by which thread or message.
 fn refused(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> {
     match *input.seen {
-        Observation::WriteRefused(thread, data) => Some((ghost.guard(data)?, thread)),
+        Observation::WriteRefused(thread, data) => {
+            let lock = ghost.guard(data)?;
+            (ghost.sharing.permits(lock) == 1).then_some((lock, thread))
+        }
         _ => None,
     }
 }

@@ -211,6 +211,7 @@ impl Small {
             on_restart: None,
         };
         Program {
+            sharing: Sharing::default(),
             services: vec![lock, store],
             clients: each(&self.clients, |at, name| Client {
                 name: name.to_owned(),

@@ -1,7 +1,7 @@
 //! Ghost state shared by the monitors: leases, beliefs, attempts and reads. It is computed from
 //! observations and signals alone, and never affects the model.
 
-use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
+use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
 
 use super::PropertySet;
 use super::attempts::Attempts;
@@ -22,6 +22,7 @@ pub(crate) struct GhostState {
     threads: Vec<std::ops::Range<ThreadId>>,
     /// Which lock guards each protected value.
     guards: Vec<Option<LockId>>,
+    pub(crate) sharing: Sharing,
     pub(crate) ledger: Ledger,
     pub(crate) beliefs: Beliefs,
     pub(crate) attempts: Attempts,
@@ -35,6 +36,9 @@ impl GhostState {
         uses: &Uses<'_>,
         asked: PropertySet,
     ) -> GhostState {
+        let mut ledger = Ledger::new(layout, program, uses, asked);
+        let beliefs = Beliefs::new(layout, program, uses, asked);
+        ledger.implicit = program.sharing.is_implicit().then(|| beliefs.clone());
         GhostState {
             clients: (0..count(program.threads_and_letters()))
                 .map(|thread| program.client_of(thread))
@@ -45,8 +49,9 @@ impl GhostState {
                 .map(|it| it.threads.clone())
                 .collect(),
             guards: program.data.iter().map(|data| data.guard).collect(),
-            ledger: Ledger::new(layout, program, uses, asked),
-            beliefs: Beliefs::new(layout, program, uses, asked),
+            sharing: program.sharing.clone(),
+            ledger,
+            beliefs,
             attempts: Attempts::new(layout, program, uses, asked),
             snapshots: Snapshots::new(layout, program, uses, asked),
         }
@@ -67,6 +72,51 @@ impl GhostState {
 
     pub(crate) fn guard(&self, data: DataId) -> Option<LockId> {
         self.guards[usize::from(data)]
+    }
+
+    /// Whether other clients leave no room for this one: they have all permits of the lock, or one of them has a
+    /// conflicting lock.
+    pub(crate) fn is_excluded(
+        &self,
+        client: ClientId,
+        lock: LockId,
+        has: impl Fn(ClientId, LockId) -> bool,
+    ) -> bool {
+        let holders = |lock| self.others(client).filter(|it| has(*it, lock)).count();
+        holders(lock) >= self.sharing.permits(lock)
+            || self.sharing.conflicts(lock).any(|it| holders(it) > 0)
+    }
+
+    /// The clients and locks that [`GhostState::is_excluded`] asks about.
+    pub(crate) fn rivals(
+        &self,
+        client: ClientId,
+        lock: LockId,
+    ) -> impl Iterator<Item = (ClientId, LockId)> {
+        self.others(client)
+            .flat_map(move |other| self.sharing.family(lock).map(move |it| (other, it)))
+    }
+
+    /// Whether a client has an attempt open for a lock that conflicts with `held`. It then counts as a waiter.
+    pub(crate) fn is_converting(&self, memory: &[u16], client: ClientId, held: LockId) -> bool {
+        self.sharing
+            .conflicts(held)
+            .any(|it| self.attempts.wants(memory, client, it))
+    }
+
+    pub(crate) fn add_conversion_reads(
+        &self,
+        client: ClientId,
+        held: LockId,
+        footprint: &mut Footprint,
+    ) {
+        self.sharing
+            .conflicts(held)
+            .for_each(|it| self.attempts.add_reads(client, it, footprint));
+    }
+
+    fn others(&self, client: ClientId) -> impl Iterator<Item = ClientId> + use<> {
+        (0..count(self.threads.len())).filter(move |it| *it != client)
     }
 
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {

@@ -1,4 +1,4 @@
-//! `grant-overlap`: two leases of one server overlap as half-open intervals.
+//! `grant-overlap`: conflicting leases of one server overlap as half-open intervals.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -6,7 +6,7 @@ use super::layout::Footprint;
 use super::{Monitor, Ruling};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: looks for a live lease of the same server to another client.
+/// Stateless: checks the live leases of the same server to other clients.
 ///
 /// A lease granted and released at `t` is empty and overlaps nothing (study guide, 5.5).
 #[derive(Debug)]
@@ -24,9 +24,9 @@ impl Monitor for GrantOverlap {
             } => {
                 let is_empty = lease == Some(0);
                 (!is_empty
-                    && ghost
-                        .ledger
-                        .is_leased_to_another(memory, lock, server, client))
+                    && ghost.is_excluded(client, lock, |other, lock| {
+                        ghost.ledger.runs(memory, lock, server, other)
+                    }))
                 .into()
             }
             _ => Ruling::Holds,
@@ -41,7 +41,7 @@ impl Monitor for GrantOverlap {
             ..
         } = *input.seen
         {
-            for other in ghost.ledger.others(client) {
+            for (other, lock) in ghost.rivals(client, lock) {
                 ghost.ledger.add_reads(lock, server, other, footprint);
             }
         }

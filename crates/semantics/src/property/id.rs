@@ -136,7 +136,7 @@ impl PropertyId {
     /// The sentence for a property that holds, or a goal that is reached.
     pub fn promise(&self, program: &Program) -> String {
         match self {
-            PropertyId::BuiltIn(property) => property.promise().to_owned(),
+            PropertyId::BuiltIn(property) => sentences(*property, program).0.to_owned(),
             PropertyId::Starvation => {
                 "no running client asks for ever while only others are granted the lock".to_owned()
             }
@@ -151,7 +151,7 @@ impl PropertyId {
     /// The sentence for a property that is violated, or a goal that is unreachable.
     pub fn violation(&self, program: &Program) -> String {
         match self {
-            PropertyId::BuiltIn(property) => property.violation().to_owned(),
+            PropertyId::BuiltIn(property) => sentences(*property, program).1.to_owned(),
             PropertyId::Starvation => {
                 "a running client asks for ever and is never granted the lock, while others are"
                     .to_owned()
@@ -159,6 +159,28 @@ impl PropertyId {
             PropertyId::Assertions => "an `assert` fails".to_owned(),
             PropertyId::Named(_) => format!("not true: {}", self.promise(program)),
         }
+    }
+}
+
+/// The promise and the violation of a built-in property. With a shared grant, two holders need not be too many.
+fn sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
+    let has_shared = (0..)
+        .take(program.locks.len())
+        .any(|it| program.sharing.is_shared(it));
+    match property {
+        Property::GrantOverlap if has_shared => (
+            "leases of one server overlap only as their locks allow",
+            "more leases of one server overlap than their locks allow",
+        ),
+        Property::DoubleGrant if has_shared => (
+            "clients hold live quorums together only as their locks allow",
+            "more clients hold a live quorum at once than their locks allow",
+        ),
+        Property::BeliefOverlap if has_shared => (
+            "clients act as holders together only as their locks allow",
+            "more clients act as holders at once than their locks allow",
+        ),
+        _ => (property.promise(), property.violation()),
     }
 }
 

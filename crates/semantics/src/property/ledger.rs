@@ -6,6 +6,7 @@
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
 
+use super::beliefs::{Beliefs, belief_change};
 use super::context::Input;
 use super::count::count;
 use super::late_calls::LateCalls;
@@ -25,6 +26,8 @@ pub(crate) struct Ledger {
     clients: u8,
     /// The client of each thread.
     clients_of: Vec<ClientId>,
+    /// In a model without a `grant`, the beliefs that stand for quorums.
+    pub(super) implicit: Option<Beliefs>,
 }
 
 #[derive(Clone, Debug)]
@@ -100,6 +103,7 @@ impl Ledger {
             locks,
             clients: count(program.clients.len()),
             clients_of,
+            implicit: None,
         }
     }
 
@@ -111,6 +115,11 @@ impl Ledger {
         seen: &Observation,
         is_new: bool,
     ) -> Option<(LockId, ClientId)> {
+        if self.implicit.is_some() {
+            let (client, lock, believes) = belief_change(seen)?;
+            return (believes && !self.holds_quorum(memory, lock, client))
+                .then_some((lock, client));
+        }
         let (lock, server, client) = self.may_begin(seen)?;
         let entry = self.entry(lock)?;
         let is_joined_to_nothing =
@@ -145,7 +154,10 @@ impl Ledger {
 
     /// The grant that [`Ledger::begins`] can return in some state.
     pub(crate) fn could_begin(&self, seen: &Observation) -> Option<(LockId, ClientId)> {
-        self.may_begin(seen).map(|(lock, _, client)| (lock, client))
+        match self.implicit {
+            Some(_) => belief_change(seen).map(|(client, lock, _)| (lock, client)),
+            None => self.may_begin(seen).map(|(lock, _, client)| (lock, client)),
+        }
     }
 
     pub(crate) fn runs(
@@ -167,20 +179,19 @@ impl Ledger {
         )
     }
 
-    pub(crate) fn is_leased_to_another(
-        &self,
-        memory: &[u16],
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-    ) -> bool {
-        self.others(client)
-            .any(|other| self.runs(memory, lock, server, other))
-    }
-
     pub(crate) fn holds_quorum(&self, memory: &[u16], lock: LockId, client: ClientId) -> bool {
+        if let Some(beliefs) = &self.implicit {
+            return beliefs.believes(memory, client, lock);
+        }
         self.entry(lock)
             .is_some_and(|entry| self.running(memory, lock, client) >= entry.quorum)
+    }
+
+    /// Whether a quorum of the lock's servers satisfies a condition.
+    pub(crate) fn is_quorum(&self, lock: LockId, counts: impl Fn(ServerId) -> bool) -> bool {
+        self.entry(lock).is_some_and(|entry| {
+            (0..entry.servers).filter(|it| counts(*it)).count() >= entry.quorum.into()
+        })
     }
 
     /// The rank of a grant, from 1 for the oldest; 0 if it is under none.
@@ -233,6 +244,9 @@ impl Ledger {
         client: ClientId,
         footprint: &mut Footprint,
     ) {
+        if let Some(beliefs) = &self.implicit {
+            beliefs.add_reads(client, lock, footprint);
+        }
         self.leases_of(lock, client)
             .for_each(|lease| footprint.read(lease.runs));
     }
@@ -242,10 +256,6 @@ impl Ledger {
             order.all().for_each(|rank| footprint.read(rank));
             footprint.read(order.newest);
         }
-    }
-
-    pub(crate) fn others(&self, client: ClientId) -> impl Iterator<Item = ClientId> + use<> {
-        (0..self.clients).filter(move |other| *other != client)
     }
 
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {

@@ -8,7 +8,10 @@
 //! - `work-done`: a client asks for ever and no write is accepted, unless it only waits for a live holder.
 //! - `belief-without-end`: a running client acts as holder for ever, and it has no live lease.
 //!
-//! Marks, and the facts in [`AcceptanceCondition::fair`], do not depend on the names of clients, as symmetry reduction requires.
+//! Marks, and the facts in [`AcceptanceCondition::fair`], do not depend on the names of clients, as symmetry reduction
+//! requires, unless [`Liveness::names_clients`] says so.
+
+mod starvation;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,6 +27,7 @@ use super::{Property, PropertySet, marks};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::CallStage;
 use crate::next_state::AcceptanceCondition;
+pub(crate) use starvation::WaiterFact;
 
 /// A predicate over one transition, about one lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,6 +46,9 @@ enum Mark {
     Call(CodeId, Pc, CallStage),
 }
 
+/// A lock, and one of its holders if it can have several at once.
+type Holder = (LockId, Option<ClientId>);
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Liveness {
     pub(super) facts: Vec<Fact>,
@@ -50,7 +57,8 @@ pub(super) struct Liveness {
     pub(super) is_incomplete: bool,
     pub(super) calls: CallMarks,
     acquisitions: Acquisitions,
-    marks: BTreeMap<(LockId, Mark), u32>,
+    /// A mark with a client is set only for that client.
+    marks: BTreeMap<(LockId, Mark, Option<ClientId>), u32>,
     used_marks: u32,
 }
 
@@ -109,6 +117,12 @@ impl Liveness {
             .map(|(_, lock)| lock)
             .chain(self.acquisitions.known.iter().map(|it| it.lock))
             .collect();
+        if program.checks_starvation() {
+            return match asked.contains(Property::StuckLock) {
+                true => self.add_starvation(program, ghost),
+                false => Some(()),
+            };
+        }
         for &lock in &wanted {
             let wanting = (
                 self.mark(lock, Mark::Wanted)?,
@@ -116,26 +130,13 @@ impl Liveness {
             );
             let acquiring = self.acquiring(lock)?;
             let fair = vec![(wanting.0 | acquiring.0, wanting.1 | acquiring.1)];
-            let granted = marks::granted(lock).or_else(|| self.mark(lock, Mark::Granted))?;
-            let nested: Vec<LockId> = wanted
-                .iter()
-                .copied()
-                .filter(|&other| {
-                    let mut calls = self
-                        .acquisitions
-                        .of(other)
-                        .filter(|it| it.repeats || it.blocks);
-                    program.may_want_as_holder(lock, other)
-                        || other != lock
-                            && calls.any(|it| program.may_call_as_holder(it.site, lock))
-                })
-                .collect();
+            let granted = self.granted(ghost, lock)?;
             if asked.contains(Property::StuckLock) {
                 self.add_stuck(
                     program,
                     ghost,
                     lock,
-                    &nested,
+                    &wanted,
                     &AcceptanceCondition {
                         never: granted,
                         fair: fair.clone(),
@@ -143,7 +144,7 @@ impl Liveness {
                     },
                 )?;
             }
-            if asked.contains(Property::WorkDone) {
+            if asked.contains(Property::WorkDone) && !ghost.sharing.is_read_lock(lock) {
                 let idle = AcceptanceCondition {
                     never: marks::WROTE,
                     fair,
@@ -159,7 +160,7 @@ impl Liveness {
                     program,
                     ghost,
                     lock,
-                    &nested,
+                    &wanted,
                     &AcceptanceCondition {
                         never: granted | marks::WROTE,
                         ..idle
@@ -168,6 +169,28 @@ impl Liveness {
             }
         }
         Some(())
+    }
+
+    /// The marks of a grant of the lock, or of one that conflicts with it.
+    fn granted(&mut self, ghost: &GhostState, lock: LockId) -> Option<u32> {
+        ghost.sharing.family(lock).try_fold(0, |all, it| {
+            Some(all | marks::granted(it).or_else(|| self.mark(it, Mark::Granted))?)
+        })
+    }
+
+    /// Whether a holder of one lock may ask for another, or for the same again.
+    fn is_nested(&self, program: &Program, held: LockId, other: LockId) -> bool {
+        let mut calls = self
+            .acquisitions
+            .of(other)
+            .filter(|it| it.repeats || it.blocks);
+        program.may_want_as_holder(held, other)
+            || other != held && calls.any(|it| program.may_call_as_holder(it.site, held))
+    }
+
+    /// Whether some mark is specific to one client, which rules out client symmetry.
+    pub(super) fn names_clients(&self) -> bool {
+        self.marks.keys().any(|it| it.2.is_some())
     }
 
     /// The mark and the fact that show a client acquiring a lock without `want`. Each is 0 if it cannot occur.
@@ -202,14 +225,14 @@ impl Liveness {
     fn add_stalled(
         &mut self,
         program: &Program,
-        lock: LockId,
+        (lock, only): Holder,
         threads: &[ThreadId],
         base: &AcceptanceCondition,
     ) -> Option<()> {
         let code = program.threads[usize::from(threads[0])].code;
         for pc in program.stalling_calls(threads[0], lock) {
             let mut watch = |stage| {
-                let mark = self.mark(lock, Mark::Call(code, pc, stage))?;
+                let mark = self.mark_for(only, lock, Mark::Call(code, pc, stage))?;
                 for &thread in threads {
                     self.calls.add(
                         CallSite { thread, code, pc },
@@ -231,18 +254,50 @@ impl Liveness {
         Some(())
     }
 
-    /// Adds one variant of a loop for each way in which a lock can be without a live holder. Its holders may want
-    /// the `nested` locks.
+    /// Adds one variant of a loop for each way in which a lock can be without a live holder.
     fn add_stuck(
         &mut self,
         program: &Program,
         ghost: &GhostState,
         lock: LockId,
+        wanted: &BTreeSet<LockId>,
+        base: &AcceptanceCondition,
+    ) -> Option<()> {
+        let with = self.fact(Fact::Unheld(lock))?;
+        self.loops.push(AcceptanceCondition {
+            with,
+            ..base.clone()
+        });
+        for held in ghost.sharing.family(lock) {
+            let nested: Vec<LockId> = wanted
+                .iter()
+                .copied()
+                .filter(|it| self.is_nested(program, held, *it))
+                .collect();
+            let holders = match ghost.sharing.is_shared(held) || ghost.sharing.is_implicit() {
+                true => candidates(ghost, held).map(Some).collect(),
+                false => vec![None],
+            };
+            for only in holders {
+                self.add_dead_holder(program, ghost, (held, only), &nested, base)?;
+            }
+        }
+        Some(())
+    }
+
+    /// Adds one variant of a loop for each way in which a holder can fail to be live. It may want the `nested` locks.
+    fn add_dead_holder(
+        &mut self,
+        program: &Program,
+        ghost: &GhostState,
+        (lock, only): Holder,
         nested: &[LockId],
         base: &AcceptanceCondition,
     ) -> Option<()> {
+        let is_meant = |client| only.is_none_or(|it| it == client);
         let mut by_code: BTreeMap<_, Vec<ThreadId>> = BTreeMap::new();
         for thread in candidates(ghost, lock)
+            .filter(|it| is_meant(*it))
             .flat_map(|it| ghost.threads(it))
             .filter(|it| program.is_working_thread(*it))
         {
@@ -256,9 +311,9 @@ impl Liveness {
             .map(|threads| Fact::HolderHung(lock, threads.clone()));
         let asking: Vec<_> = nested
             .iter()
-            .map(|other| Fact::HolderAsks(lock, *other, self.blocking(*other)))
+            .map(|other| Fact::HolderAsks(lock, *other, self.blocking(*other), only))
             .collect();
-        for fact in [Fact::Unheld(lock)].into_iter().chain(hung).chain(asking) {
+        for fact in hung.chain(asking) {
             let with = self.fact(fact)?;
             self.loops.push(AcceptanceCondition {
                 with,
@@ -266,11 +321,15 @@ impl Liveness {
             });
         }
         for threads in by_code.values() {
-            self.add_stalled(program, lock, threads, base)?;
+            self.add_stalled(program, (lock, only), threads, base)?;
         }
         for &other in nested {
-            let asks = self.mark(other, Mark::WantedByHolder(lock))?;
-            for site in self.repeating(other) {
+            let asks = self.mark_for(only, other, Mark::WantedByHolder(lock))?;
+            for site in self
+                .repeating(other)
+                .into_iter()
+                .filter(|it| is_meant(ghost.client(it.thread)))
+            {
                 self.calls.add(
                     site,
                     CallStage::Issued,
@@ -279,7 +338,7 @@ impl Liveness {
                 );
             }
             let each = vec![marks::TICK, asks];
-            let never = base.never | self.mark(other, Mark::TakenByOwner(lock))?;
+            let never = base.never | self.mark_for(only, other, Mark::TakenByOwner(lock))?;
             self.loops.push(AcceptanceCondition {
                 each,
                 never,
@@ -302,16 +361,20 @@ impl Liveness {
 
     /// The bit of a mark; `None` if none is left.
     fn mark(&mut self, lock: LockId, mark: Mark) -> Option<u32> {
-        let known = self.marks.get(&(lock, mark)).copied();
+        self.mark_for(None, lock, mark)
+    }
+
+    fn mark_for(&mut self, only: Option<ClientId>, lock: LockId, mark: Mark) -> Option<u32> {
+        let known = self.marks.get(&(lock, mark, only)).copied();
         let bit = known.or(1_u32.checked_shl(self.used_marks.trailing_ones()))?;
         self.used_marks |= bit;
-        self.marks.insert((lock, mark), bit);
+        self.marks.insert((lock, mark, only), bit);
         Some(bit)
     }
 
     /// The marks that an input can have, with their client and lock.
     fn possible(&self, input: &Input<'_>) -> impl Iterator<Item = (ClientId, LockId, Mark, u32)> {
-        self.marks.iter().filter_map(|(&(lock, mark), &bit)| {
+        self.marks.iter().filter_map(|(&(lock, mark, only), &bit)| {
             let (it, client) = match (mark, input.seen) {
                 (
                     Mark::Wanted | Mark::WantedByOwner | Mark::WantedByHolder(_),
@@ -323,7 +386,7 @@ impl Liveness {
                 (Mark::Granted | Mark::TakenByOwner(_), _) => input.grant?,
                 _ => return None,
             };
-            (it == lock).then_some((client, lock, mark, bit))
+            (it == lock && only.is_none_or(|it| it == client)).then_some((client, lock, mark, bit))
         })
     }
 
@@ -345,7 +408,9 @@ impl Liveness {
                 Mark::Requested | Mark::Call(..) => false,
                 Mark::WantedByOwner => owns(lock),
                 Mark::WantedByHolder(held) => {
-                    owns(held) && ghost.beliefs.believes(memory, client, held)
+                    owns(held)
+                        && ghost.beliefs.believes(memory, client, held)
+                        && !ghost.is_converting(memory, client, held)
                 }
                 Mark::TakenByOwner(held) => owns(held),
             }
@@ -362,6 +427,7 @@ impl Liveness {
                 Mark::WantedByHolder(held) | Mark::TakenByOwner(held) => {
                     ghost.ledger.add_quorum_reads(held, client, footprint);
                     ghost.beliefs.add_reads(client, held, footprint);
+                    ghost.add_conversion_reads(client, held, footprint);
                 }
             }
         }

@@ -142,6 +142,11 @@ impl Monitors {
         self.liveness.calls.reads(&self.ghost, site, stage)
     }
 
+    /// Whether the liveness marks tell clients apart, which rules out client symmetry.
+    pub fn names_clients(&self) -> bool {
+        self.liveness.names_clients()
+    }
+
     /// Whether the liveness properties need more facts or marks than there are bits for.
     pub fn lacks_loops(&self) -> bool {
         self.liveness.is_incomplete

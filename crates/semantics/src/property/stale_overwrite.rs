@@ -36,7 +36,9 @@ impl StaleOverwrite {
     pub(super) fn new(layout: &mut Layout, program: &Program, uses: &Uses<'_>) -> StaleOverwrite {
         let mut overtaken = Vec::new();
         for (data, field) in (0..count(program.data.len())).zip(&program.data) {
-            let Some(guard) = field.guard else { continue };
+            let Some(guard) = field.guard.filter(|it| program.sharing.permits(*it) == 1) else {
+                continue;
+            };
             let can_be =
                 |client| uses.can_write(client, data) && uses.can_be_granted(client, guard);
             let mut bearers = Vec::new();

@@ -11,7 +11,6 @@ use fencepost_language::program::{
 };
 
 use super::control_flow;
-use super::count::count;
 
 /// Queries over the reachable code of a program.
 #[derive(Debug)]
@@ -148,7 +147,7 @@ impl<'a> Uses<'a> {
             PathStep::Index(_, domain) => self.size(domain),
             PathStep::Field(_) => 1,
         });
-        first..first.saturating_add(count(sizes.product()))
+        first..self.program.lock_at(first, sizes.product())
     }
 
     fn size(&self, domain: &Domain) -> usize {

@@ -1,7 +1,7 @@
 //! States why the events of a witness violate its property.
 
 use fencepost_language::program::{ClientId, Machine};
-use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Witness};
+use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 
 use crate::phrase::{self, listed, plain};
 use crate::{Trace, time, variables};
@@ -10,18 +10,32 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
     let (program, words) = (trace.program(), Words(trace));
     match witness {
         Witness::GrantOverlap(server, it) => {
-            words.overlap(it, "lease") + &phrase::on_some(program, it.new.lock, &[*server]) + "."
+            words.overlap(it, "lease")
+                + &phrase::on_some(program, it.new.lock, &[*server])
+                + &words.permits(it)
         }
-        Witness::DoubleGrant(it) => words.overlap(it, "grant") + ".",
+        Witness::DoubleGrant(it) => words.overlap(it, "grant") + &words.permits(it),
+        Witness::BeliefOverlap(it) if it.rivals[0].lock != it.new.lock => {
+            let acts = |it: &Claim| {
+                format!(
+                    "{} acts as holder{}",
+                    words.name(it.client),
+                    phrase::of_lock(program, it.lock)
+                )
+            };
+            let holders: Vec<_> = witness.claims().iter().map(acts).collect();
+            format!("Now {}{}", listed(&holders), words.permits(it))
+        }
         Witness::BeliefOverlap(it) => {
             let since =
                 |it: &Claim| format!("{} since {}", words.name(it.client), words.time(it.step));
             let holders: Vec<_> = witness.claims().iter().map(since).collect();
             format!(
-                "Now {} clients act as holder of {}: {}.",
+                "Now {} clients act as holder of {}: {}{}",
                 holders.len(),
                 phrase::lock(program, it.new.lock),
-                listed(&holders)
+                listed(&holders),
+                words.permits(it)
             )
         }
         Witness::TokenOrder([(older, high), (newer, low)]) => format!(
@@ -78,6 +92,7 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
         }
         Witness::UserProperty => "This decides the property.".to_string(),
         Witness::StuckLock(it) => words.contention(it, "it is never granted again"),
+        Witness::Starvation(it) => words.starvation(it),
         Witness::NoWorkDone(it) => words.contention(it, "no write is accepted"),
     }
 }
@@ -150,6 +165,41 @@ impl Words<'_> {
         }
     }
 
+    /// Ends the sentence about a conflict with the declaration that it breaks, if that is a shared grant's.
+    fn permits(&self, conflict: &Conflict) -> String {
+        match self.0.program().sharing.permits(conflict.new.lock) {
+            _ if conflict.rivals[0].lock != conflict.new.lock => {
+                "; these locks exclude each other.".to_string()
+            }
+            1 => ".".to_string(),
+            permits => format!("; there are only {permits} permits."),
+        }
+    }
+
+    fn starvation(&self, starved: &Starvation) -> String {
+        let (program, name) = (self.0.program(), self.name(starved.client));
+        let gets = |&(client, lock): &(ClientId, _)| match lock == starved.lock {
+            true => format!("{} gets it", self.name(client)),
+            false => format!("{} gets {}", self.name(client), phrase::lock(program, lock)),
+        };
+        let winners: Vec<_> = starved.winners.iter().map(gets).collect();
+        let detail = match (starved.is_ever_free, starved.polls) {
+            (false, _) => format!("The lock is never free for {name}."),
+            (true, false) => {
+                format!("The lock is free at times, but {name} waits and does not ask again.")
+            }
+            (true, true) => {
+                format!("The lock is free at times, but no attempt of {name} succeeds.")
+            }
+        };
+        format!(
+            "{} {name} asks for {} for ever and never gets it, while {} again and again. {detail}",
+            self.loop_start(),
+            phrase::lock(program, starved.lock),
+            listed(&winners)
+        )
+    }
+
     fn loop_start(&self) -> String {
         let start = self.0.loop_from.map_or(0, |from| self.0.steps[from].tick);
         format!(
@@ -189,7 +239,14 @@ impl Words<'_> {
             let state = state.map(|it| format!(", and {} {it}", self.name(holder.client)));
             text += &format!(
                 " {} never ends{}.",
-                self.claim(holder, "grant"),
+                self.claim(
+                    holder,
+                    if program.sharing.is_implicit() {
+                        "hold"
+                    } else {
+                        "grant"
+                    }
+                ),
                 state.unwrap_or_default()
             );
         }

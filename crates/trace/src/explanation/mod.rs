@@ -120,6 +120,15 @@ fn context(trace: &Trace, length: usize, witness: &Witness) -> Vec<usize> {
         };
         steps.extend(trace.client_ids().filter_map(last_step));
     }
+    if let Witness::Starvation(it) = witness {
+        clients.extend(it.winners.iter().map(|winner| winner.0));
+        steps.extend(
+            trace
+                .steps
+                .iter()
+                .rposition(|step| step.is_step_of(program, it.client)),
+        );
+    }
     let first = witness.steps().first().copied().unwrap_or(0);
     let last_grant = |client: &ClientId| {
         trace

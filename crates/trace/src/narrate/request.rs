@@ -201,11 +201,13 @@ impl Request<'_> {
             program, before, ..
         } = *self.narrator;
         let service = program.locks[usize::from(lock)].service;
-        out.cell(
-            service,
-            phrase::held(program, before, lock),
-            TextStyle::Plain,
-        );
+        for lock in program.sharing.family(lock) {
+            out.cell(
+                service,
+                phrase::held(program, before, lock),
+                TextStyle::Plain,
+            );
+        }
     }
 
     /// Acquisitions, renewals and releases.
@@ -239,8 +241,10 @@ impl Request<'_> {
                 continue;
             }
             let which = lock_suffix(program, lock);
-            let had_lease =
-                |it: &ServerId| before.holders[usize::from(lock)][usize::from(*it)] == Some(client);
+            let had_lease = |it: &ServerId| {
+                before.holders[usize::from(lock)][crate::Frame::field(program, lock, *it, client)]
+                    == Some(client)
+            };
             let action = if let Some(grant) = self.narrator.grant(lock, client) {
                 let token = grant
                     .token

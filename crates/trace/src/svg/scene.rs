@@ -387,6 +387,7 @@ fn stacked(trace: &Trace, lock: LockId, server: ServerId) -> Vec<(usize, &LeaseI
 fn alike(trace: &Trace) -> Vec<(LockId, Vec<ServerId>)> {
     let locks = (0..).take(trace.program().locks.len());
     locks
+        .filter(|_| !trace.program().sharing.is_implicit())
         .flat_map(|lock| {
             alike_of(trace, lock)
                 .into_iter()

@@ -7,7 +7,7 @@ use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::Property;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::Rng;
-use fencepost_test_support::{catalogue, random_model};
+use fencepost_test_support::{catalogue, random_model, random_sharing};
 
 use crate::explanation::{explain, witness};
 use crate::timeline::rows::{Line, rows};
@@ -146,8 +146,11 @@ pub(super) fn walks() -> impl Iterator<Item = Trace> {
             .map(|it| file.model(Some(&it.name), &[]).unwrap())
             .collect::<Vec<_>>()
     });
-    let generated = (0..scale(10, 100)).filter_map(|seed| {
-        ModelFile::parse("random", &random_model::text(seed))
+    let texts = (0..scale(10, 100))
+        .map(random_model::text)
+        .chain((0..scale(8, 40)).map(random_sharing::text));
+    let generated = texts.filter_map(|text| {
+        ModelFile::parse("random", &text)
             .ok()?
             .model(None, &[])
             .ok()

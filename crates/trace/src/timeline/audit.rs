@@ -105,8 +105,16 @@ fn lines(rows: &[[String; 5]], columns: usize) -> Vec<String> {
 
 /// A sentence on whether any leases overlap.
 pub fn verdict(trace: &Trace) -> &'static str {
+    let is_shared = trace
+        .leases
+        .iter()
+        .any(|it| trace.program().sharing.is_shared(it.lock));
     match (trace.leases.len(), trace.leases_are_disjoint()) {
         (0, _) => "No lease was granted.",
+        (_, false) if is_shared => {
+            "Leases of one server OVERLAP beyond what the shared grant allows."
+        }
+        (2.., true) if is_shared => "Leases overlap only as the shared grant allows.",
         (_, false) => "Two leases of one server OVERLAP.",
         (1, true) => "One lease cannot overlap another.",
         (_, true) => "No two leases of one server overlap.",

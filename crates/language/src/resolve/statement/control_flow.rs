@@ -230,6 +230,12 @@ impl Lower<'_, '_> {
         let Some((place, member, most)) = self.collection(of) else {
             return;
         };
+        if self.env.sharing.holders_of(&place.ty).is_some() {
+            self.report
+                .error(&of.span, "`for each` cannot loop over a shared grant")
+                .help("write `for each c in client`, and test `c in readers`");
+            return;
+        }
         let is_queue = matches!(place.ty, Type::Queue(..));
         let ty = place.ty.clone();
         let copy = self.temporary(&format!("members for {}", name.node), Some(ty.clone()));

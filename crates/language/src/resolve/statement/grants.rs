@@ -1,10 +1,42 @@
 //! Lowers the statements that grant, release and revoke locks, recording lease lengths.
 
 use crate::ast::{Expr as Ast, Span, SpannedExpr};
-use crate::program::{Expr, Instruction, Literal, LockId, Ticks, Type};
+use crate::program::{Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Ticks, Type};
 use crate::resolve::env::Variable;
-use crate::resolve::lower::{Lower, ResolvedPlace};
+use crate::resolve::lower::{Context, Lower, ResolvedPlace};
 use crate::resolve::types::{Ty, type_name};
+
+/// The `copy of`, `for` and `promised` clauses of a grant.
+#[derive(Default)]
+pub(super) struct Lease<'a> {
+    joins: bool,
+    length: Option<&'a SpannedExpr>,
+    promised: Option<&'a SpannedExpr>,
+}
+
+impl<'a> Lease<'a> {
+    pub(super) fn new(
+        joins: bool,
+        length: &'a Option<SpannedExpr>,
+        promised: &'a Option<SpannedExpr>,
+    ) -> Self {
+        Lease {
+            joins,
+            length: length.as_ref(),
+            promised: promised.as_ref(),
+        }
+    }
+}
+
+/// A client's field in a shared grant.
+fn entry(holders: &Place, lock: LockId, client: Expr) -> Place {
+    let mut entry = Place {
+        ty: Type::Grant(lock),
+        ..holders.clone()
+    };
+    entry.path.push(PathStep::Index(client, Domain::Client));
+    entry
+}
 
 impl Lower<'_, '_> {
     pub(super) fn set_grant(
@@ -19,15 +51,7 @@ impl Lower<'_, '_> {
             return;
         }
         if let Some(typed) = self.expected(value, &Type::Client) {
-            self.promised(lock, None, None);
-            let line = Instruction::Grant {
-                place: found.place,
-                to: typed.expr,
-                length: None,
-                promised: None,
-                joins: false,
-            };
-            self.emit.line(line, span);
+            self.emit_grant(found.place, lock, Some(typed.expr), &Lease::default(), span);
         }
     }
 
@@ -61,15 +85,96 @@ impl Lower<'_, '_> {
         &mut self,
         target: &SpannedExpr,
         to: &SpannedExpr,
-        joins: bool,
-        length: Option<&SpannedExpr>,
-        promised: Option<&SpannedExpr>,
+        lease: &Lease<'_>,
         span: &Span,
     ) {
-        let Some((found, lock)) = self.grant_field(target) else {
+        // Only `push` gives the index and the grantee the same span.
+        if let Ast::Index(holders, client) = &target.node
+            && client.span == to.span
+        {
+            if let Some(found) = self.place(holders) {
+                self.push_grant(&found, holders, to, lease, span);
+            }
+        } else if let Some(found) = self.target(target)
+            && let Some(lock) = self.grant_field(&found, target)
+        {
+            let to = self.expected(to, &Type::Client).map(|it| it.expr);
+            self.emit_grant(found.place, lock, to, lease, span);
+        }
+    }
+
+    pub(super) fn push_grant(
+        &mut self,
+        found: &ResolvedPlace,
+        target: &SpannedExpr,
+        to: &SpannedExpr,
+        lease: &Lease<'_>,
+        span: &Span,
+    ) {
+        let Some(lock) = self.env.sharing.holders_of(&found.place.ty) else {
+            self.report
+                .error(
+                    &target.span,
+                    "only a shared grant takes a lease with `push`",
+                )
+                .help(
+                    "declare it as a `shared grant`, or leave out `for`, `promised` and `copy of`",
+                );
             return;
         };
-        let to = self.expected(to, &Type::Client);
+        if let Some(to) = self.deterministic(to, &Type::Client) {
+            self.emit_grant(
+                entry(&found.place, lock, to.clone()),
+                lock,
+                Some(to),
+                lease,
+                span,
+            );
+        }
+    }
+
+    pub(super) fn remove_grant(
+        &mut self,
+        holders: &Place,
+        lock: LockId,
+        client: &SpannedExpr,
+        span: &Span,
+    ) {
+        let Some(client) = self.deterministic(client, &Type::Client) else {
+            return;
+        };
+        let end = self.emit.mark();
+        // Clearing a free field ends the caller's promise, so the free fields of others are skipped.
+        if client != Expr::Caller {
+            let mut applies = Expr::In(Box::new(client.clone()), holders.clone());
+            if !self.require_deterministic(&applies, span) {
+                return;
+            }
+            if let Context::Operation(..) = self.context {
+                let is_caller = Expr::Is(Box::new(client.clone()), Box::new(Expr::Caller));
+                applies = Expr::Or(Box::new(is_caller), Box::new(applies));
+            }
+            self.emit.line(Instruction::Branch(applies, end), &(0..0));
+        }
+        self.emit
+            .line(Instruction::Clear(entry(holders, lock, client)), span);
+        self.emit.place(end);
+    }
+
+    /// `to` is `None` after an error. The clauses are still checked.
+    fn emit_grant(
+        &mut self,
+        place: Place,
+        lock: LockId,
+        to: Option<Expr>,
+        lease: &Lease<'_>,
+        span: &Span,
+    ) {
+        let Lease {
+            joins,
+            length,
+            promised,
+        } = *lease;
         let length = match length.map(|length| self.lease_length(length)) {
             Some(None) => return,
             other => other.flatten(),
@@ -93,8 +198,8 @@ impl Lower<'_, '_> {
         let ticks = |one: &Option<(Expr, Ticks)>| one.as_ref().map(|(_, most)| *most);
         self.promised(lock, ticks(&length), ticks(&ahead));
         let line = Instruction::Grant {
-            place: found.place,
-            to: to.expr,
+            place,
+            to,
             length: length.map(|(value, _)| value),
             promised: ahead.map(|(value, _)| value),
             joins,
@@ -117,10 +222,15 @@ impl Lower<'_, '_> {
         Some(ticks)
     }
 
-    pub(super) fn grant_field(&mut self, target: &SpannedExpr) -> Option<(ResolvedPlace, LockId)> {
-        let found = self.target(target)?;
+    fn grant_field(&mut self, found: &ResolvedPlace, target: &SpannedExpr) -> Option<LockId> {
         match found.ty {
-            Ty::Is(Type::Grant(lock)) => Some((found, lock)),
+            Ty::Is(Type::Grant(lock)) => Some(lock),
+            Ty::Is(ref ty) if self.env.sharing.holders_of(ty).is_some() => {
+                self.report
+                    .error(&target.span, "a shared grant has one promise per client")
+                    .help("name the client, as in `revoke readers[c]`");
+                None
+            }
             Ty::Is(ref ty) => {
                 let words = type_name(ty);
                 self.report
@@ -141,7 +251,8 @@ impl Lower<'_, '_> {
 
     pub(super) fn revoke(&mut self, target: &SpannedExpr, span: &Span) {
         if self.in_service("revoke", span)
-            && let Some((found, _)) = self.grant_field(target)
+            && let Some(found) = self.variable_to_assign(target)
+            && self.grant_field(&found, target).is_some()
         {
             self.emit.line(Instruction::Revoke(found.place), span);
         }

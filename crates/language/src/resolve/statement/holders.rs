@@ -1,20 +1,46 @@
 //! Lowers the statements that properties observe: `want`, `hold`, `drop`, `serve` and `effect`.
 
+use super::lock_indices::NamedLock;
 use crate::ast::{self, Expr as Ast, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
-use crate::program::{Instruction, LockId, Snapshot, Type};
+use crate::program::{Instruction, Lock, LockId, Snapshot, Type};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 use crate::resolve::types::{Ty, type_name};
 
 impl Lower<'_, '_> {
-    pub(super) fn own_lock(
+    pub(super) fn want_or_drop(
+        &mut self,
+        named: Option<&SpannedExpr>,
+        what: &str,
+        make: fn(LockId) -> Instruction,
+        span: &Span,
+    ) {
+        if let Some(lock) = self.own_lock(named, what, span) {
+            self.for_each_lock(&lock, None, span, &mut |_, lock, _| make(lock));
+        }
+    }
+
+    /// Gives a model without any `grant` the lock that its clients decide on among themselves.
+    fn declare_implicit_lock(&mut self) {
+        self.env.locks.push(Lock {
+            name: "lock".to_owned(),
+            service: 0,
+            shared: true,
+            quorum: 1,
+            longest: Some(0),
+        });
+        self.env.sharing.is_implicit = true;
+        self.env.changed = true;
+    }
+
+    fn own_lock(
         &mut self,
         named: Option<&SpannedExpr>,
         what: &str,
         span: &Span,
-    ) -> Option<LockId> {
+    ) -> Option<NamedLock> {
         if !self.in_client(what, span) {
             return None;
         }
@@ -32,7 +58,7 @@ impl Lower<'_, '_> {
         }
         let Some(named) = named else {
             if names.len() == 1 {
-                return Some(0);
+                return Some(NamedLock::default());
             }
             self.report
                 .error(span, format!("which lock does it `{what}`?"))
@@ -50,17 +76,7 @@ impl Lower<'_, '_> {
             }
             return None;
         }
-        let (lock, count) = type_exprs::named_lock(self.env, None, named, self.report)?;
-        if count > 1 {
-            self.report
-                .error(&named.span, "which of these locks?")
-                .help(format!(
-                    "add an index, as in `{what} {}`",
-                    self.env.locks[usize::from(lock)].name
-                ));
-            return None;
-        }
-        Some(lock)
+        self.indexed_lock(named, what)
     }
 
     pub(super) fn hold(
@@ -70,6 +86,9 @@ impl Lower<'_, '_> {
         with: Option<&SpannedExpr>,
         span: &Span,
     ) {
+        if lock.is_none() && self.env.locks.is_empty() && !self.env.services.is_empty() {
+            self.declare_implicit_lock();
+        }
         let lock = self.own_lock(lock, "hold", span);
         let timer = match while_.map(|timer| self.timer(timer)) {
             Some(None) => return,
@@ -78,12 +97,7 @@ impl Lower<'_, '_> {
         let token = match with.map(|token| (token, self.expr(token, None))) {
             None => None,
             Some((token, typed)) => match &typed.ty {
-                Ty::Is(Type::Counter(_)) => {
-                    if let (Some(lock), Ty::Is(ty)) = (lock, &typed.ty) {
-                        self.unify_tokens(lock, &ty.clone());
-                    }
-                    Some(typed.expr)
-                }
+                Ty::Is(ty @ Type::Counter(_)) => Some((typed.expr, ty.clone())),
                 Ty::Unknown => return,
                 other => {
                     let words = other.known().map_or("none".to_string(), type_name);
@@ -96,12 +110,16 @@ impl Lower<'_, '_> {
             },
         };
         if let Some(lock) = lock {
-            let line = Instruction::Hold {
-                lock,
-                while_: timer,
-                with: token,
-            };
-            self.emit.line(line, span);
+            self.for_each_lock(&lock, timer.as_ref(), span, &mut |lower, lock, while_| {
+                if let Some((_, ty)) = &token {
+                    lower.unify_tokens(lock, ty);
+                }
+                Instruction::Hold {
+                    lock,
+                    while_,
+                    with: token.as_ref().map(|it| it.0.clone()),
+                }
+            });
         }
     }
 

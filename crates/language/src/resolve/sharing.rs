@@ -1,0 +1,99 @@
+//! Resolves the `at most` and `excluding` clauses of shared grants.
+
+use super::declare::state_fields;
+use super::diagnostics::Diagnostics;
+use super::env::Env;
+use super::type_exprs::{self, Owner};
+use crate::ast::{Declaration, Expr, Spanned, TypeExpr};
+use crate::document::wording::quoted;
+use crate::program::{Domain, LockId, Type};
+
+/// How many clients may have a shared grant at once; `None` for any other declaration.
+pub(super) fn permits(
+    env: &mut Env<'_>,
+    service: usize,
+    field: &Declaration,
+    report: &mut Diagnostics,
+) -> Option<usize> {
+    let TypeExpr::SharedGrant { permits, excluding } = &field.ty.node else {
+        return None;
+    };
+    if permits.is_none() && excluding.is_none() {
+        report
+            .error(&field.ty.span, "this shared grant excludes nobody")
+            .help("write `shared grant at most 2` for a semaphore, or `shared grant excluding writer` for a read lock");
+    }
+    let limit = permits.as_ref().and_then(|expr| {
+        let number = type_exprs::constant_number(env, &Owner::Service(service), expr, report)?;
+        if number < 1 {
+            report
+                .error(
+                    &expr.span,
+                    format!("a shared grant cannot have {number} permits"),
+                )
+                .help("use at least 1");
+        }
+        usize::try_from(number).ok()
+    });
+    Some(limit.unwrap_or(usize::MAX))
+}
+
+/// Records which lock each read lock of a service excludes. Tables are paired entry by entry.
+pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
+    for (_, field) in state_fields(env.decl, env.decl.services[service].source) {
+        let TypeExpr::SharedGrant {
+            excluding: Some(name),
+            ..
+        } = &field.ty.node
+        else {
+            continue;
+        };
+        let named = Spanned {
+            node: Expr::Name(name.node.clone()),
+            span: name.span.clone(),
+        };
+        let (Some(own), Some((other, count))) = (
+            env.lock(service, &field.name.node),
+            type_exprs::named_lock(env, Some(service), &named, report),
+        ) else {
+            continue;
+        };
+        let is_agreed = |lock: LockId| env.locks.get(usize::from(lock)).map(|it| it.shared);
+        let both = format!("{} and {}", quoted(&field.name.node), quoted(&name.node));
+        if own == other {
+            report
+                .error(&name.span, "a shared grant cannot exclude itself")
+                .help("an exclusive lock has the type `grant`");
+        } else if env.sharing.excluded.get(&other) == Some(&own) {
+            report
+                .error(&name.span, format!("{both} already exclude each other"))
+                .help("keep `excluding` on the one that is used for reading, and give the other `at most`");
+        } else if indices(env, service, &field.name.node) != indices(env, service, &name.node) {
+            report
+                .error(&name.span, format!("{both} have different `per` clauses"))
+                .help("give both the same `per` clause");
+        } else if is_agreed(own) != is_agreed(other) {
+            report
+                .error(&name.span, format!("only one of {both} is kept per server"))
+                .help("declare both under `state`, or both under `shared`");
+        } else {
+            let pairs = (own..=LockId::MAX).zip(other..=LockId::MAX);
+            env.sharing.excluded.extend(pairs.take(count));
+        }
+    }
+}
+
+/// The domains of a grant variable's `per` clauses.
+fn indices<'e>(env: &'e Env<'_>, service: usize, name: &str) -> Vec<&'e Domain> {
+    let mut ty = env
+        .fields(service)
+        .find(|it| it.name == name)
+        .map(|it| &it.ty);
+    let mut domains = Vec::new();
+    while let Some(Type::Table(domain, row)) = ty.filter(|it| env.sharing.holders_of(it).is_none())
+    {
+        domains.push(domain);
+        ty = Some(row);
+    }
+    domains
+}
