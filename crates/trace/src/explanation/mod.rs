@@ -84,8 +84,14 @@ fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
     });
     let mut clauses = Vec::new();
     for (position, count) in without_repeats(trace, told) {
-        let own = Narration::of(trace, position).clauses.into_iter();
-        clauses.extend(own.map(|it| (trace.steps[position].seen_at(), it + &count)));
+        let mut own = Narration::of(trace, position).clauses;
+        if let Some(last) = own.last_mut() {
+            *last += &count;
+        }
+        clauses.extend(
+            own.into_iter()
+                .map(|it| (trace.steps[position].seen_at(), it)),
+        );
     }
     let sentence = |clauses: &[(u64, String)]| {
         let texts: Vec<_> = clauses.iter().map(|it| it.1.replace(NBSP, " ")).collect();
