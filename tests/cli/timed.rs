@@ -151,7 +151,10 @@ fn a_story_counts_repeated_faults() {
     let text = shows(
         &check_text(model, &[]),
         1,
-        &["is lost (the first of 9 times, until 900 ms)"],
+        &[
+            "is lost (the first of 9 times, until 900 ms)",
+            "fails: deadline = over",
+        ],
     );
     assert_no_ticks(&text);
 }

@@ -25,6 +25,16 @@ impl Run<'_> {
                         .ok()
                         .map(|it| (name.to_owned(), text(self.program(), &Type::Client, &it)))
                 }
+                Expr::IsRunning(place)
+                    if self.program().timing.is_some() && !bound.contains(&place.base) =>
+                {
+                    let runs = self
+                        .eval(frame, part)
+                        .ok()
+                        .map(|it| it == Value::YesNo(true));
+                    let state = runs.map(|it| if it { "running" } else { "over" }.to_owned());
+                    self.place_name(frame, place).zip(state)
+                }
                 Expr::LeftOf(place) | Expr::IsRunning(place) if !bound.contains(&place.base) => {
                     let left = self.eval(frame, &Expr::LeftOf(place.clone())).ok();
                     self.place_name(frame, place).zip(left).map(|(name, it)| {
