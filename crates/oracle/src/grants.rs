@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type};
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
-use super::history::{History, Position, What};
+use super::history::{History, Position};
 use super::witness::{Action, Claim, Witness};
 
 /// One promise of one server. A renewal is another lease.
@@ -261,10 +261,11 @@ impl<'a> Grants<'a> {
     /// The grant under which a client acts at a position: its latest, unless it has begun a new round since.
     pub(super) fn under(&self, lock: LockId, client: ClientId, at: Position) -> Option<Position> {
         let grant = self.latest(lock, client, at)?;
-        let is_want = |at: &Position| matches!(self.history.records[*at].what, What::Seen(seen) if *seen == Observation::Wanted(client, lock));
-        let starts_over = (grant..at)
-            .filter(is_want)
-            .any(|want| !self.holds(lock, client, want));
+        let mut wants = self
+            .history
+            .wants
+            .range((client, lock, grant)..(client, lock, at));
+        let starts_over = wants.any(|(.., want)| !self.holds(lock, client, *want));
         (!(starts_over && self.history.program.has_separate_rounds(client, lock))).then_some(grant)
     }
 

@@ -1,6 +1,6 @@
 //! The history of a concrete execution: its observations in order, with absolute times and message identities.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 use fencepost_semantics::interpreter::Observation;
@@ -19,6 +19,8 @@ pub(super) struct History<'a> {
     pub(super) ends: Vec<Position>,
     /// The tick at the end of the history.
     pub(super) now: u64,
+    /// Where each client asks for each lock.
+    pub(super) wants: BTreeSet<(ClientId, LockId, Position)>,
     /// For each client and lock, where its belief begins (`true`) and ends.
     beliefs: BTreeMap<(ClientId, LockId), BTreeMap<Position, bool>>,
 }
@@ -43,6 +45,7 @@ impl<'a> History<'a> {
             records: Vec::new(),
             ends: Vec::new(),
             now: 0,
+            wants: BTreeSet::new(),
             beliefs: BTreeMap::new(),
         };
         let mut in_flight = BTreeMap::new();
@@ -82,6 +85,9 @@ impl<'a> History<'a> {
         });
         match *seen {
             Observation::Ticked => self.now += 1,
+            Observation::Wanted(client, lock) => {
+                self.wants.insert((client, lock, at));
+            }
             Observation::Sent { letter, .. } | Observation::Doubled { copy: letter, .. } => {
                 in_flight.insert(letter, at);
             }
