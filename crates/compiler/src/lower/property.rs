@@ -158,7 +158,7 @@ impl Builder<'_> {
                             |b| b.set(status, 0),
                             |b| {
                                 b.when(trigger.and(is_clear), |b| {
-                                    b.set(status, 1 + within.unwrap_or(0))
+                                    b.set(status, 1 + within.unwrap_or(0));
                                 });
                             },
                         ),

@@ -2,7 +2,7 @@
 
 use super::cursor::{Cursor, ParseResult, is_reserved};
 use super::expr::{at, into_call};
-use super::token::{self, Token};
+use super::token::{self, Lexeme, Token};
 use crate::ast::{Binder, Domain, Expr, Formula, Quantifier, SpannedExpr, Stmt};
 use crate::diagnostic::Diagnostic;
 
@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostic;
 /// # Errors
 /// The first syntax error.
 pub fn parse_condition(text: &str) -> Result<SpannedExpr, Diagnostic> {
-    whole(text, |line| line.expr())
+    whole(&lexemes(text)?, Cursor::expr)
 }
 
 /// Parses the value of `for-each`, such as `c in worker`.
@@ -19,16 +19,22 @@ pub fn parse_condition(text: &str) -> Result<SpannedExpr, Diagnostic> {
 /// # Errors
 /// The first syntax error.
 pub fn parse_binder(text: &str) -> Result<Binder, Diagnostic> {
-    whole(text, |line| line.quantifier_binder())
+    whole(&lexemes(text)?, Cursor::quantifier_binder)
 }
 
-fn whole<T>(text: &str, parse: fn(&mut Cursor<'_>) -> ParseResult<T>) -> ParseResult<T> {
+fn lexemes(text: &str) -> ParseResult<Vec<Lexeme>> {
     let (lines, errors) = token::lines(text);
     if let Some(error) = errors.into_iter().next() {
         return Err(error);
     }
-    let lexemes: Vec<_> = lines.into_iter().flat_map(|it| it.lexemes).collect();
-    let mut line = Cursor::new(&lexemes);
+    Ok(lines.into_iter().flat_map(|it| it.lexemes).collect())
+}
+
+fn whole<'a, T>(
+    lexemes: &'a [Lexeme],
+    parse: fn(&mut Cursor<'a>) -> ParseResult<T>,
+) -> ParseResult<T> {
+    let mut line = Cursor::new(lexemes);
     line.in_formula = true;
     let parsed = parse(&mut line)?;
     line.end()?;
@@ -140,6 +146,6 @@ impl Cursor<'_> {
 }
 
 /// Whether a line is `assert C`.
-pub(crate) fn is_assertion(lexemes: &[token::Lexeme]) -> bool {
+pub(crate) fn is_assertion(lexemes: &[Lexeme]) -> bool {
     Cursor::new(lexemes).is_at_assertion()
 }

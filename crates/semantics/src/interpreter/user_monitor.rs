@@ -66,7 +66,7 @@ impl<'a> UserMonitor<'a> {
             match self.property.kind {
                 PropertyKind::Response(_) if condition => *status = 0,
                 PropertyKind::Response(within) if trigger && *status == 0 => {
-                    *status = 1 + within.unwrap_or(0)
+                    *status = 1 + within.unwrap_or(0);
                 }
                 PropertyKind::Response(_) => {}
                 kind => {

@@ -51,7 +51,7 @@ fn find(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
     let executed = trace.steps[position]
         .lines
         .iter()
-        .filter(|it| it.0 == callee.code);
+        .filter(|it| it.0 == callee.code && !program.is_assertion(it.0, it.1));
     let mut guard = None;
     for pc in executed.map(|it| usize::from(it.1)) {
         match &code[pc] {
