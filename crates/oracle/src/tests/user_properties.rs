@@ -260,6 +260,27 @@ fn merged_and_symmetric_servers_are_counted_separately() {
 }
 
 #[test]
+fn conditions_see_shared_and_implicit_locks() {
+    let three = |text: String| text.replace("[client.c]", "[client.c]\ncopies = 3");
+    let shared = three(with_code(
+        "state\n  slots: shared grant at most 2\noperation take\n  refuse if length of slots is 2\n  push caller to slots",
+        "retry s.take\nhold\nwait any",
+    ));
+    let implicit = three(with_code("operation go", "hold\nwait any"));
+    for (text, invariant, result) in [
+        (&shared, "all d in s.slots: d holds s.slots", "proved"),
+        (&shared, "length of s.slots < 2", "found, s.slots = [A, B]"),
+        (&shared, "(count d in c: d holds) <= 2", "proved"),
+        (&implicit, "(count d in c: d holds) <= 2", "found"),
+    ] {
+        assert_result(
+            &with_property(text, &format!("always = '{invariant}'")),
+            result,
+        );
+    }
+}
+
+#[test]
 fn vacuous_proofs_give_their_reason() {
     for (table, reason) in [
         ("always = '1 < 2'", "the condition is constant"),

@@ -117,7 +117,11 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
             Value::List(members) | Value::Table(members),
             Type::Queue(ty, _) | Type::Set(ty, _) | Type::Table(_, ty),
         ) => {
-            let members: Vec<_> = members.iter().map(|it| text(program, ty, it)).collect();
+            // A shared grant is shown as the set of its holders.
+            let members = members
+                .iter()
+                .filter(|it| !matches!(it, Value::Grant { to: None, .. }));
+            let members: Vec<_> = members.map(|it| text(program, ty, it)).collect();
             format!("[{}]", members.join(", "))
         }
         (Value::Record(values), Type::Record(fields)) => {
