@@ -75,13 +75,17 @@ impl Content {
         let (product, listing) = searches.next()?;
         let mut content = Content::new(product, &listing);
         for (product, listing) in searches {
-            content.findings.extend(
-                listing
-                    .findings
-                    .iter()
-                    .map(|it| Entry::new(it, &product, &content.product)),
-            );
-            if product.asked.iter().any(|it| !it.is_about_loops()) {
+            let entries: Vec<_> = listing
+                .findings
+                .iter()
+                .map(|it| Entry::new(it, &product, &content.product))
+                .collect();
+            // stateright would claim that a property holds if its counterexample is not a path here.
+            let can_follow = entries
+                .iter()
+                .all(|it| it.path.is_some() == it.trace.is_some());
+            content.findings.extend(entries);
+            if can_follow && product.asked.iter().any(|it| !it.is_about_loops()) {
                 content.observers.push(product);
             }
         }

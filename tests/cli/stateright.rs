@@ -89,6 +89,12 @@ fn both_pages_show_user_properties() {
         assert!(discovery(&status, name).is_some(), "{name}");
     }
 
+    let mut server = explore_text(crate::user_properties::POOL, &["--property", "full"]);
+    let link = server.printed_link("full");
+    assert!(
+        last_step(server.addr, path_of(&link), "outcome").contains("the last event reaches full")
+    );
+
     let server = explore_text(crate::user_properties::POOL, &["--set", "size=1"]);
     let status = run_to_completion(server.addr);
     for name in ["assertions", "exclusive", "full"] {

@@ -101,6 +101,37 @@ fn one_report_has_all_verdicts_with_values_and_locations() {
 }
 
 #[test]
+fn a_missed_deadline_is_marked_although_only_time_passes() {
+    assert_output(
+        &check_text(POOL, &["--property", "prompt"]),
+        1,
+        &["<-- prompt", "From tick 0"],
+    );
+}
+
+/// The template's lock is unfair: a holder can take it again between two polls of the other client.
+#[test]
+fn starvation_is_checked_only_if_requested_or_expected() {
+    let template = template::text("t");
+    let model =
+        template.split_once("[adversary]").unwrap().0.to_owned() + "[[variant]]\nname = 'v'\n";
+    let expecting = format!("{model}expect.starvation = 'violated'");
+    let (variant, named) = (["--variant", "v"], ["--property", "starvation"]);
+    assert_output(&check_text(&model, &variant), 0, &["passed"]);
+    assert_output(
+        &check_text(&expecting, &variant),
+        1,
+        &["FAILED (violated: starvation)", "stuck-lock proved"],
+    );
+    assert_output(
+        &check_text(&model, &named),
+        1,
+        &["v X!", "counterexample to starvation"],
+    );
+    assert_output(&check_text(&expecting, &named), 0, &["as expected"]);
+}
+
+#[test]
 fn exit_codes_follow_the_selected_property() {
     let home = directory(POOL);
     for (options, code, part) in [

@@ -1,7 +1,7 @@
 //! Describes one state as a text table.
 
 use fencepost_language::program::ThreadId;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::PropertyInfo;
 
 use crate::{Frame, Trace, phrase, time, variables};
 
@@ -22,13 +22,19 @@ pub fn describe_node(trace: &Trace, now: &Frame) -> String {
         trace,
         now,
         "the last event violates",
-        |property| !property.is_note(),
+        |it| !it.has_examples(),
+    ));
+    lines.extend(violations_line(
+        trace,
+        now,
+        "the last event reaches",
+        |it| it.is_goal(),
     ));
     lines.extend(violations_line(
         trace,
         now,
         "a note on the last event:",
-        Property::is_note,
+        |it| it.has_examples() && !it.is_goal(),
     ));
     lines.join("\n") + "\n"
 }
@@ -38,14 +44,15 @@ fn violations_line(
     trace: &Trace,
     now: &Frame,
     words: &str,
-    kind: impl Fn(Property) -> bool,
+    kind: impl Fn(&PropertyInfo) -> bool,
 ) -> Option<String> {
     let names: Vec<_> = now
         .node
         .violated
         .iter()
-        .filter(|property| kind(*property))
-        .map(|it| trace.property_name(it))
+        .map(|it| PropertyInfo::of(trace.program(), it))
+        .filter(kind)
+        .map(PropertyInfo::name)
         .collect();
     (!names.is_empty()).then(|| format!("{words} {}", names.join(", ")))
 }

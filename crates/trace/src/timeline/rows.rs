@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
 
 use super::cell::{Cell, TextStyle, non_breaking};
 use super::row::Row;
@@ -140,7 +140,8 @@ fn mark(trace: &Trace, row: &mut Row, property: Property) {
         "<-- {}",
         trace.property_name(property).replace('-', " ")
     ));
-    let style = if property.is_note() {
+    let is_example = PropertyInfo::of(trace.program(), property).has_examples();
+    let style = if is_example {
         TextStyle::Note
     } else {
         TextStyle::Violation
@@ -149,7 +150,7 @@ fn mark(trace: &Trace, row: &mut Row, property: Property) {
     if let Some(cell) = row.services.get_mut(usize::from(row.service.unwrap_or(0))) {
         cell.push(text, style);
     }
-    if !property.is_note() {
+    if !is_example {
         row.actions.iter_mut().for_each(|it| it.2 = style);
     }
 }
