@@ -62,21 +62,25 @@ impl Content {
     }
 
     fn with_others(product: Product, listing: &Listing, others: &[(Product, Listing)]) -> Content {
-        let observers = others
-            .iter()
-            .map(|it| it.0.clone())
-            .filter(|product| product.asked.iter().any(|it| !it.is_about_loops()));
         let mut content = Content {
             world: listing.world.clone(),
             findings: Vec::new(),
             product: product.clone(),
-            observers: observers.collect(),
+            observers: Vec::new(),
             shortcuts: HashMap::new(),
             replays: vec![Arc::new(Trace::beginning(&product))],
         };
         content.add(&product, listing);
         for (product, listing) in others {
+            let first = content.findings.len();
             content.add(product, listing);
+            // stateright would claim that a property holds if its counterexample is not a path here.
+            let can_follow = content.findings[first..]
+                .iter()
+                .all(|it| it.path.is_some() == it.trace.is_some());
+            if can_follow && product.asked.iter().any(|it| !it.is_about_loops()) {
+                content.observers.push(product.clone());
+            }
         }
         content
     }
@@ -121,6 +125,7 @@ impl Content {
             )
         });
         let (product, listing) = searches.next()?;
+
         Some(Content::with_others(
             product,
             &listing,
