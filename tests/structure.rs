@@ -24,6 +24,7 @@ fn assert_never_mentions(path: &Path, forbidden: &[&str]) {
         "tests",
         "tests.rs",
         "test-support",
+        "crates/replay",
         "property/fixtures.rs",
         "src/catalogue.rs",
         "document/keys.rs",

@@ -21,7 +21,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: rustup component add rustfmt clippy
-      - run: bash .ci/run
+      - name: Lints, tests and replay on real servers
+        run: bash .ci/run
 
   oldest-rust:
     name: The oldest Rust that Cargo.toml promises

@@ -22,3 +22,8 @@ jobs:
       - uses: actions/checkout@v4
       - run: rustup component add rustfmt clippy
       - run: bash .ci/run
+      - name: Replay new random paths on real servers
+        run: |
+          tail -n +2 models/replayed.csv | while IFS=, read -r model variant _; do
+            target/debug/fencepost-replay "$model" --variant "$variant" --random 10 --seed "${GITHUB_RUN_NUMBER}0"
+          done

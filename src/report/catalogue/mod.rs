@@ -3,6 +3,7 @@
 mod cell;
 mod overview;
 mod page;
+mod replayed;
 
 use std::fmt::Write as _;
 

@@ -7,7 +7,7 @@ use fencepost_loader::{ModelFile, Variant, path_of};
 use fencepost_semantics::property::PropertyId;
 
 use super::cell::{cell, line, violated};
-use super::overview;
+use super::{overview, replayed};
 
 /// The directory under `models/` and the heading of each group of models.
 const GROUPS: [(&str, &str); 3] = [
@@ -73,6 +73,7 @@ fn section(model: &ModelFile) -> String {
         directory(model)
     );
     if directory(model).is_empty() {
+        text.push_str(&replayed::paragraphs(&model.name));
         let _ = writeln!(text, "{}", overview::table(model));
     }
     let properties: BTreeSet<_> = model

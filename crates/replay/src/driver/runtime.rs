@@ -1,0 +1,25 @@
+//! Runs asynchronous clients from synchronous drivers.
+
+use std::sync::LazyLock;
+
+use tokio::runtime::{Builder, Handle};
+
+use super::REQUEST_TIMEOUT;
+use crate::error::{Error, Result};
+
+/// A thread of its own keeps connections served between requests.
+static RUNTIME: LazyLock<std::io::Result<Handle>> = LazyLock::new(|| {
+    let runtime = Builder::new_current_thread().enable_all().build()?;
+    let handle = runtime.handle().clone();
+    std::thread::Builder::new().spawn(move || runtime.block_on(std::future::pending::<()>()))?;
+    Ok(handle)
+});
+
+pub(super) fn block_on<T>(request: impl Future<Output = Result<T>>) -> Result<T> {
+    let runtime = RUNTIME.as_ref().map_err(Error::setup)?;
+    runtime.block_on(async {
+        tokio::time::timeout(REQUEST_TIMEOUT, request)
+            .await
+            .map_err(Error::request)?
+    })
+}

@@ -1,0 +1,29 @@
+//! Sanitised output. Write errors are ignored, so a closed pipe changes neither clean-up nor the exit code.
+
+#![allow(clippy::disallowed_methods, reason = "all output passes through here")]
+
+use std::io::Write;
+
+use fencepost::report::sanitise::Sanitised;
+
+const MODEL_WIDTH: usize = 46;
+
+pub(crate) fn line(text: &str) {
+    write(std::io::stdout(), text);
+}
+
+pub(crate) fn error(text: &str) {
+    write(std::io::stderr(), text);
+}
+
+fn write(mut stream: impl Write, text: &str) {
+    let _ = writeln!(stream, "{}", Sanitised::plain(text.trim_end()).as_str());
+}
+
+/// Prints one row of the transcript, with a line for each real request.
+pub(crate) fn row(step: &str, tick: &str, model: &str, real: &[String]) {
+    let real = real.join(&format!("\n{}", " ".repeat(MODEL_WIDTH + 14)));
+    line(&format!(
+        "{step:>4}  {tick:>4}  {model:MODEL_WIDTH$}  {real}"
+    ));
+}
