@@ -36,7 +36,7 @@ static SYSTEMS: [System; 5] = [
     },
     System {
         model: "zookeeper",
-        tick_ms: 300,
+        tick_ms: 600,
         services: &[zookeeper::MAPPING, store::BY_FENCE],
     },
     System {
