@@ -161,7 +161,7 @@ impl Program {
                             .iter()
                             .any(|it| caller.lines.contains(&Instruction::Want(*it))));
                 let is_for_caller = !joins && value(to) == Some(Literal::Client(client));
-                if !locks.is_empty() && (is_retried || is_for_caller && !only_renews(lines)) {
+                if !locks.is_empty() && (is_retried || is_for_caller && !only_extends(lines)) {
                     found.insert(locks);
                 }
             }
@@ -272,7 +272,7 @@ fn requires_membership(lines: &[Instruction], entry: &Place) -> bool {
 }
 
 /// Whether an operation checks the caller or an id, and never whether the lock is free or has expired.
-fn only_renews(lines: &[Instruction]) -> bool {
+fn only_extends(lines: &[Instruction]) -> bool {
     let (mut checks_identity, mut checks_vacancy) = (false, false);
     for line in lines {
         each_expr(line, &mut |expr| match expr {

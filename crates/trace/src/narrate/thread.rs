@@ -115,7 +115,7 @@ impl Narrator<'_> {
 
     fn actions(&self, out: &mut Narration, client: ClientId) -> Vec<Action> {
         let mut actions = self.requests(out, client);
-        // Acquiring implies `hold`, and releasing implies `drop`.
+        // Acquiring implies `hold`, releasing implies `drop`, and a call implies what led to it.
         let releases = actions
             .iter()
             .any(|(_, it)| it.lane.starts_with("releases"));
@@ -129,7 +129,9 @@ impl Narrator<'_> {
                     releases
                         || !holds && !self.before.believes[usize::from(client)][usize::from(lock)]
                 }
-                Observation::Wanted(..) => !self.calls.is_empty(),
+                Observation::Wanted(..) | Observation::LookedAtTimer(_, true) => {
+                    !self.calls.is_empty()
+                }
                 _ => false,
             };
             if !is_implied {

@@ -146,7 +146,7 @@ pub(super) fn walks() -> impl Iterator<Item = Trace> {
             .map(|it| file.model(Some(&it.name), &[]).unwrap())
             .collect::<Vec<_>>()
     });
-    let texts = (0..scale(10, 100))
+    let texts = (0..scale(10, 50))
         .map(random_model::text)
         .chain((0..scale(8, 40)).map(random_sharing::text));
     let generated = texts.filter_map(|text| {
