@@ -22,12 +22,15 @@ mod witness;
 
 use std::time::Instant;
 
+use fencepost_language::program::Program;
+use fencepost_language::timing::{MAX_DURATION, Nanos};
 use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::interpreter::timed::true_time;
 use fencepost_semantics::property::Property;
 
 use self::pass::Pass;
 use crate::cancel::Deadline;
-use crate::{Failure, Limits, Outcome, Task};
+use crate::{Cause, Failure, Limits, Outcome, Task};
 
 /// Why a property is unknown after a complete search.
 pub(crate) const UNCONFIRMED: &str = "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try single clock rates, or durations further from the threshold";
@@ -45,9 +48,30 @@ enum Answer<T> {
     Undecided,
 }
 
+/// Whether every timer is short enough that the arithmetic of zones cannot overflow.
+fn fits(program: &Program) -> bool {
+    let (Some(timing), clocks) = (&program.timing, &program.adversary.clocks) else {
+        return true;
+    };
+    let jumps = clocks.jumps.iter().map(|it| {
+        timing
+            .duration(it.back)
+            .saturating_mul(it.times.unwrap_or(1).into())
+    });
+    let longest = jumps
+        .chain(timing.durations.last().copied())
+        .fold(0, Nanos::saturating_add);
+    let mut phases = clocks.all.iter().flat_map(|it| &it.beats);
+    phases.all(|it| true_time(longest, it.rate).1.max(longest) <= 10 * MAX_DURATION)
+}
+
 /// Checks all properties of a timed program. The counts are the sums over the passes.
 pub(crate) fn explore(task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
     let (begin, program) = (Instant::now(), &task.program);
+    if !fits(program) {
+        let message = "slow clocks and backward jumps can stretch a duration beyond 10 years; use shorter durations";
+        return Err(Failure::new(Cause::Model, message));
+    }
     let deadline = Deadline::new(limits, begin);
     let mut outcome = Outcome {
         asked: task.asked,

@@ -125,13 +125,14 @@ impl State {
     /// Whether a delivery must precede all steps of this tick.
     pub(super) fn has_to_arrive(&self, program: &Program) -> bool {
         let mut links = program.network.links.iter().zip(&self.letters);
-        links.any(|(link, messages)| {
-            let delay = program.network.delay(link.service);
-            let is_due = |left: Ticks| delay.is_some_and(|delay| delay.is_due(left));
-            messages
-                .iter()
-                .any(|message| message.remaining_delay().is_some_and(is_due))
-        })
+        program.timing.is_none()
+            && links.any(|(link, messages)| {
+                let delay = program.network.delay(link.service);
+                let is_due = |left: Ticks| delay.is_some_and(|delay| delay.is_due(left));
+                messages
+                    .iter()
+                    .any(|message| message.remaining_delay().is_some_and(is_due))
+            })
     }
 
     /// `Some(is_urgent)` if a message can advance now.
