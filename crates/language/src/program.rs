@@ -721,6 +721,16 @@ pub struct Call {
     pub within: Option<Expr>,
 }
 
+impl Call {
+    /// Whether the result goes to a `state` variable. Others can see it there, so a label after a late reply starts a step.
+    #[must_use]
+    pub fn stores_in_state(&self) -> bool {
+        self.into
+            .iter()
+            .any(|it| !matches!(it.base, Base::Local(_)))
+    }
+}
+
 /// The servers that are called.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CallTarget {

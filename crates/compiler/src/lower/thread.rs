@@ -294,7 +294,7 @@ impl<'a> Builder<'a> {
                 Some(states) => b.take_replies(states),
                 None => b.collect_replies(thread, call),
             };
-            finish(b, &replies, false);
+            finish(b, &replies, call.stores_in_state());
         };
         self.branch(is_pending, resume, |b| {
             b.signal_call(scope, point.pc, CallStage::Issued);

@@ -142,6 +142,7 @@ impl Run<'_> {
             {
                 let state = self.state.threads[usize::from(id)].call.take();
                 let outcomes = state.map(|state| state.outcomes()).unwrap_or_default();
+                progress.is_effective = call.stores_in_state();
                 self.answer(frame, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
@@ -149,6 +150,7 @@ impl Run<'_> {
                 if is_leaving && self.state.is_in_flight(self.program(), id, call) =>
             {
                 let outcomes = self.take_replies(id, call);
+                progress.is_effective = call.stores_in_state();
                 self.answer(frame, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
