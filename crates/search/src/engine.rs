@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_language::properties::PropertyKind;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::static_cutoffs::known_in_advance;
@@ -25,6 +26,15 @@ impl Task {
             if !outcome.bounds.contains(&reason) {
                 outcome.bounds.push(reason);
             }
+        }
+        let has_deadline = self
+            .program
+            .selected_property()
+            .is_some_and(|it| matches!(it.kind, PropertyKind::Response(Some(_))));
+        let is_bounded =
+            outcome.has_met(Cutoff::InFlightBound) || outcome.has_met(Cutoff::CounterBound);
+        if has_deadline && is_bounded && !outcome.has_met(Cutoff::Deadline) {
+            outcome.bounds.push(Cutoff::Deadline.reason().to_owned());
         }
         if outcome.has_met(Cutoff::ClockDrift) {
             // These paths were found as if `now` did not drift.

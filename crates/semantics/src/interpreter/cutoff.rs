@@ -35,13 +35,15 @@ pub enum Cutoff {
     MovedTimer,
     /// It is not known which lock of a table a call asks for.
     LockIndex,
+    /// A bound has cut executions off, which a response property with a deadline needs.
+    Deadline,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 15] = [
+    pub const ALL: [Cutoff; 16] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -56,6 +58,7 @@ impl Cutoff {
         Cutoff::BufferedSnapshot,
         Cutoff::MovedTimer,
         Cutoff::LockIndex,
+        Cutoff::Deadline,
         Cutoff::LiveIds,
     ];
 
@@ -103,6 +106,9 @@ impl Cutoff {
             }
             Cutoff::LockIndex => {
                 "a call acquires a lock whose index is only known at run time; pass a constant index, or put a `want` before each try"
+            }
+            Cutoff::Deadline => {
+                "a bound may cut executions off before the deadline; raise `under-way`, or bound the clients' attempts"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"
