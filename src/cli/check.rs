@@ -68,7 +68,10 @@ impl Check {
             false => self.outputs.clone(),
         };
         outputs.check_files(&jobs)?;
-        jobs.iter().try_for_each(|job| self.search.check_job(job))?;
+        // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
+        if jobs.iter().all(|job| job.model.program.timing.is_some()) {
+            jobs.iter().try_for_each(|job| self.search.check_job(job))?;
+        }
         let search = self.search.search()?;
         let options = human::ReportOptions {
             color: wants_color(),

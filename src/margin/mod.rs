@@ -199,6 +199,11 @@ impl Margin<'_> {
             .into_iter()
             .map(phrase)
             .chain(configured)
+            .chain(
+                key.overridden_by
+                    .iter()
+                    .map(|it| format!("not varied: {it}")),
+            )
             .collect();
         phrases.join("; ")
     }

@@ -154,7 +154,9 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         let waits = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits);
         program.lines_of(thread).any(waits) && program.can_be_stopped(thread)
     });
+    let has_timeout = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some()));
     let rules = [
+        (has_timeout, " and `within` on a call has no effect"),
         (sends_read, " and `send` counts as a read"),
         (
             spares_one,

@@ -434,3 +434,16 @@ fn a_competitor_is_hurt_by_the_tick_at_which_it_comes() {
     assert_eq!(when_b_comes_at(15), ["proved within bounds", "violated"]);
     assert_eq!(when_b_comes_at(16), ["proved within bounds"; 2]);
 }
+
+#[test]
+fn a_timed_variant_does_not_rule_out_another_engine_for_the_rest() {
+    let output = fencepost(&[
+        "check",
+        "redis-single",
+        "--engine",
+        "plain",
+        "--max-states",
+        "10",
+    ]);
+    assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
+}

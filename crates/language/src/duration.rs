@@ -28,6 +28,10 @@ pub fn parse(text: &str) -> Result<Nanos, String> {
     loop {
         let unit = rest.trim_start_matches(is_numeral);
         let after = unit.trim_start_matches(|c| !is_numeral(c));
+        // humantime reads this as months.
+        if unit[..unit.len() - after.len()].trim() == "M" {
+            return Err(format!("unknown unit `M`: {UNITS}"));
+        }
         let term = humantime::parse_duration(&rest[..rest.len() - after.len()]);
         sum += term.map_err(|error| cause(text, &error))?.as_nanos();
         rest = after;
@@ -132,6 +136,7 @@ mod tests {
             ("99999999999999999999999s", "too long"),
             ("18446744073709551615s1000ms", "too long"),
             ("3 parsecs", "unknown unit `parsecs`"),
+            ("1M", "unknown unit `M`"),
             ("1m30", "needs a unit"),
             ("1 0s", "needs a unit"),
             ("0.0000000001s", "too many digits"),

@@ -27,6 +27,8 @@ pub struct Tunable {
     pub range: RangeInclusive<i64>,
     /// The largest comparable constant in the model, as a scale for searches.
     pub scale: i64,
+    /// The more specific keys that replace this one for some clients or services.
+    pub overridden_by: Vec<String>,
     kind: Kind,
     overrides: Vec<Override>,
 }
@@ -93,6 +95,7 @@ impl Tunable {
             _ => ((*quantity.range.end()).into(), values.largest_number()),
         };
         Ok(Tunable {
+            overridden_by: values.more_specific(&key),
             key,
             is_duration,
             configured: configured.map(magnitude),
@@ -198,6 +201,28 @@ impl Values {
             node: node?,
         };
         evaluate::field(&field, &mut self.model.parameters.clone()).ok()
+    }
+
+    /// The settings that name a client or service within `key`, as `network.lock.delay` does for `network.delay`.
+    fn more_specific(&self, key: &str) -> Vec<String> {
+        let Some((table, rule @ ("pauses" | "delay"))) =
+            key.trim_end_matches(".length").rsplit_once('.')
+        else {
+            return Vec::new();
+        };
+        let mut keys: Vec<String> = self
+            .settings
+            .iter()
+            .filter_map(|(known, _)| {
+                let (owner, _) = known
+                    .strip_prefix(table)?
+                    .strip_prefix('.')?
+                    .split_once(&format!(".{rule}"))?;
+                Some(format!("{table}.{owner}.{rule}"))
+            })
+            .collect();
+        keys.dedup();
+        keys
     }
 
     fn largest_number(&self) -> i64 {

@@ -33,7 +33,7 @@ use crate::cancel::Deadline;
 use crate::{Cause, Failure, Limits, Outcome, Task};
 
 /// Why a property is unknown after a complete search.
-pub(crate) const UNCONFIRMED: &str = "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try single clock rates, or durations further from the threshold";
+pub(crate) const UNCONFIRMED: &str = "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try without clock drift and jumps, or with durations further from the threshold";
 
 /// The entry of [`Outcome::bounds`] that makes one property unknown.
 pub(crate) fn unconfirmed(property: Property) -> String {

@@ -126,6 +126,10 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
             Some(client) => format!("id {number} of {}", client.name),
             None => format!("id {number}"),
         },
+        // Beyond the horizon, the distance to now has been shortened.
+        (Value::Instant(offset), Type::Instant { ahead, .. }) if -offset >= i32::from(*ahead) => {
+            format!("now{offset:+} or earlier")
+        }
         (Value::Instant(offset), _) => format!("now{offset:+}"),
         (Value::Snapshot { current, .. }, _) => {
             if *current { "current" } else { "outdated" }.to_owned()
