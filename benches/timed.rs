@@ -154,6 +154,8 @@ fn margins() -> Fallible<()> {
                 "100ms",
                 "--to",
                 "32s",
+                "--timeout",
+                "60",
             ];
             let report = run(&[&["margin", system, key], &options[..]].concat())?.report;
             let summary = report["summary"].as_str().ok_or("no summary")?;

@@ -174,7 +174,7 @@ impl Executor<'_> {
         match self.intent(client) {
             Intent::Act if is_ready && self.may_step(thread, step) => self.turn(client)?,
             Intent::Take(_) if is_ready && !self.has_taken_written_step(client) => {
-                self.turn(client)?
+                self.turn(client)?;
             }
             Intent::Absent if is_due => self.absent(client)?,
             Intent::Gap if is_due && self.is_in_a_call(client) => self.continue_after_reply(client),
@@ -245,11 +245,11 @@ impl Executor<'_> {
         for event in self.enabled() {
             match event {
                 Event::Act { thread, .. } => {
-                    instants.extend(self.stepped_at[usize::from(thread)].map(|it| it + step))
+                    instants.extend(self.stepped_at[usize::from(thread)].map(|it| it + step));
                 }
                 // The listed delays lead to the timers' bounds.
                 _ if !self.node.state.timers.is_empty() => {
-                    instants.push(self.tick + event.duration())
+                    instants.push(self.tick + event.duration());
                 }
                 _ => {}
             }

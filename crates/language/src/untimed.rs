@@ -76,7 +76,7 @@ impl Program {
 fn tests_timer(condition: &Expr) -> bool {
     let mut found = false;
     each_part(condition, &mut |it| {
-        found |= matches!(it, Expr::IsRunning(_))
+        found |= matches!(it, Expr::IsRunning(_));
     });
     found
 }

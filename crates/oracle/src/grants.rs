@@ -106,7 +106,7 @@ impl<'a> Grants<'a> {
                     lock,
                     now: true,
                 } if sharing.is_implicit() && !history.believes(client, lock, at) => {
-                    grants.begun.push((at, lock, client))
+                    grants.begun.push((at, lock, client));
                 }
                 Observation::Expired {
                     lock,
@@ -348,7 +348,7 @@ impl<'a> Grants<'a> {
     /// The first token of a grant is not higher than the first token of an earlier grant, or than any token shown
     /// before it under an earlier grant or under none.
     pub(super) fn tokens_out_of_order(&self) -> Option<Witness> {
-        let mut shown: Vec<(LockId, Option<Position>, (Action, u16), bool)> = Vec::new();
+        let mut shown: Vec<(_, _, (Action, u16), _)> = Vec::new();
         for (at, seen) in self.history.seen() {
             let Observation::Held {
                 client,

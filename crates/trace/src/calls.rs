@@ -81,7 +81,7 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
         for (_, signal) in signals.iter().filter(|it| it.0 == at) {
             match signal {
                 Signal::Request(service, operation, arguments) => {
-                    request = Some((*service, *operation, arguments.clone()))
+                    request = Some((*service, *operation, arguments.clone()));
                 }
                 Signal::Results(values) => results.clone_from(values),
                 _ => {}

@@ -339,7 +339,7 @@ impl Replay<'_> {
                 now.clocks[usize::from(clock)] += time::signed(self.program, ahead);
             }
             Observation::Jumped { clock, by } => {
-                now.clocks[usize::from(clock)] += time::signed(self.program, by)
+                now.clocks[usize::from(clock)] += time::signed(self.program, by);
             }
             Observation::Paused(of) => now.paused.push(of),
             Observation::Resumed(of) => now.paused.retain(|other| *other != of),

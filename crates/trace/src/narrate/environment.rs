@@ -130,7 +130,7 @@ impl Narrator<'_> {
         for machine in machines {
             match *machine {
                 Machine::Node(node) => {
-                    names.extend(self.program.inhabitants(node).map(|it| self.name(it)))
+                    names.extend(self.program.inhabitants(node).map(|it| self.name(it)));
                 }
                 Machine::Server(service, server) => servers.push((service, server)),
             }
@@ -212,7 +212,7 @@ impl Narrator<'_> {
                         .extend((rate != Rate::TRUE).then(|| (clock, format!("runs at {rate}"))));
                 }
                 Observation::Jumped { clock, by } => {
-                    changes.push((clock, format!("jumps {}", offset(by))))
+                    changes.push((clock, format!("jumps {}", offset(by))));
                 }
                 _ => {}
             }
@@ -224,7 +224,7 @@ impl Narrator<'_> {
             match self.program.adversary.clocks.all[usize::from(clock)].of {
                 ClockOwner::Node(node) => self.at_machine(out, Machine::Node(node), &text),
                 ClockOwner::Server(service, server) => {
-                    self.at_machine(out, Machine::Server(service, server), &text)
+                    self.at_machine(out, Machine::Server(service, server), &text);
                 }
                 ClockOwner::Shared(service) => out.cell(service, text, self.style()),
             }

@@ -29,7 +29,7 @@ impl Lower<'_, '_> {
     pub(super) fn require_deterministic(&mut self, value: &Expr, span: &Span) -> bool {
         let mut chooses = false;
         each_part(value, &mut |it| {
-            chooses |= matches!(it, Expr::AnyOf(..) | Expr::Pick(..))
+            chooses |= matches!(it, Expr::AnyOf(..) | Expr::Pick(..));
         });
         if chooses {
             self.report

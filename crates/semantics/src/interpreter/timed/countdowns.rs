@@ -176,7 +176,7 @@ impl<F: FnMut(Countdown<'_>)> Walk<'_, F> {
                     DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } => {
                         match delay {
                             Some(delay) => {
-                                self.one(Site::Message(thread), None, Some(delay.least), left)
+                                self.one(Site::Message(thread), None, Some(delay.least), left);
                             }
                             None => *left = 0,
                         }

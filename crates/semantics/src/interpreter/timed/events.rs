@@ -185,7 +185,7 @@ impl Run<'_> {
             }
             // No countdown refers to these timers, and they come last.
             TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_ghost() => {
-                drop(self.state.timers.remove(timer))
+                drop(self.state.timers.remove(timer));
             }
             TimeEvent::Expiry(timer) => {
                 self.state.timers[timer].promises.clear();
