@@ -67,7 +67,10 @@ impl<'a> Pass<'a> {
             self.automaton.product.asked,
         );
         let safety = asked.iter().filter(|it| !it.is_about_loops()).collect();
+        // With message delays, the untimed automaton is usually larger than that of a model whose timing works.
+        let may_be_smaller = program.network.is_instant() || !self.outcome.violations.is_empty();
         if is_first
+            && may_be_smaller
             && self.suspects.is_empty()
             && let Some(search) = untimed::prove(&program, safety)
         {
