@@ -107,7 +107,7 @@ fn two_processes_print_the_report_of_one() {
 #[test]
 #[ignore = "exhaustive"]
 fn three_processes_print_the_report_of_many_worlds() {
-    prints_the_report_of_one(3, &["study-guide", "no-expiry"], 0);
+    prints_the_report_of_one(3, &["study-guide", "no-expiry", "--verbose"], 0);
 }
 
 #[cfg(unix)]
