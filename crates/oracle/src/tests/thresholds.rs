@@ -150,8 +150,8 @@ fn the_number_of_zones_does_not_depend_on_the_scale() {
 fn a_bound_that_stops_time_proves_no_deadline() {
     let text = "name = 'cut'
         time.step = '10ms'
-        service.s.code = \"state\\n  done: yes/no\\noperation f\\n  done = no\"
-        client.c.code = \"loop\\n  ask: send s.f\"
+        service.s.code = '''\nstate\n  done: yes/no\noperation f\n  done = no\n'''
+        client.c.code = '''\nloop\n  ask: send s.f\n'''
         network = { delay = '1s', under-way = 1 }
         property.late = { whenever = 'c at ask', eventually = 's.done', within = '5s' }";
     assert_eq!(check(text, "late", &[]).1, "unknown");
