@@ -10,6 +10,10 @@ use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use super::outcome::{Failure, Limits, Outcome};
 
+/// Why one search alone proves nothing of a program that merges notices.
+pub(crate) const MERGED_NOTICES: &str =
+    "notices were merged; use `search::explore`, which confirms such proofs";
+
 /// The input of a search.
 #[derive(Clone, Debug)]
 pub struct Task {
@@ -22,7 +26,14 @@ pub struct Task {
 impl Task {
     /// Adds the cutoffs that follow from the text of the program to an outcome.
     pub(super) fn qualify(&self, mut outcome: Outcome) -> Outcome {
-        for reason in known_in_advance(&self.program, self.asked) {
+        let merged = self
+            .program
+            .without_merged_notices()
+            .map(|_| MERGED_NOTICES.to_owned());
+        for reason in known_in_advance(&self.program, self.asked)
+            .into_iter()
+            .chain(merged)
+        {
             if !outcome.bounds.contains(&reason) {
                 outcome.bounds.push(reason);
             }
@@ -54,8 +65,7 @@ impl Task {
 /// A state-space search algorithm.
 pub trait Engine {
     /// Explores every state of the abstract model, within the limits. Where an abstraction is
-    /// inexact the verdict is unknown, except that merged notices are not checked. Prefer
-    /// [`explore`](crate::explore), which checks those too and refines inexact abstractions.
+    /// inexact the verdict is unknown. Prefer [`explore`](crate::explore), which refines such abstractions.
     ///
     /// # Errors
     ///

@@ -169,7 +169,10 @@ fn explore_values(
                     .filter(|it| it.starts_with(zones::UNCONFIRMED)),
             );
             outcome.bounds = bounds;
-            return Ok((task.qualify(outcome), program));
+            outcome = task.qualify(outcome);
+            // The caller confirms these proofs.
+            outcome.bounds.retain(|it| it != engine::MERGED_NOTICES);
+            return Ok((outcome, program));
         };
         // The rank abstraction is inexact for this class: bound its counters and start over.
         let mut bounded = Program::clone(&program);

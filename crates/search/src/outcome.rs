@@ -17,6 +17,8 @@ use fencepost_semantics::property::{Level, Property, PropertySet, carrier};
 use fencepost_semantics::vacuity;
 use serde::{Deserialize, Serialize};
 
+use crate::engine::MERGED_NOTICES;
+
 /// Resource limits of a search. `None` means unlimited.
 #[derive(Clone, Debug, Default)]
 pub struct Limits {
@@ -284,6 +286,7 @@ impl Outcome {
         let own = self
             .bounds
             .iter()
+            .filter(|bound| *bound != MERGED_NOTICES)
             .filter(|bound| !bound.starts_with(crate::zones::UNCONFIRMED))
             .filter(|bound| Cutoff::ALL.iter().all(|it| it.reason() != *bound));
         model.bounds().into_iter().chain(own.cloned()).collect()
@@ -329,6 +332,12 @@ impl Outcome {
             .filter(affects)
             .find(|it| self.has_met(*it))
             .map(Cutoff::reason)
+            .or_else(|| {
+                self.bounds
+                    .iter()
+                    .any(|it| it == MERGED_NOTICES)
+                    .then_some(MERGED_NOTICES)
+            })
     }
 
     /// The verdict on a checked property. A proof holds only within `bounds`.

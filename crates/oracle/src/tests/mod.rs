@@ -266,3 +266,21 @@ fn all_engines_agree_on_random_protocols() {
         Ok(states.map_err(|why| format!("{why}\n{text}"))? > 20)
     }));
 }
+
+#[test]
+fn one_search_with_merged_notices_proves_nothing() {
+    let program = model(include_str!(
+        "../../../../tests/soundness/merged-notices-too-few.toml"
+    ))
+    .unwrap()
+    .program;
+    let task = fencepost_search::Task {
+        program,
+        asked: [Property::DuplicateEffect].into_iter().collect(),
+    };
+    let outcome = fencepost_search::Engine::explore(&Reference, &task, &Limits::default()).unwrap();
+    assert_eq!(
+        outcome.verdict(Property::DuplicateEffect, &[]).word(),
+        "unknown"
+    );
+}
