@@ -65,6 +65,7 @@ impl Explore {
         let search = self.search.local_search("explore")?;
         let mut runs = Vec::new();
         for job in jobs {
+            self.search.check_job(&job)?;
             runs.extend(search.run_job(job)?);
         }
         if runs

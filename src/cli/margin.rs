@@ -77,7 +77,10 @@ impl Margin {
             .map_err(spec_error)?;
         plan.validate(range).map_err(plan_error)?;
         let search = self.search.local_search("margin")?;
-        let found = plan.measure(range, |jobs| search.run_configuration(jobs))?;
+        let found = plan.measure(range, |jobs| {
+            jobs.iter().try_for_each(|job| self.search.check_job(job))?;
+            search.run_configuration(jobs)
+        })?;
         let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),

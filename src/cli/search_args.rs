@@ -85,7 +85,6 @@ pub(super) struct Search<'a> {
 impl Search<'_> {
     /// Returns `None` if another process of the cluster writes the report.
     pub(super) fn run_job(&self, job: Job) -> Result<Option<Run>, CliError> {
-        self.args.check_job(&job)?;
         let model = job.model.clone();
         let search_error = |failure: Failure| search_error(&failure, &model);
         let limits = self.remaining_limits();
@@ -128,7 +127,6 @@ impl Search<'_> {
         if self.session.is_some() {
             return self.run_job(job);
         }
-        self.args.check_job(&job)?;
         let limits = self.remaining_limits();
         let _progress = Progress::show(&limits);
         let failure = match Run::of(job.clone(), self, &limits) {
