@@ -171,11 +171,14 @@ impl Replay<'_> {
 }
 
 /// Withholds a step's result if timing could explain it. A late step does not count even if it agrees with the model.
+/// A stall also makes requests fail, so lateness is reported in preference to a failure.
 fn judge(result: Result<()>, missed_timer: Option<String>, is_race: bool) -> Result<()> {
     match (result, missed_timer) {
-        (Ok(()) | Err(Error::Diverged(_)), Some(timer)) => Err(Error::Inconclusive(format!(
-            "the step was late: {timer} still runs in the model, but may have run out"
-        ))),
+        (Ok(()) | Err(Error::Diverged(_) | Error::Inconclusive(_)), Some(timer)) => {
+            Err(Error::Inconclusive(format!(
+                "the step was late: {timer} still runs in the model, but may have run out"
+            )))
+        }
         (Err(Error::Diverged(why)), None) if is_race => Err(Error::Inconclusive(format!(
             "{why}; this depends on when the server revokes an expired lease"
         ))),
@@ -200,5 +203,11 @@ mod tests {
         ] {
             assert!(matches!(result, Err(Error::Inconclusive(_))));
         }
+        let failure = || Err(Error::request("interrupted system call"));
+        assert_eq!(judge(failure(), None, false), failure());
+        assert_eq!(
+            judge(failure(), late(), false),
+            judge(Ok(()), late(), false)
+        );
     }
 }
