@@ -145,6 +145,24 @@ fn the_number_of_zones_does_not_depend_on_the_scale() {
     assert!(zones(&["time.step=1ms"]) <= 3 * zones(&["time.step=100ms"]));
 }
 
+#[test]
+fn the_number_of_zones_does_not_depend_on_the_lease() {
+    let zones = |ttl| check(SINGLE, "belief-overlap", &[ttl]).0.states;
+    assert_eq!(zones("ttl=30s"), zones("ttl=1h"));
+}
+
+/// The counterexample is found among renamed states, and replays with the real names.
+#[test]
+fn a_third_client_does_not_move_the_threshold() {
+    assert_turns(
+        SINGLE,
+        "belief-overlap",
+        &["client.worker.copies=3"],
+        "work=29930ms",
+        "work=29931ms",
+    );
+}
+
 /// The second `send` exceeds the bound, so no execution lasts until the deadline.
 #[test]
 fn a_bound_that_stops_time_proves_no_deadline() {

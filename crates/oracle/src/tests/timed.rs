@@ -104,6 +104,25 @@ fn agrees_with_grid(program: &Arc<Program>, zones: &Outcome) -> Result<bool, Str
     Err("no grid gives the same verdicts".into())
 }
 
+/// Only a search without liveness is reduced by symmetry. It must find the same violations.
+fn agrees_on_safety(program: &Arc<Program>, all: &Outcome) -> Result<(), String> {
+    let safety: PropertySet = all.asked.iter().filter(|it| !it.is_about_loops()).collect();
+    let limits = Limits {
+        states: Some(scale(2_000, 10_000)),
+        ..Limits::default()
+    };
+    let (reduced, program) =
+        explore_widened(&Reference, program, safety, &limits).map_err(|it| it.message)?;
+    crate::confirm_all(&program, &reduced).map_err(|it| it.message)?;
+    let differs = |it: &_| reduced.verdict(*it, &[]).word() != all.verdict(*it, &[]).word();
+    match safety.iter().find(differs) {
+        Some(property) if reduced.is_whole() && all.is_whole() => {
+            Err(format!("symmetry changes the verdict of {property:?}"))
+        }
+        _ => Ok(()),
+    }
+}
+
 #[test]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
     let compared = each_seed(seeds(8, 200), |seed| {
@@ -122,7 +141,8 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
             ..effort()
         };
         let result = compare(&model.program, effort).and_then(|zones| match zones {
-            Some(zones) if zones.bounds.is_empty() => agrees_with_grid(&model.program, &zones),
+            Some(zones) if zones.bounds.is_empty() => agrees_on_safety(&model.program, &zones)
+                .and_then(|()| agrees_with_grid(&model.program, &zones)),
             Some(zones) => {
                 println!("seed {seed}: {:?}", zones.bounds);
                 Ok(false)

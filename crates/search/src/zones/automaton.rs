@@ -1,18 +1,21 @@
 //! The timed automaton of a program and its monitors, built on demand by the interpreter.
 //!
 //! A location is a state without the ages of its timers and the rates of its clocks. Its timers are its clocks.
+//! With symmetry reduction, each edge renames its target into a standard order.
 
-use std::ops::Range;
+use std::hash::Hash;
+use std::ops::{Deref, Range};
+use std::rc::Rc;
 
 use fencepost_language::program::{ClassId, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
-use fencepost_semantics::interpreter::timed::Timer;
+use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symmetry, Timer};
 use fencepost_semantics::interpreter::{Event, ExecutedCode, Product, ProductState};
-use indexmap::IndexMap;
 use smallvec::SmallVec;
 
 use super::loops::LoopCache;
+use super::states::{States, Table};
 
 pub(super) type LocationId = usize;
 pub(super) type EdgeId = usize;
@@ -24,27 +27,40 @@ const MEMORY_INTERVAL: usize = 4096;
 
 pub(super) struct Automaton {
     pub(super) product: Product,
-    locations: IndexMap<ProductState, Location, foldhash::fast::FixedState>,
+    pub(super) symmetry: Option<Symmetry>,
+    pub(super) states: States,
+    locations: Vec<Location>,
     pub(super) edges: Vec<Edge>,
-    pub(super) loops: LoopCache,
+    action_lists: Table<Rc<Vec<Action>>>,
+    effects: Table<Rc<Effect>>,
+    /// The location whose actions were last executed, with its state and highest counters.
+    source: Option<(LocationId, ProductState, Vec<u16>)>,
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
     pub(super) lagged: Option<ClassId>,
-    /// Whether the deadlines of handlers are ignored.
-    pub(super) has_slow_handlers: bool,
+    /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, and skips empty waits.
+    pub(super) is_relaxed: bool,
     polls: usize,
 }
 
 pub(super) struct Location {
     pub(super) may_wait: bool,
-    pub(super) actions: Box<[Action]>,
+    pub(super) actions: Rc<Vec<Action>>,
+    /// One for each action, once any has been executed.
+    results: Box<[Executed]>,
+    loops: LoopCache,
 }
 
 /// An event before its choices are made. It has one edge for each combination of them.
+#[derive(PartialEq, Eq, Hash)]
 pub(super) struct Action {
     pub(super) event: Event,
     /// The timer that must have run for its shortest duration.
     pub(super) guard: Option<usize>,
+}
+
+#[derive(Default)]
+struct Executed {
     edges: Option<Range<EdgeId>>,
     /// Kept until a search takes the action, because its timing may be impossible.
     findings: Option<Box<Findings>>,
@@ -60,15 +76,31 @@ struct Findings {
 pub(super) struct Edge {
     pub(super) from: LocationId,
     pub(super) to: LocationId,
+    effect: Rc<Effect>,
+}
+
+/// What an edge does. Many edges share one.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct Effect {
     pub(super) event: Event,
     pub(super) guard: Option<usize>,
     pub(super) faults: u32,
     pub(super) marks: u32,
+    /// The renaming that follows the event.
+    pub(super) permutation: Permutation,
     /// For each timer of the target, its position in the source plus 1, or 0 if it starts.
-    origins: SmallVec<[u16; 12]>,
+    origins: SmallVec<[u16; 16]>,
 }
 
-impl Edge {
+impl Deref for Edge {
+    type Target = Effect;
+
+    fn deref(&self) -> &Effect {
+        &self.effect
+    }
+}
+
+impl Effect {
     /// For each timer of the target, the timer of the source that it continues.
     pub(super) fn origins(&self) -> impl Iterator<Item = Option<usize>> {
         self.origins
@@ -83,15 +115,19 @@ impl Edge {
 }
 
 impl Automaton {
-    pub(super) fn new(product: Product) -> Automaton {
+    pub(super) fn new(product: Product, alike: &Interchangeable) -> Automaton {
         let mut automaton = Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
+            symmetry: Symmetry::new(&product, alike),
             product,
-            locations: IndexMap::default(),
+            states: States::default(),
+            locations: Vec::new(),
             edges: Vec::new(),
-            loops: LoopCache::default(),
+            action_lists: Table::default(),
+            effects: Table::default(),
+            source: None,
             lagged: None,
-            has_slow_handlers: false,
+            is_relaxed: false,
             polls: 0,
         };
         automaton.intern(automaton.product.initial());
@@ -105,7 +141,7 @@ impl Automaton {
     }
 
     pub(super) fn locations(&self) -> usize {
-        self.locations.len()
+        self.states.len()
     }
 
     pub(super) fn program(&self) -> &Program {
@@ -116,12 +152,17 @@ impl Automaton {
         &self.locations[id]
     }
 
-    pub(super) fn state(&self, id: LocationId) -> &ProductState {
-        self.locations.get_index(id).expect("a known location").0
+    pub(super) fn loop_cache(&mut self, id: LocationId) -> &mut LoopCache {
+        &mut self.locations[id].loops
+    }
+
+    /// Reassembles a location's state. The age of each timer is its position plus 1.
+    pub(super) fn state(&self, id: LocationId) -> ProductState {
+        self.states.get(id)
     }
 
     pub(super) fn timers(&self, id: LocationId) -> &[Timer] {
-        &self.state(id).state.timers
+        self.states.timers(id)
     }
 
     /// The thread that takes an event, or on whose behalf it happens.
@@ -138,99 +179,117 @@ impl Automaton {
         }
     }
 
-    fn intern(&mut self, mut node: ProductState) -> LocationId {
+    pub(super) fn intern(&mut self, mut node: ProductState) -> LocationId {
         // Events keep the age of a running timer, so these numbers show in a successor where each timer came from.
         for (number, timer) in (1..).zip(&mut node.state.timers) {
             timer.age = number;
         }
         node.state.clocks.all.iter_mut().for_each(|it| it.beat = 0);
-        let entry = self.locations.entry(node);
-        let id = entry.index();
-        entry.or_insert_with_key(|node| {
+        let id = self.states.insert(node);
+        if id == self.locations.len() {
+            let node = self.state(id);
             let (events, may_wait) = match node.is_mistake {
                 true => (Vec::new(), false),
-                false => self.product.untimed_events(node),
+                false => self.product.untimed_events(&node),
             };
             let actions = events.into_iter().map(|event| Action {
                 guard: node
                     .state
                     .awaited_timer(&self.product.world.program, &event),
                 event,
-                edges: None,
-                findings: None,
             });
-            Location {
+            self.locations.push(Location {
                 may_wait,
-                actions: actions.collect(),
-            }
-        });
+                actions: share(&mut self.action_lists, actions.collect()),
+                results: Box::default(),
+                loops: LoopCache::default(),
+            });
+        }
         id
     }
 
     /// The edges of an action. One that is a model error leads to a location without actions.
     pub(super) fn edges_of(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
-        let Action {
-            event,
-            guard,
-            edges,
-            ..
-        } = &self.locations[from].actions[action];
-        if let Some(edges) = edges {
+        let Location {
+            actions, results, ..
+        } = &mut self.locations[from];
+        if results.is_empty() {
+            *results = actions.iter().map(|_| Executed::default()).collect();
+        }
+        if let Some(edges) = &results[action].edges {
             return edges.clone();
         }
-        let (guard, first) = (*guard, self.edges.len());
+        let (actions, first) = (Rc::clone(actions), self.edges.len());
+        let findings = Some(self.execute(from, &actions[action]));
+        let edges = Some(first..self.edges.len());
+        self.locations[from].results[action] = Executed { edges, findings };
+        first..self.edges.len()
+    }
+
+    /// Appends the edges of an action.
+    fn execute(&mut self, from: LocationId, action: &Action) -> Box<Findings> {
+        let source = self.source.take().filter(|it| it.0 == from);
+        let (_, source, highest) = source.unwrap_or_else(|| {
+            let node = self.state(from);
+            let highest = self.product.highest(&node);
+            (from, node, highest)
+        });
         let mut findings = Box::<Findings>::default();
-        for (event, result) in self
-            .product
-            .outcomes(self.state(from), event, &findings.cutoffs)
+        for (event, result) in
+            self.product
+                .outcomes(&source, &highest, &action.event, &findings.cutoffs)
         {
             crate::cancel::checkpoint();
-            let (node, faults, marks) = match result {
-                Ok(step) => {
+            let (node, faults, marks, permutation) = match result {
+                Ok(mut step) => {
                     findings.executed.lines.extend(step.lines);
                     findings.executed.branches.extend(step.branches);
                     findings.lagged = findings.lagged.or(step.lagged);
-                    (step.node, step.faults, step.marks)
+                    if self.is_relaxed {
+                        step.node.state.skip_empty_waits(self.program());
+                    }
+                    let permutation = self
+                        .symmetry
+                        .as_ref()
+                        .map(|it| it.normalise(&mut step.node));
+                    (step.node, step.faults, step.marks, permutation)
                 }
                 Err(_) => (
                     ProductState {
                         is_mistake: true,
-                        ..self.state(from).clone()
+                        ..source.clone()
                     },
                     0,
                     0,
+                    None,
                 ),
             };
-            let origins = node
-                .state
-                .timers
-                .iter()
-                .map(|it| u16::try_from(it.age).expect("a position"))
-                .collect();
-            let to = self.intern(node);
-            self.edges.push(Edge {
-                from,
-                to,
+            let ages = node.state.timers.iter().map(|it| it.age);
+            let effect = Effect {
                 event,
-                guard,
+                guard: action.guard,
                 faults,
                 marks,
-                origins,
-            });
+                permutation: permutation.unwrap_or_default(),
+                origins: ages
+                    .map(|it| u16::try_from(it).expect("a position"))
+                    .collect(),
+            };
+            let (to, effect) = (self.intern(node), share(&mut self.effects, effect));
+            self.edges.push(Edge { from, to, effect });
         }
-        let action = &mut self.locations[from].actions[action];
-        action.findings = Some(findings);
-        action.edges.insert(first..self.edges.len()).clone()
+        self.source = Some((from, source, highest));
+        findings
     }
 
     /// As [`Automaton::edges_of`], and records the action's coverage and cutoffs.
     pub(super) fn take(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
         let edges = self.edges_of(from, action);
-        let action = &mut self.locations[from].actions[action];
-        if let Some(findings) = action.findings.take() {
+        let location = &mut self.locations[from];
+        if let Some(findings) = location.results[action].findings.take() {
             self.product.cutoffs.merge(findings.cutoffs.bits());
             self.coverage.note(
-                &action.event,
+                &location.actions[action].event,
                 &findings.executed.lines,
                 &findings.executed.branches,
             );
@@ -238,4 +297,11 @@ impl Automaton {
         }
         edges
     }
+}
+
+/// The one copy of a value.
+fn share<T: Eq + Hash>(table: &mut Table<Rc<T>>, value: T) -> Rc<T> {
+    let known = table.get_index_of(&value);
+    let at = known.unwrap_or_else(|| table.insert_full(Rc::new(value)).0);
+    Rc::clone(&table[at])
 }

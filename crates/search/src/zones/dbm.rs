@@ -2,6 +2,8 @@
 //!
 //! Clocks are numbered from 0. Row and column 0 of the matrix are the constant zero, so clock `c` is at `c + 1`.
 
+use std::borrow::Cow;
+
 use fencepost_language::timing::Nanos;
 
 /// An upper bound: `2c` for `< c`, and `2c + 1` for `≤ c`.
@@ -60,34 +62,45 @@ impl Zone {
         self.at(clock + 1, 0) >> 1
     }
 
-    pub(super) fn at_least(self, clock: usize, time: Nanos) -> Option<Zone> {
-        self.constrain(0, clock + 1, 1 - 2 * time)
+    pub(super) fn at_least(
+        zone: Cow<'_, Zone>,
+        clock: usize,
+        time: Nanos,
+    ) -> Option<Cow<'_, Zone>> {
+        Zone::constrain(zone, 0, clock + 1, 1 - 2 * time)
     }
 
-    pub(super) fn above(self, clock: usize, time: Nanos) -> Option<Zone> {
-        self.constrain(0, clock + 1, -2 * time)
+    pub(super) fn above(zone: Cow<'_, Zone>, clock: usize, time: Nanos) -> Option<Cow<'_, Zone>> {
+        Zone::constrain(zone, 0, clock + 1, -2 * time)
     }
 
-    pub(super) fn below(self, clock: usize, time: Nanos) -> Option<Zone> {
-        self.constrain(clock + 1, 0, 2 * time)
+    pub(super) fn below(zone: Cow<'_, Zone>, clock: usize, time: Nanos) -> Option<Cow<'_, Zone>> {
+        Zone::constrain(zone, clock + 1, 0, 2 * time)
     }
 
-    fn constrain(mut self, i: usize, j: usize, bound: Bound) -> Option<Zone> {
-        if add(bound, self.at(j, i)) < ZERO {
+    /// Copies a borrowed zone only if the bound cuts it.
+    fn constrain(
+        mut zone: Cow<'_, Zone>,
+        i: usize,
+        j: usize,
+        bound: Bound,
+    ) -> Option<Cow<'_, Zone>> {
+        if add(bound, zone.at(j, i)) < ZERO {
             return None;
         }
-        if bound < self.at(i, j) {
-            for from in 0..self.size {
-                let to_j = add(self.at(from, i), bound);
-                if to_j < self.at(from, j) {
-                    for to in 0..self.size {
-                        self.bounds[from * self.size + to] =
-                            self.at(from, to).min(add(to_j, self.at(j, to)));
+        if bound < zone.at(i, j) {
+            let zone = zone.to_mut();
+            for from in 0..zone.size {
+                let to_j = add(zone.at(from, i), bound);
+                if to_j < zone.at(from, j) {
+                    for to in 0..zone.size {
+                        zone.bounds[from * zone.size + to] =
+                            zone.at(from, to).min(add(to_j, zone.at(j, to)));
                     }
                 }
             }
         }
-        Some(self)
+        Some(zone)
     }
 
     /// A zone over new clocks, each a copy of an old one or 0.

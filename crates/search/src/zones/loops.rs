@@ -4,7 +4,7 @@
 //! search therefore lifts the thread's step deadline in that location. Lifting a deadline only adds behaviour, so
 //! this module affects speed and never soundness.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 
 use fencepost_language::program::{PauseTarget, ThreadId};
 use fencepost_semantics::interpreter::Event;
@@ -25,25 +25,24 @@ pub(super) enum Loops {
     All,
 }
 
-pub(super) type LoopCache =
-    HashMap<(LocationId, ThreadId, Loops), bool, foldhash::fast::FixedState>;
+/// For one location, whether a thread is in a busy loop of a level.
+pub(super) type LoopCache = SmallVec<[(ThreadId, Loops, bool); 5]>;
 
 impl Automaton {
     /// Whether a timer is a deadline that the search ignores.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
         let thread = match self.timers(at)[timer].site {
             Site::Step(thread) => thread,
-            Site::Handler(..) => return self.has_slow_handlers,
+            Site::Handler(..) => return self.is_relaxed,
             _ => return false,
         };
-        self.loops
-            .get(&(at, thread, loops))
-            .copied()
-            .unwrap_or_else(|| {
-                let is_busy = self.busy_loop(at, thread, loops).is_some();
-                self.loops.insert((at, thread, loops), is_busy);
-                is_busy
-            })
+        let mut known = self.loop_cache(at).iter();
+        if let Some(it) = known.find(|it| (it.0, it.1) == (thread, loops)) {
+            return it.2;
+        }
+        let is_busy = self.busy_loop(at, thread, loops).is_some();
+        self.loop_cache(at).push((thread, loops, is_busy));
+        is_busy
     }
 
     /// A cycle of one thread through a location, which leaves all other timers running.
@@ -64,8 +63,8 @@ impl Automaton {
             .filter(|it| is_kept(timers[*it].site))
             .collect();
         let mut visited = vec![start];
-        let mut waiting = VecDeque::from([(start, kept, Vec::new())]);
-        while let Some((at, kept, path)) = waiting.pop_front() {
+        let mut waiting = VecDeque::from([(start, thread, kept, Vec::new())]);
+        while let Some((at, thread, kept, path)) = waiting.pop_front() {
             for action in self.next_actions(at, thread, loops, at == start) {
                 for id in self.edges_of(at, action) {
                     let edge = &self.edges[id];
@@ -80,7 +79,10 @@ impl Automaton {
                     }
                     if visited.len() < MAX_VISITED && !visited.contains(&edge.to) {
                         visited.push(edge.to);
-                        waiting.push_back((edge.to, kept, path));
+                        let symmetry = self.symmetry.as_ref();
+                        let thread =
+                            symmetry.map_or(thread, |it| it.thread(&edge.permutation, thread));
+                        waiting.push_back((edge.to, thread, kept, path));
                     }
                 }
             }

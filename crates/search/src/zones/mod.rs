@@ -13,11 +13,13 @@ mod loops;
 mod pass;
 mod paths;
 mod reach;
+mod relaxed;
 mod safety;
+mod states;
 mod successor;
+mod symmetry;
 mod times;
 mod unroll;
-mod untimed;
 mod witness;
 
 use std::time::Instant;
@@ -28,7 +30,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::true_time;
 use fencepost_semantics::property::Property;
 
-use self::pass::Pass;
+use self::pass::{Pass, Strategy};
 use crate::cancel::Deadline;
 use crate::{Cause, Failure, Limits, Outcome, Task};
 
@@ -79,8 +81,9 @@ pub(crate) fn explore(task: &Task, limits: &Limits) -> Result<Outcome, Failure> 
         ..Outcome::default()
     };
     let mut open = task.asked;
+    let mut strategy = Strategy::new(program);
     loop {
-        let mut pass = Pass::new(Product::new(program, open), &mut outcome);
+        let mut pass = Pass::new(Product::new(program, open), &mut strategy, &mut outcome);
         let result = deadline.run(|| pass.run());
         let Pass {
             automaton, reach, ..

@@ -2,7 +2,10 @@
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
+use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::interpreter::{Product, may_stop_time};
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::trap::{self, Traps};
@@ -12,17 +15,36 @@ use super::components::{Facts, Known};
 use super::guided::Distances;
 use super::loops::Loops;
 use super::reach::{Join, Reach};
+use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, liveness, unconfirmed, untimed};
+use super::{Answer, liveness, symmetry, unconfirmed};
 use crate::{Cause, Counterexample, Coverage, Failure, Outcome};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
 const COUNTED_FAULTS: u32 = 6;
 
-/// Suspects are first probed at this many zones, and again whenever the number has doubled.
-const FIRST_PROBE: usize = 2_000;
+/// Suspects are first probed at this many zones. Later probes follow soon after a property gets its first suspect,
+/// and whenever the number has doubled.
+const FIRST_PROBE: usize = 1_000;
+
+/// What a pass takes over from the previous one.
+pub(super) struct Strategy {
+    /// What symmetry reduction may rename.
+    alike: Interchangeable,
+    /// The properties that each relaxation has failed on.
+    failures: BTreeMap<Relaxation, PropertySet>,
+}
+
+impl Strategy {
+    pub(super) fn new(program: &Arc<Program>) -> Strategy {
+        Strategy {
+            alike: symmetry::interchangeable(program),
+            failures: BTreeMap::new(),
+        }
+    }
+}
 
 pub(super) struct Pass<'a> {
     pub(super) automaton: Automaton,
@@ -31,16 +53,22 @@ pub(super) struct Pass<'a> {
     facts: Facts,
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
     suspects: BTreeMap<Option<Property>, Vec<LocationId>>,
+    strategy: &'a mut Strategy,
     outcome: &'a mut Outcome,
 }
 
 impl<'a> Pass<'a> {
-    pub(super) fn new(product: Product, outcome: &'a mut Outcome) -> Self {
+    pub(super) fn new(
+        product: Product,
+        strategy: &'a mut Strategy,
+        outcome: &'a mut Outcome,
+    ) -> Self {
         Pass {
-            automaton: Automaton::new(product),
+            automaton: Automaton::new(product, &strategy.alike),
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             facts: Facts::new(),
             suspects: BTreeMap::new(),
+            strategy,
             outcome,
         }
     }
@@ -52,7 +80,10 @@ impl<'a> Pass<'a> {
         if let Some(decided) = self.approximate()? {
             return Ok(decided);
         }
-        self.decide()?;
+        if !self.decide()? {
+            self.strategy.alike = Interchangeable::default();
+            return Ok(self.violated());
+        }
         self.outcome.coverage = Some(Coverage::of(
             self.automaton.program(),
             &self.automaton.coverage,
@@ -60,24 +91,16 @@ impl<'a> Pass<'a> {
         Ok(self.automaton.product.asked)
     }
 
-    /// Tries to decide properties before the over-approximation is complete, and returns them.
-    fn probe(&mut self, faults: u32, is_first: bool) -> Result<PropertySet, Failure> {
-        let (program, asked) = (
-            self.automaton.product.world.program.clone(),
-            self.automaton.product.asked,
-        );
-        let safety = asked.iter().filter(|it| !it.is_about_loops()).collect();
-        // With message delays, the untimed automaton is usually larger than that of a model whose timing works.
-        let may_be_smaller = program.network.is_instant() || !self.outcome.violations.is_empty();
-        if is_first
-            && may_be_smaller
-            && self.suspects.is_empty()
-            && let Some(search) = untimed::prove(&program, safety)
-        {
-            (self.automaton, self.reach) = search;
-            self.outcome.coverage = Some(Coverage::of(&program, &self.automaton.coverage));
-            return Ok(safety);
-        }
+    /// The properties of this pass that have a counterexample.
+    fn violated(&self) -> PropertySet {
+        let asked = self.automaton.product.asked.iter();
+        asked
+            .filter(|it| self.outcome.violations.contains_key(it))
+            .collect()
+    }
+
+    /// Tries to decide properties before the over-approximation is complete. Returns them if that ends the pass.
+    fn probe(&mut self, faults: u32) -> Result<Option<PropertySet>, Failure> {
         let loops = self.reach.abstraction.loops;
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             self.decide_safety(property, &|goal, automaton| {
@@ -91,10 +114,55 @@ impl<'a> Pass<'a> {
                 )
             })?;
         }
-        Ok(asked
+        let (asked, violated) = (self.automaton.product.asked, self.violated());
+        // Beliefs mostly follow from the threads' positions, so a new pass without them would be no smaller.
+        if violated == asked || violated.iter().any(|it| it != Property::BeliefOverlap) {
+            return Ok(Some(violated));
+        }
+        let open = asked
             .iter()
-            .filter(|it| self.outcome.violations.contains_key(it))
-            .collect())
+            .filter(|it| !it.is_about_loops() && !violated.contains(*it));
+        let safety: PropertySet = open.collect();
+        let is_proved = self.suspects.is_empty() && self.prove_relaxed(safety, faults);
+        Ok(is_proved.then(|| safety.union(violated)))
+    }
+
+    /// Tries the relaxations that promise a smaller search. One that succeeds replaces the pass's own search.
+    fn prove_relaxed(&mut self, safety: PropertySet, faults: u32) -> bool {
+        let program = self.automaton.product.world.program.clone();
+        let has_failed = !self.outcome.violations.is_empty();
+        // What pauses break, the first one usually does. After one violation, this pass is likely to find more.
+        let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
+        let mut pauses = program.adversary.pauses.iter();
+        let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
+        for (relaxation, is_promising) in [
+            // With message delays, the untimed automaton is usually larger than one whose timing works.
+            (
+                Relaxation::Untimed,
+                program.network.is_instant() || has_failed && !is_pace_free,
+            ),
+            (Relaxation::Unpaced, is_pace_free && is_settled),
+        ] {
+            let failures = self
+                .strategy
+                .failures
+                .entry(relaxation)
+                .or_insert(PropertySet::EMPTY);
+            if !is_promising || failures.iter().any(|it| safety.contains(it)) {
+                continue;
+            }
+            match relaxation.prove(&program, safety, &self.strategy.alike) {
+                Ok(search) => {
+                    self.outcome.states += self.reach.zones;
+                    self.outcome.transitions += self.reach.taken().count();
+                    (self.automaton, self.reach) = search;
+                    self.outcome.coverage = Some(Coverage::of(&program, &self.automaton.coverage));
+                    return true;
+                }
+                Err(failed) => *failures = failures.union(failed),
+            }
+        }
+        false
     }
 
     /// Computes the over-approximation. A large one stops as soon as some properties are decided, and returns them,
@@ -108,18 +176,22 @@ impl<'a> Pass<'a> {
                 Loops::WithoutFaults
             };
             self.reach.abstraction = Abstraction::new(loops);
+            self.reach.hunts = faults > 0;
             let mut changed = BTreeSet::new();
             while let Some(at) = self.reach.next(&mut self.automaton, &|_, edge| {
                 edge.faults == 0 || loops == Loops::All
             }) {
                 changed.insert(at);
+                let suspected = self.suspects.len();
                 self.examine(at, faults);
+                if self.suspects.len() > suspected {
+                    next_probe = next_probe.min(self.reach.zones * 9 / 8).max(FIRST_PROBE);
+                }
                 if self.automaton.lagged.is_some() {
                     return Ok(Some(PropertySet::EMPTY));
                 }
                 if self.reach.zones >= next_probe {
-                    let decided = self.probe(faults, next_probe == FIRST_PROBE)?;
-                    if !decided.is_empty() {
+                    if let Some(decided) = self.probe(faults)? {
                         return Ok(Some(decided));
                     }
                     next_probe = 2 * self.reach.zones;
@@ -137,11 +209,15 @@ impl<'a> Pass<'a> {
         Ok(None)
     }
 
-    /// Decides the properties that the complete over-approximation does not prove.
-    fn decide(&mut self) -> Result<(), Failure> {
+    /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a pass without
+    /// symmetry reduction.
+    fn decide(&mut self) -> Result<bool, Failure> {
         let asked = self.automaton.product.asked;
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             if !self.decide_safety(property, &|goal, automaton| goal.decide(automaton))? {
+                if self.automaton.symmetry.is_some() {
+                    return Ok(false);
+                }
                 let affected = asked
                     .iter()
                     .filter(|it| property.is_none_or(|own| own == *it));
@@ -155,7 +231,7 @@ impl<'a> Pass<'a> {
                 Answer::Impossible => {}
             }
         }
-        Ok(())
+        Ok(true)
     }
 
     /// Records the facts and violations of a location, the first time that it is reached.
@@ -163,14 +239,16 @@ impl<'a> Pass<'a> {
         let Entry::Vacant(entry) = self.facts.entry(at) else {
             return;
         };
-        let state = self.automaton.state(at);
-        entry.insert(Known {
-            facts: self.automaton.product.facts(state),
-            faults,
-        });
-        for property in state
-            .violated
+        let product = &self.automaton.product;
+        let facts = match product.asked.iter().any(Property::is_about_loops) {
+            true => product.facts(&self.automaton.state(at)),
+            false => 0,
+        };
+        entry.insert(Known { facts, faults });
+        let violated = self.automaton.states.rest(at).violated;
+        for property in violated
             .iter()
+            .filter(|it| !self.outcome.violations.contains_key(it))
             .map(Some)
             .chain(is_error(&self.automaton, at).then_some(None))
         {
@@ -189,7 +267,7 @@ impl<'a> Pass<'a> {
             contains: &|automaton, at| {
                 property.map_or_else(
                     || is_error(automaton, at),
-                    |it| automaton.state(at).violated.contains(it),
+                    |it| automaton.states.rest(at).violated.contains(it),
                 )
             },
             distances: Distances::to(&self.automaton, &self.reach, suspects),
@@ -220,6 +298,7 @@ impl<'a> Pass<'a> {
     }
 
     fn record(&mut self, property: Property, counterexample: Counterexample, is_cheapest: bool) {
+        self.suspects.remove(&Some(property));
         self.outcome.violations.insert(property, counterexample);
         self.outcome.cheapest &= is_cheapest;
     }
@@ -227,10 +306,9 @@ impl<'a> Pass<'a> {
 
 /// Whether a location follows a model error, or stops time.
 pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
-    let state = automaton.state(at);
-    state.is_mistake
+    automaton.states.rest(at).is_mistake
         || !automaton.location(at).may_wait && may_stop_time(automaton.program()) && {
-            let mut state = state.clone();
+            let mut state = automaton.state(at);
             state.state.timers.iter_mut().for_each(|it| it.age = 0);
             automaton.product.is_trapped(&state, &Traps::default())
         }

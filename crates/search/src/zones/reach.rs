@@ -1,6 +1,6 @@
 //! Forward reachability over zones, as a fixed point. It keeps no paths.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 
 use smallvec::SmallVec;
 
@@ -24,7 +24,11 @@ pub(super) struct Reach {
     join: Join,
     /// Each zone, and whether it waits to be explored.
     stored: HashMap<LocationId, SmallVec<[(Zone, bool); 1]>, foldhash::fast::FixedState>,
-    waiting: VecDeque<LocationId>,
+    /// Whether new locations with few timers come first. That finds violations sooner, because most need little
+    /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
+    pub(super) hunts: bool,
+    /// The locations with waiting zones, by priority.
+    waiting: BTreeMap<usize, VecDeque<LocationId>>,
     taken: Vec<bool>,
     pub(super) zones: usize,
 }
@@ -35,7 +39,8 @@ impl Reach {
             abstraction,
             join,
             stored: HashMap::default(),
-            waiting: VecDeque::new(),
+            hunts: false,
+            waiting: BTreeMap::new(),
             taken: Vec::new(),
             zones: 0,
         }
@@ -64,7 +69,11 @@ impl Reach {
             stored.iter().for_each(|it| zone.join(&it.0));
         }
         if stored.iter().all(|it| !it.1) {
-            self.waiting.push_back(at);
+            let key = match self.hunts && stored.is_empty() {
+                true => zone.clocks(),
+                false => usize::MAX,
+            };
+            self.waiting.entry(key).or_default().push_back(at);
         }
         self.zones -= stored.len();
         stored.retain(|it| !zone.subsumes(&it.0, &windows));
@@ -83,7 +92,7 @@ impl Reach {
         automaton.poll(Progress {
             states: self.zones,
             depth: 0,
-            waiting: self.waiting.len(),
+            waiting: self.waiting.values().map(VecDeque::len).sum(),
         });
         let successors = self.abstraction.successors(automaton, at, zone, allows);
         self.taken.resize(automaton.edges.len(), false);
@@ -99,7 +108,7 @@ impl Reach {
         automaton: &mut Automaton,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) -> Option<LocationId> {
-        let at = self.waiting.pop_front()?;
+        let at = self.waiting.values_mut().find_map(VecDeque::pop_front)?;
         let stored = self.stored.entry(at).or_default().iter_mut();
         let zones: SmallVec<[Zone; 1]> = stored
             .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))

@@ -1,10 +1,13 @@
 //! Decides whether a set of locations is reachable, with more precision each time a path turns out to be spurious.
 
+use fencepost_semantics::interpreter::timed::Interchangeable;
+
 use super::Answer;
 use super::automaton::{Automaton, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
 use super::loops::Loops;
 use super::successor::Abstraction;
+use super::symmetry;
 use super::witness::{self, Witness};
 
 /// How many spurious paths end an attempt.
@@ -73,6 +76,10 @@ impl Goal<'_> {
                 .iter()
                 .filter(|_| choices.len() > 1 && loops == Loops::All)
             {
+                // Fixed rates tell the clocks apart.
+                if automaton.symmetry.is_some() {
+                    return Answer::Undecided;
+                }
                 let fixed = Abstraction {
                     loops,
                     rates: Some(clocks.rates.clone()),
@@ -85,6 +92,18 @@ impl Goal<'_> {
             }
         }
         Answer::Undecided
+    }
+
+    fn witness(&self, automaton: &mut Automaton, path: &[EdgeId], loops: Loops) -> Option<Witness> {
+        if automaton.symmetry.is_none() {
+            return witness::finite(automaton, path, loops, self.contains);
+        }
+        let mut full = Automaton::new(automaton.product.clone(), &Interchangeable::default());
+        let path = symmetry::lift(automaton, path, &mut full);
+        debug_assert!(path.is_some(), "renaming commutes with every event");
+        let witness = witness::finite(&mut full, &path?, loops, self.contains);
+        automaton.lagged = automaton.lagged.or(full.lagged);
+        witness
     }
 
     /// Leaves the first edge of a spurious path in `spurious`.
@@ -108,7 +127,7 @@ impl Goal<'_> {
                 };
             };
             let fewest = *fewest.get_or_insert(arrival.faults);
-            if let Some(witness) = witness::finite(automaton, &arrival.path, loops, self.contains) {
+            if let Some(witness) = self.witness(automaton, &arrival.path, loops) {
                 let is_cheapest = witness.faults <= fewest;
                 return Answer::Found(witness, is_cheapest);
             }

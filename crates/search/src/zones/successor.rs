@@ -1,5 +1,7 @@
 //! The successors of a zone, under a chosen over-approximation.
 
+use std::borrow::Cow;
+
 use fencepost_language::clocks::Rate;
 use fencepost_semantics::interpreter::timed::{Site, Timer, true_time};
 use smallvec::SmallVec;
@@ -61,20 +63,20 @@ impl Abstraction {
     }
 
     /// The part of a zone in which an action is enabled.
-    pub(super) fn enable(
+    pub(super) fn enable<'a>(
         &self,
         automaton: &Automaton,
         at: LocationId,
         guard: Option<usize>,
-        zone: &Zone,
-    ) -> Option<Zone> {
+        zone: &'a Zone,
+    ) -> Option<Cow<'a, Zone>> {
         let timers = automaton.timers(at);
-        let mut zone = zone.clone();
+        let mut zone = Cow::Borrowed(zone);
         if let Some(guard) = guard {
             if let Site::Response(_) = timers[guard].site {
-                zone = zone.above(guard, timers[guard].least)?;
+                zone = Zone::above(zone, guard, timers[guard].least)?;
             }
-            zone = zone.at_least(guard, self.window(automaton, &timers[guard]).least)?;
+            zone = Zone::at_least(zone, guard, self.window(automaton, &timers[guard]).least)?;
             if timers[guard].site.is_half_open() {
                 return Some(zone);
             }
@@ -84,7 +86,7 @@ impl Abstraction {
             .enumerate()
             .filter(|it| it.1.site.is_half_open());
         leases.try_fold(zone, |zone, (clock, timer)| {
-            zone.below(clock, self.window(automaton, timer).most?)
+            Zone::below(zone, clock, self.window(automaton, timer).most?)
         })
     }
 
@@ -128,14 +130,19 @@ impl Abstraction {
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) -> Vec<(EdgeId, Zone)> {
         crate::cancel::checkpoint();
-        let mut successors = Vec::new();
+        // Following an edge may execute actions of other locations, so all of this one's come first.
+        let mut enabled = SmallVec::<[_; 16]>::new();
         for action in 0..automaton.location(at).actions.len() {
             let guard = automaton.location(at).actions[action].guard;
-            if let Some(enabled) = self.enable(automaton, at, guard, zone) {
-                for edge in automaton.take(at, action) {
-                    if allows(edge, &automaton.edges[edge]) {
-                        successors.push((edge, self.follow(automaton, edge, &enabled)));
-                    }
+            if let Some(zone) = self.enable(automaton, at, guard, zone) {
+                enabled.push((automaton.take(at, action), zone));
+            }
+        }
+        let mut successors = Vec::with_capacity(enabled.len());
+        for (edges, zone) in enabled {
+            for edge in edges {
+                if allows(edge, &automaton.edges[edge]) {
+                    successors.push((edge, self.follow(automaton, edge, &zone)));
                 }
             }
         }

@@ -2,6 +2,7 @@
 //!
 //! This is an exact zone search that may only take the path's next edge or an edge of one of its busy loops.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
@@ -42,7 +43,7 @@ impl Label {
             _ => Ok(edge.event.clone()),
         };
         let counters = |thread| {
-            [edge.from, edge.to].map(|it| automaton.state(it).state.threads[usize::from(thread)].pc)
+            [edge.from, edge.to].map(|it| automaton.states.thread(it, usize::from(thread)).pc)
         };
         let thread = automaton
             .thread(edge.from, &edge.event, edge.guard)
@@ -119,9 +120,11 @@ impl Accelerated<'_> {
             let mut successors = Vec::new();
             if let Some(&next) = self.path.get(position)
                 && (automaton.edges[next].from == at || !self.anchors.contains(&position))
-                && let Some(zone) = zone
-                    .clone()
-                    .at_least(zone.clocks() - 1, earliest[position + 1])
+                && let Some(zone) = Zone::at_least(
+                    Cow::Borrowed(&zone),
+                    zone.clocks() - 1,
+                    earliest[position + 1],
+                )
             {
                 let label = Label::of(automaton, next);
                 let all = exact

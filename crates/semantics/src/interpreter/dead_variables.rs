@@ -3,6 +3,8 @@
 //!
 //! [`fencepost_language::live_variables`] computes the dead set of each yield point.
 
+use std::borrow::Cow;
+
 use fencepost_language::program::{ClientId, DeadVariables, Program, ThreadId, Type, Variable};
 
 use super::run::Run;
@@ -18,7 +20,7 @@ impl Run<'_> {
         for thread in threads.clone() {
             self.reset_dead_locals(program, thread);
         }
-        let places: Vec<(ThreadId, DeadVariables)> = threads
+        let places: Vec<(ThreadId, Cow<'_, DeadVariables>)> = threads
             .map(|thread| (thread, dead_variables(program, self.state, thread)))
             .collect();
         let kind = program.clients[usize::from(client)].kind;
@@ -74,15 +76,16 @@ pub(super) fn is_reset(program: &Program, keeps_everything: bool, variable: &Var
                 > 0
 }
 
-fn dead_variables(program: &Program, state: &State, id: ThreadId) -> DeadVariables {
+fn dead_variables<'a>(program: &'a Program, state: &State, id: ThreadId) -> Cow<'a, DeadVariables> {
     let thread = &state.threads[usize::from(id)];
     if !thread.running {
-        return program.forget_when_stopped(id);
+        return Cow::Owned(program.forget_when_stopped(id));
     }
     let rest = program
         .thread_code(id)
         .rests
         .iter()
         .find(|rest| rest.pc == thread.pc);
-    rest.map(|rest| rest.forget.clone()).unwrap_or_default()
+    rest.map(|rest| Cow::Borrowed(&rest.forget))
+        .unwrap_or_default()
 }

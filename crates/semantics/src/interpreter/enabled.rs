@@ -3,8 +3,10 @@
 //! The order is deterministic and must match that of the compiled model, because a path is stored
 //! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
 
+use std::cell::RefCell;
+
 use fencepost_language::program::{
-    ClientId, Instruction, Link, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    ClientId, Expr, Instruction, Link, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
 
 use super::cutoff::Cutoffs;
@@ -24,11 +26,34 @@ impl State {
     /// Whether a thread must take a step before the tick can end.
     #[must_use]
     pub fn is_due(&self, program: &Program, id: ThreadId) -> bool {
+        self.has_deadline(program, id) && self.can_act(program, id)
+    }
+
+    /// As [`State::is_due`], but saves the copy of the state that evaluating a condition otherwise needs.
+    pub(super) fn is_due_in_place(&mut self, program: &Program, id: ThreadId) -> bool {
+        match self.line(program, id) {
+            Some(Instruction::WaitUntil(condition)) => {
+                self.has_deadline(program, id)
+                    && self.is_awake(program, id)
+                    && self.threads[usize::from(id)].left == 0
+                    && {
+                        let frame = self.frame(program, id);
+                        evaluated(program, self, frame, condition)
+                    }
+            }
+            _ => self.is_due(program, id),
+        }
+    }
+
+    fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
         let client = program.threads[usize::from(id)].client;
         let kind = program.clients[usize::from(client)].kind;
-        !program.kinds[usize::from(kind)].any_pace
-            && !self.is_free(program, id)
-            && self.can_act(program, id)
+        !program.kinds[usize::from(kind)].any_pace && !self.is_free(program, id)
+    }
+
+    fn is_awake(&self, program: &Program, id: ThreadId) -> bool {
+        let thread = &self.threads[usize::from(id)];
+        thread.running && !thread.acted && self.pause_of(program, id).is_none()
     }
 
     /// Whether a thread is at an unbounded wait.
@@ -47,7 +72,7 @@ impl State {
 
     fn can_act(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[usize::from(id)];
-        if !thread.running || thread.acted || self.pause_of(program, id).is_some() {
+        if !self.is_awake(program, id) {
             return false;
         }
         match self.line(program, id) {
@@ -118,20 +143,21 @@ impl State {
     }
 
     /// Evaluates a thread's condition. An error counts as true, so that the next step reports it.
-    fn holds(
-        &self,
-        program: &Program,
-        id: ThreadId,
-        condition: &fencepost_language::program::Expr,
-    ) -> bool {
-        let code = program.threads[usize::from(id)].code;
-        let locals = self.threads[usize::from(id)].locals.clone();
-        let frame = Frame {
-            code,
-            locals,
+    fn holds(&self, program: &Program, id: ThreadId, condition: &Expr) -> bool {
+        evaluated(
+            program,
+            &mut self.clone(),
+            self.frame(program, id),
+            condition,
+        )
+    }
+
+    fn frame(&self, program: &Program, id: ThreadId) -> Frame {
+        Frame {
+            code: program.threads[usize::from(id)].code,
+            locals: self.threads[usize::from(id)].locals.clone(),
             executor: Executor::Thread(id),
-        };
-        evaluated(program, self, frame, condition)
+        }
     }
 
     /// `Some(is_urgent)` if the blocked operation at this position of a call can resume.
@@ -175,7 +201,7 @@ impl State {
                     locals: pending.locals.clone(),
                     executor,
                 };
-                evaluated(program, self, frame, condition).then_some(true)
+                evaluated(program, &mut self.clone(), frame, condition).then_some(true)
             }
             _ => None,
         }
@@ -196,15 +222,10 @@ impl State {
     }
 }
 
-fn evaluated(
-    program: &Program,
-    state: &State,
-    mut frame: Frame,
-    condition: &fencepost_language::program::Expr,
-) -> bool {
-    let mut state = state.clone();
+/// Evaluates a condition. This leaves the state as it is.
+fn evaluated(program: &Program, state: &mut State, mut frame: Frame, condition: &Expr) -> bool {
     let mut seen = Vec::new();
-    let mut run = Run::for_condition(program, &mut state, &mut seen, &[]);
+    let mut run = Run::for_condition(program, state, &mut seen, &[]);
     run.is_true(&mut frame, condition).unwrap_or(true)
 }
 
@@ -514,6 +535,8 @@ struct EventList<'a> {
     highest: &'a [u16],
     events: Vec<Event>,
     is_cut: bool,
+    /// The copy of the state in which conditions are evaluated.
+    scratch: RefCell<Option<State>>,
 }
 
 impl<'a> EventList<'a> {
@@ -530,6 +553,7 @@ impl<'a> EventList<'a> {
             highest,
             events: Vec::new(),
             is_cut: false,
+            scratch: RefCell::default(),
         }
     }
 
@@ -597,11 +621,11 @@ impl<'a> EventList<'a> {
     }
 
     fn is_true(&self, check: impl Fn(&mut Run<'_>) -> Fallible<bool>) -> bool {
-        let mut state = self.state.clone();
+        let mut scratch = self.scratch.borrow_mut();
         let mut seen = Vec::new();
         let mut run = Run::new(
             self.world,
-            &mut state,
+            scratch.get_or_insert_with(|| self.state.clone()),
             &mut seen,
             Choices::new(),
             self.highest,
@@ -708,8 +732,8 @@ impl<'a> EventList<'a> {
 
     fn handlers(&mut self, client: ClientId) {
         let kind = self.program().clients[usize::from(client)].kind;
-        let handlers = self.program().kinds[usize::from(kind)].handlers.clone();
-        for (handler, it) in (0..).zip(&handlers) {
+        let handlers = &self.world.program.kinds[usize::from(kind)].handlers;
+        for (handler, it) in (0..).zip(handlers) {
             if self.state.can_handle(self.program(), client, it.notice) {
                 self.with_choices(&Event::Handle {
                     client,

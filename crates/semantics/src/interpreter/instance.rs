@@ -36,34 +36,31 @@ pub(super) fn faults(program: &Program, service: ServiceId) -> impl Iterator<Ite
     })
 }
 
-fn instances(
-    program: &Program,
+fn instances<'a>(
+    program: &'a Program,
     service: ServiceId,
     number: u8,
     servers: u8,
-    binders: &[Domain],
-) -> Vec<Instance> {
-    let mut bounds = vec![Choices::new()];
-    for binder in binders {
-        let positions = 0..u8::try_from(size(program, binder)).unwrap_or(u8::MAX);
-        bounds = bounds
-            .into_iter()
-            .flat_map(|bound| {
-                positions.clone().map(move |position| {
-                    let mut more = bound.clone();
-                    more.push(position);
-                    more
-                })
-            })
-            .collect();
-    }
-    let each = (0..servers).flat_map(|server| {
-        bounds.iter().map(move |bound| Instance {
+    binders: &'a [Domain],
+) -> impl Iterator<Item = Instance> + 'a {
+    let is_empty = binders.iter().any(|it| size(program, it) == 0);
+    let first = (!is_empty).then(|| Choices::from_elem(0, binders.len()));
+    // The last binder changes fastest.
+    let next = move |bound: &Choices| {
+        let has_more =
+            |at: &usize| usize::from(bound[*at]) + 1 < size(program, &binders[*at]).min(255);
+        let at = (0..bound.len()).rfind(has_more)?;
+        let mut next = bound.clone();
+        next[at] += 1;
+        next[at + 1..].fill(0);
+        Some(next)
+    };
+    (0..servers).flat_map(move |server| {
+        std::iter::successors(first.clone(), next).map(move |bound| Instance {
             service,
             server,
             number,
-            bound: bound.clone(),
+            bound,
         })
-    });
-    each.collect()
+    })
 }

@@ -109,13 +109,12 @@ impl Run<'_> {
             {
                 continue;
             }
-            let all: Vec<_> = acts(self.program(), id).collect();
-            for (at, instance) in all.iter().enumerate() {
+            for (at, instance) in acts(self.program(), id).enumerate() {
                 let it = &self.program().services[service].acts[usize::from(instance.number)];
                 if it.within == 0 {
                     continue;
                 }
-                let is_true = self.is_action_enabled(instance)?;
+                let is_true = self.is_action_enabled(&instance)?;
                 let countdown = &mut self.state.services[service].countdowns[at];
                 *countdown = match (is_true, *countdown) {
                     (false, _) => None,

@@ -9,14 +9,19 @@
 //! and reported in [`Successor::lagged`](super::Successor::lagged).
 
 use fencepost_language::program::{ClassId, DataId, Program, Type, Variable};
+use smallvec::SmallVec;
 
 use super::run::Frame;
 use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
 use crate::next_state::{IDS_PER_POOL, SlotType};
 
 impl State {
-    /// Visits every scalar value with its type.
-    fn for_each(&mut self, program: &Program, visit: &mut impl FnMut(&Type, &mut Value)) {
+    /// Visits every scalar value and every table with its type.
+    pub(super) fn for_each(
+        &mut self,
+        program: &Program,
+        visit: &mut impl FnMut(&Type, &mut Value),
+    ) {
         fn all(
             variables: &[Variable],
             value: &mut [Value],
@@ -120,42 +125,20 @@ impl State {
     /// Normalises the counters and ids of this state and of the monitor `memory`, whose slot types
     /// are `meanings`.
     pub fn rename(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
-        for (class, it) in (0..).zip(&program.classes) {
-            if it.ranks {
-                self.rename_class(program, class, memory, meanings);
-            }
-        }
-        self.rename_ids(program, memory, meanings);
-    }
-
-    fn rename_class(
-        &mut self,
-        program: &Program,
-        class: ClassId,
-        memory: &mut [u16],
-        meanings: &[SlotType],
-    ) {
-        let numbers = self.numbers(program, class, memory, meanings);
-        let rank = |number: u16| -> u16 {
-            let place = numbers.binary_search(&number).map_or(0, |place| place + 1);
-            u16::try_from(place).unwrap_or(u16::MAX)
-        };
-        self.for_each(program, &mut |ty, value| {
-            if let (Type::Counter(of), Value::Counter(number)) = (ty, value)
-                && *of == class
-            {
-                *number = rank(*number);
-            }
-        });
-        for (slot, meaning) in memory.iter_mut().zip(meanings) {
-            match meaning {
-                SlotType::Rank(of, offset) | SlotType::WeakRank(of, offset)
-                    if *of == class && *slot >= *offset =>
-                {
-                    let rank = rank(*slot - offset + 1);
-                    *slot = if rank == 0 { 0 } else { offset + rank - 1 };
+        let live = self.live(program, memory, meanings);
+        if live.iter().any(|it| rank(&live, *it) != it.1) {
+            self.for_each(program, &mut |ty, value| {
+                if let Some((series, number)) = ranked(program, ty, value) {
+                    *number = rank(&live, (series, *number));
                 }
-                _ => {}
+            });
+        }
+        for (slot, meaning) in memory.iter_mut().zip(meanings) {
+            if let Some(it) = remembered(program, *slot, *meaning) {
+                *slot = match rank(&live, it) {
+                    0 => 0,
+                    rank => *slot + rank - it.1,
+                };
             }
         }
     }
@@ -167,128 +150,93 @@ impl State {
         memory: &mut [u16],
         meanings: &[SlotType],
     ) {
-        let ids = self.ids(memory, meanings);
-        for (class, it) in (0..).zip(&program.classes) {
-            if !it.ranks {
-                continue;
-            }
-            let numbers = self.numbers(program, class, memory, meanings);
-            for (slot, meaning) in memory.iter_mut().zip(meanings) {
-                if let SlotType::WeakRank(of, offset) = meaning
-                    && *of == class
-                    && *slot >= *offset
-                    && !numbers.contains(&(*slot - offset + 1))
-                {
-                    *slot = 0;
-                }
-            }
-        }
+        let live = self.live(program, memory, meanings);
         for (slot, meaning) in memory.iter_mut().zip(meanings) {
-            if let SlotType::WeakId(offset) = meaning
-                && *slot > *offset
-                && !ids
-                    .iter()
-                    .any(|(pool, number)| pool * IDS_PER_POOL + number == *slot - offset)
-            {
+            if remembered(program, *slot, *meaning).is_some_and(|it| rank(&live, it) == 0) {
                 *slot = 0;
             }
         }
     }
 
-    /// The live non-zero values of a class, sorted.
-    fn numbers(
+    /// The live ids and non-zero counters, sorted.
+    fn live(
         &mut self,
         program: &Program,
-        class: ClassId,
         memory: &[u16],
         meanings: &[SlotType],
-    ) -> Vec<u16> {
-        let mut numbers: Vec<u16> = Vec::new();
+    ) -> SmallVec<[Ranked; 32]> {
+        let strong = memory
+            .iter()
+            .zip(meanings)
+            .filter(|it| matches!(it.1, SlotType::Rank(..) | SlotType::Id(_)));
+        let mut live: SmallVec<_> = strong
+            .filter_map(|(slot, meaning)| remembered(program, *slot, *meaning))
+            .collect();
         self.for_each(program, &mut |ty, value| {
-            if let (Type::Counter(of), Value::Counter(number)) = (ty, value)
-                && *of == class
-            {
-                numbers.push(*number);
+            if let Some((series, number)) = ranked(program, ty, value) {
+                live.push((series, *number));
             }
         });
-        let remembered = memory
-            .iter()
-            .zip(meanings)
-            .filter_map(|(slot, meaning)| match meaning {
-                // Counter value 1 is stored as `offset`.
-                SlotType::Rank(of, offset) if *of == class => {
-                    slot.checked_sub(*offset).map(|number| number + 1)
-                }
-                _ => None,
-            });
-        numbers.extend(remembered);
-        numbers.sort_unstable();
-        numbers.dedup();
-        numbers.retain(|number| *number > 0);
-        numbers
-    }
-
-    /// The live ids as pool and number, sorted.
-    fn ids(&self, memory: &[u16], meanings: &[SlotType]) -> Vec<(u16, u16)> {
-        let mut ids = Vec::new();
-        self.visit_values(&mut |value| {
-            if let Value::Id { pool, number } = value {
-                ids.push((u16::from(*pool), *number));
-            }
-        });
-        let remembered = memory
-            .iter()
-            .zip(meanings)
-            .filter_map(|(slot, meaning)| match meaning {
-                SlotType::Id(offset) => slot.checked_sub(*offset).filter(|id| *id > 0),
-                _ => None,
-            });
-        ids.extend(remembered.map(|id| (id / IDS_PER_POOL, id % IDS_PER_POOL)));
-        ids.sort_unstable();
-        ids.dedup();
-        ids
-    }
-
-    fn rename_ids(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
-        let ids = self.ids(memory, meanings);
-        // The rank of an id in its pool, from 1; 0 if it is dead.
-        let rename = |pool: u16, number: u16| -> u16 {
-            let Ok(place) = ids.binary_search(&(pool, number)) else {
-                return 0;
-            };
-            let first = ids.partition_point(|other| other.0 < pool);
-            u16::try_from(place - first + 1).unwrap_or(u16::MAX)
-        };
-        self.for_each(program, &mut |_, value| {
-            if let Value::Id { pool, number } = value {
-                *number = rename(u16::from(*pool), *number);
-            }
-        });
-        for (slot, meaning) in memory.iter_mut().zip(meanings) {
-            match meaning {
-                SlotType::Id(offset) | SlotType::WeakId(offset) if *slot > *offset => {
-                    let (pool, number) = (
-                        (*slot - offset) / IDS_PER_POOL,
-                        (*slot - offset) % IDS_PER_POOL,
-                    );
-                    let renamed = rename(pool, number);
-                    *slot = if renamed == 0 {
-                        0
-                    } else {
-                        *slot - number + renamed
-                    };
-                }
-                _ => {}
-            }
-        }
+        live.sort_unstable();
+        live.dedup();
+        live
     }
 }
 
-/// Visits the scalars within a value.
+/// Numbers that are ranked among each other.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Series {
+    Class(ClassId),
+    Pool(u16),
+}
+
+type Ranked = (Series, u16);
+
+/// The rank of a number among the live ones of its series, from 1; 0 if it is dead.
+fn rank(live: &[Ranked], it: Ranked) -> u16 {
+    live.binary_search(&it).map_or(0, |place| {
+        let first = live.partition_point(|other| other.0 < it.0);
+        u16::try_from(place - first + 1).unwrap_or(u16::MAX)
+    })
+}
+
+/// The number in a value, if normalisation renames it.
+fn ranked<'a>(program: &Program, ty: &Type, value: &'a mut Value) -> Option<(Series, &'a mut u16)> {
+    match value {
+        Value::Counter(number) => match *ty {
+            Type::Counter(class) if *number > 0 && program.classes[usize::from(class)].ranks => {
+                Some((Series::Class(class), number))
+            }
+            _ => None,
+        },
+        Value::Id { pool, number } => Some((Series::Pool((*pool).into()), number)),
+        _ => None,
+    }
+}
+
+/// The number in a monitor's slot, if normalisation renames it.
+fn remembered(program: &Program, slot: u16, meaning: SlotType) -> Option<Ranked> {
+    match meaning {
+        // Counter value 1 is stored as `offset`.
+        SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset)
+            if slot >= offset && program.classes[usize::from(class)].ranks =>
+        {
+            Some((Series::Class(class), slot - offset + 1))
+        }
+        SlotType::Id(offset) | SlotType::WeakId(offset) if slot > offset => {
+            let id = slot - offset;
+            Some((Series::Pool(id / IDS_PER_POOL), id % IDS_PER_POOL))
+        }
+        _ => None,
+    }
+}
+
+/// Visits the scalars and tables within a value.
 fn parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
     match (ty, &mut *value) {
         (Type::Table(_, of), Value::Table(all)) => {
             all.iter_mut().for_each(|part| parts(of, part, visit));
+            visit(ty, value);
         }
         (Type::Record(fields), Value::Record(all)) => {
             let each = fields.iter().zip(all);

@@ -219,9 +219,11 @@ impl Product {
     }
 
     /// [`Product::told`] for an event with each combination of its choices. Notes the guards that trip.
+    /// `highest` is the result of [`Product::highest`] for the node.
     pub fn outcomes(
         &self,
         node: &ProductState,
+        highest: &[u16],
         event: &Event,
         cutoffs: &Cutoffs,
     ) -> Vec<(Event, Result<ObservedStep, ModelError>)> {
@@ -229,7 +231,7 @@ impl Product {
         self.world.each_outcome(
             &node.state,
             event,
-            &self.highest(node),
+            highest,
             cutoffs,
             &mut |event, executed, seen| {
                 let told = executed.and_then(|executed| {
@@ -397,7 +399,7 @@ impl Product {
     }
 
     /// The highest number of each class, monitors included.
-    pub(super) fn highest(&self, node: &ProductState) -> Vec<u16> {
+    pub fn highest(&self, node: &ProductState) -> Vec<u16> {
         let mut highest = node.state.highest(&self.world.program);
         for (slot, meaning) in node.memory.iter().zip(self.meanings.iter()) {
             if let SlotType::Rank(class, offset) = meaning {

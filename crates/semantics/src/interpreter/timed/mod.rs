@@ -8,10 +8,14 @@
 //! of a timed automaton, which is how the zone engine sees it.
 
 mod countdowns;
+mod empty_waits;
 mod events;
 mod promises;
 mod responses;
 mod settle;
+mod signature;
+mod symmetry;
+mod transposition;
 
 use fencepost_language::clocks::Rate;
 use fencepost_language::program::{
@@ -22,6 +26,7 @@ use smallvec::SmallVec;
 
 pub use events::TimeEvent;
 pub(super) use settle::interval;
+pub use symmetry::{Interchangeable, Permutation, Symmetry};
 
 use super::State;
 

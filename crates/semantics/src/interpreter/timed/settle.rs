@@ -5,6 +5,7 @@
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{Instruction, Program, Ticks};
 use fencepost_language::timing::{MAX_DURATIONS, Timing};
+use smallvec::SmallVec;
 
 use super::countdowns::Countdown;
 use super::{Site, Timer};
@@ -64,7 +65,8 @@ impl Run<'_> {
         };
         self.state.cancel_timeouts(program);
         let old = std::mem::take(&mut self.state.timers);
-        let (mut keys, mut timers) = (Vec::new(), Vec::new());
+        let mut keys = SmallVec::<[Key; 16]>::new();
+        let mut timers = Vec::with_capacity(old.len() + 2);
         let mut changes_clock = false;
         self.state.each_countdown(program, |countdown| {
             let clock = countdown
@@ -117,7 +119,7 @@ impl Run<'_> {
         let mut ready = Vec::new();
         for id in (0..).take(program.threads.len()) {
             let has_stepped = std::mem::take(&mut self.state.threads[usize::from(id)].acted);
-            if self.state.is_due(program, id) {
+            if self.state.is_due_in_place(program, id) {
                 ready.push((Site::Step(id), has_stepped));
             }
         }
@@ -150,6 +152,33 @@ fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer
 }
 
 impl State {
+    /// Gives the timers the sites and the order that [`Run::settle`] would, after their users have moved.
+    pub(super) fn reorder_timers(&mut self, program: &Program) {
+        let mut old: Vec<_> = self.timers.drain(..).map(Err).collect();
+        let mut timers = std::mem::take(&mut self.timers);
+        self.each_countdown(program, |countdown| {
+            let entry = &mut old[timer_of(*countdown.value).expect("the state has settled")];
+            let at = std::mem::replace(entry, Ok(0)).unwrap_or_else(|timer| {
+                timers.push(Timer {
+                    site: countdown.site,
+                    ..timer
+                });
+                timers.len() - 1
+            });
+            (*entry, *countdown.value) = (Ok(at), handle(at));
+        });
+        let first = timers.len();
+        timers.extend(old.into_iter().filter_map(Result::err));
+        // The handlers of one client keep their order.
+        let place = |it: &Timer| match it.site {
+            Site::Handler(client, _) => Site::Handler(client, 0),
+            site => site,
+        };
+        timers[first..]
+            .sort_by(|a, b| (place(a), &a.promises, a.most).cmp(&(place(b), &b.promises, b.most)));
+        self.timers = timers;
+    }
+
     /// Stops the timeouts of calls that have their result.
     fn cancel_timeouts(&mut self, program: &Program) {
         for id in (0..).take(program.threads.len()) {

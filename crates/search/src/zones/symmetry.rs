@@ -1,0 +1,185 @@
+//! Connects an automaton that is reduced by symmetry to the full one, in which counterexamples are built.
+
+use std::sync::Arc;
+
+use fencepost_compiler::{Compiled, Options};
+use fencepost_language::program::{CallTarget, Expr, Instruction, Program};
+use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
+use fencepost_semantics::next_state::NextState;
+use fencepost_semantics::property::PropertySet;
+
+use super::automaton::{Automaton, EdgeId, INITIAL};
+
+/// The clients and servers that the explicit search would reduce. Its conditions do not depend on the kind of time.
+pub(super) fn interchangeable(program: &Arc<Program>) -> Interchangeable {
+    let options = Options {
+        merges_servers: false,
+        ..Options::default()
+    };
+    let mut in_ticks = Program::clone(program);
+    in_ticks.timing = None;
+    // A call to the only server of a service names that server, which would count against all services.
+    for line in in_ticks.codes.iter_mut().flat_map(|it| &mut it.lines) {
+        if let Instruction::Call(call) | Instruction::Send(call) = line
+            && program.services[usize::from(call.service)].servers == 1
+            && matches!(call.to, CallTarget::One(Expr::Value(_)))
+        {
+            call.to = CallTarget::AnyOne;
+        }
+    }
+    let compiled = Compiled::new(&Arc::new(in_ticks), PropertySet::EMPTY, options);
+    compiled.map_or_else(
+        |_| Interchangeable::default(),
+        |it| Interchangeable {
+            clients: it.like_clients().to_vec(),
+            services: it.like_servers().to_vec(),
+        },
+    )
+}
+
+/// The path of the `full` automaton that a path of the `reduced` one stands for.
+pub(super) fn lift(
+    reduced: &Automaton,
+    path: &[EdgeId],
+    full: &mut Automaton,
+) -> Option<Vec<EdgeId>> {
+    let symmetry = reduced.symmetry.as_ref()?;
+    let (mut at, mut back, mut lifted) = (INITIAL, Permutation::default(), Vec::new());
+    // For each timer of the full location, its position in the reduced one.
+    let mut timers: Vec<usize> = (0..full.timers(at).len()).collect();
+    for edge in path.iter().map(|it| &reduced.edges[*it]) {
+        back = symmetry.undo_before(&edge.permutation, &back);
+        let mut target = reduced.state(edge.to);
+        symmetry.apply(&back, &mut target);
+        let positions = target
+            .state
+            .timers
+            .iter()
+            .map(|it| usize::try_from(it.age - 1).ok());
+        let next: Vec<usize> = positions.collect::<Option<_>>()?;
+        let origins: Vec<_> = edge.origins().collect();
+        let in_reduced = |timer: Option<usize>| timer.map(|it| timers[it]);
+        let to = full.intern(target);
+        let found = (0..full.location(at).actions.len()).find_map(|action| {
+            if in_reduced(full.location(at).actions[action].guard) != edge.guard {
+                return None;
+            }
+            full.edges_of(at, action).find(|it| {
+                let it = &full.edges[*it];
+                (it.to, it.faults) == (to, edge.faults)
+                    && it
+                        .origins()
+                        .map(in_reduced)
+                        .eq(next.iter().map(|it| origins[*it]))
+            })
+        });
+        lifted.push(found?);
+        (at, timers) = (to, next);
+    }
+    Some(lifted)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::HashSet;
+
+    use fencepost_loader::{ModelFile, Override};
+    use fencepost_semantics::interpreter::cutoff::Cutoffs;
+    use fencepost_semantics::interpreter::timed::Symmetry;
+    use fencepost_semantics::interpreter::{Product, ProductState};
+    use fencepost_semantics::property::Property;
+    use fencepost_test_support::effort::scale;
+    use fencepost_test_support::rng::{Rng, each_seed, seeds};
+    use fencepost_test_support::{catalogue, random_model};
+
+    use super::*;
+
+    /// The age of the awaited timer, the faults and the target. `None` stands for a model error.
+    type Step = (Option<i64>, Option<(u32, ProductState)>);
+
+    fn steps(product: &Product, node: &ProductState) -> (Vec<Step>, bool) {
+        let (events, may_wait) = product.untimed_events(node);
+        let steps = events.iter().flat_map(|event| {
+            let guard = node.state.awaited_timer(&product.world.program, event);
+            let age = guard.map(|it| node.state.timers[it].age);
+            let all = product.outcomes(node, &product.highest(node), event, &Cutoffs::default());
+            all.into_iter()
+                .map(move |it| (age, it.1.ok().map(|it| (it.faults, it.node))))
+        });
+        (steps.collect(), may_wait)
+    }
+
+    /// Checks on a random walk that renaming commutes with every event. Returns whether there is any symmetry.
+    fn commutes(model: &fencepost_loader::Model, seed: u64) -> Result<bool, String> {
+        let asked = Property::ALL
+            .into_iter()
+            .filter(|it| !it.is_about_loops() && model.not_asked(*it).is_none());
+        let product = Product::new(&model.program, asked.collect());
+        let Some(symmetry) = Symmetry::new(&product, &interchangeable(&model.program)) else {
+            return Ok(false);
+        };
+        let (mut rng, mut node) = (Rng::new(seed), product.initial());
+        for _ in 0..scale(60, 300) {
+            (1..)
+                .zip(&mut node.state.timers)
+                .for_each(|(age, it)| it.age = age);
+            let (own, may_wait) = steps(&product, &node);
+            for permutation in symmetry.generators().filter(|_| node != product.initial()) {
+                let (mut renamed, mut expected) = (node.clone(), own.clone());
+                symmetry.apply(&permutation, &mut renamed);
+                let targets = expected.iter_mut().filter_map(|it| it.1.as_mut());
+                targets.for_each(|it| symmetry.apply(&permutation, &mut it.1));
+                let (found, waits) = steps(&product, &renamed);
+                let [expected, found]: [HashSet<_>; 2] = [expected, found].map(HashSet::from_iter);
+                if (&expected, may_wait) != (&found, waits) {
+                    let difference: Vec<_> = expected.symmetric_difference(&found).collect();
+                    return Err(format!("{permutation:?} of {node:?}: {difference:?}"));
+                }
+            }
+            let mut targets: Vec<_> = own.into_iter().filter_map(|it| it.1).collect();
+            node = match targets.len() {
+                0 => product.initial(),
+                count => targets.swap_remove(rng.below(count)).1,
+            };
+        }
+        Ok(true)
+    }
+
+    #[test]
+    fn renaming_commutes_with_the_events_of_random_programs() {
+        let symmetric = each_seed(seeds(40, 400), |seed| {
+            let text = random_model::in_seconds(&random_model::text(seed));
+            match ModelFile::parse("random", &text).and_then(|it| it.model(None, &[])) {
+                Ok(model) => commutes(&model, seed).map_err(|why| format!("{why}\n{text}")),
+                Err(_) => Ok(false),
+            }
+        });
+        let count = symmetric.iter().filter(|it| **it).count();
+        println!("{count} of {} programs are symmetric", symmetric.len());
+        assert!(10 * count >= symmetric.len());
+    }
+
+    #[test]
+    fn renaming_commutes_with_the_events_of_the_catalogue() {
+        for (name, client, fault) in [
+            ("redis-single", "worker", "adversary.redis.restart=1"),
+            (
+                "redlock",
+                "worker",
+                r#"clock.redis.jump={ ahead = "2s", times = 2 }"#,
+            ),
+            ("redlock", "worker", "fenced=true"),
+            ("etcd-mutex", "worker", "latency=10ms"),
+            ("zookeeper", "worker", "adversary.zk.lose-leader=any"),
+            ("kubernetes-lease", "candidate", "speed=5"),
+            ("consul", "worker", "fencing=reads"),
+        ] {
+            let copies = format!("client.{client}.copies=3");
+            let settings =
+                [&copies, "adversary.pauses=any", fault].map(|it| Override::parse(it).unwrap());
+            let file = ModelFile::parse(name, catalogue::text(name)).unwrap();
+            let model = file.model(Some("defaults"), &settings).unwrap();
+            assert_eq!(commutes(&model, 1), Ok(true), "{name}");
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! Merges positions of a thread that differ only by a wait that takes no time.
+
+use fencepost_language::program::{Expr, Instruction, Literal, Program};
+
+use crate::interpreter::State;
+use crate::interpreter::state::follow_jumps;
+
+impl State {
+    /// Moves threads from a wait that is always over to the label that follows it. Their next step is the same from
+    /// there, but liveness and user properties can tell the positions apart.
+    pub fn skip_empty_waits(&mut self, program: &Program) {
+        for (id, thread) in (0..).zip(&mut self.threads) {
+            let lines = &program.thread_code(id).lines;
+            let is_empty = match lines.get(usize::from(thread.pc)) {
+                Some(Instruction::NextTick) => true,
+                Some(Instruction::WaitUntil(condition)) => constant(condition) == Some(true),
+                _ => false,
+            };
+            if is_empty && thread.running && thread.left == 0 {
+                let next = follow_jumps(lines, thread.pc + 1);
+                if matches!(lines.get(usize::from(next)), Some(Instruction::Step)) {
+                    thread.pc = next;
+                }
+            }
+        }
+    }
+}
+
+/// The value of a condition that reads nothing.
+fn constant(condition: &Expr) -> Option<bool> {
+    match condition {
+        Expr::Value(Literal::YesNo(it)) => Some(*it),
+        Expr::Not(it) => Some(!constant(it)?),
+        Expr::And(a, b) => Some(constant(a)? && constant(b)?),
+        Expr::Or(a, b) => Some(constant(a)? || constant(b)?),
+        _ => None,
+    }
+}

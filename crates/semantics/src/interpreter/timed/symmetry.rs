@@ -1,0 +1,174 @@
+//! Symmetry reduction for timed programs: renames interchangeable clients and servers into a standard order.
+//!
+//! Renaming moves the timers with their ages, so the caller can see where each one went.
+
+use fencepost_language::program::{ClientId, Domain, Expr, Program, ServiceId, ThreadId};
+use smallvec::SmallVec;
+
+use super::signature::{Signatures, signatures};
+use super::transposition::{Pair, Transposition, places};
+use crate::interpreter::{Product, ProductState};
+use crate::next_state::Owner;
+
+/// The clients and servers that a program's code and faults treat alike.
+#[derive(Clone, Debug, Default)]
+pub struct Interchangeable {
+    /// Sets of clients, each of which is alone on its node.
+    pub clients: Vec<Vec<ClientId>>,
+    /// The services whose servers are interchangeable.
+    pub services: Vec<ServiceId>,
+}
+
+/// A renaming, as a sequence of transpositions of one [`Symmetry`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Permutation(SmallVec<[usize; 2]>);
+
+/// The permutations that preserve the executions and violations of a product.
+#[derive(Clone, Debug)]
+pub struct Symmetry {
+    product: Product,
+    classes: Vec<Class>,
+    transpositions: Vec<Transposition>,
+    slots: Vec<(Owner, usize)>,
+}
+
+#[derive(Clone, Debug)]
+struct Class {
+    domain: Domain,
+    members: Vec<u8>,
+    /// Where its transpositions start. They are ordered by their later member, then by their earlier one.
+    first: usize,
+}
+
+impl Symmetry {
+    /// `None` if nothing can be renamed.
+    pub fn new(product: &Product, alike: &Interchangeable) -> Option<Symmetry> {
+        let program = &*product.world.program;
+        // Liveness conditions, user properties and the sides of a partition have no renaming.
+        if product.asked.iter().any(|it| it.is_about_loops())
+            || program.properties.selected.is_some()
+            || program.adversary.partitions().is_some()
+        {
+            return None;
+        }
+        let clients = alike.clients.iter().map(|it| (Domain::Client, it.clone()));
+        let services = alike
+            .services
+            .iter()
+            .filter(|it| !orders_servers(program, **it));
+        let servers = services.map(|it| {
+            let servers = program.services[usize::from(*it)].servers;
+            (Domain::Server(*it), (0..servers).collect())
+        });
+        let (mut classes, mut transpositions) = (Vec::new(), Vec::new());
+        for (domain, members) in clients.chain(servers) {
+            let pairs = (0..members.len()).flat_map(|later| (0..later).map(move |it| [it, later]));
+            let own = pairs.map(|it| {
+                crate::cancel::checkpoint();
+                let (domain, members) = (domain.clone(), it.map(|it| members[it]));
+                Transposition::new(product, Pair { domain, members })
+            });
+            if let Some(own) = own.collect::<Option<Vec<_>>>() {
+                let first = transpositions.len();
+                classes.push(Class {
+                    domain,
+                    members,
+                    first,
+                });
+                transpositions.extend(own);
+            }
+        }
+        (!classes.is_empty()).then(|| Symmetry {
+            product: product.clone(),
+            classes,
+            transpositions,
+            slots: places(product.monitors().slots()),
+        })
+    }
+
+    /// Permutations from which all others can be composed.
+    pub fn generators(&self) -> impl Iterator<Item = Permutation> {
+        (0..self.transpositions.len()).map(|it| Permutation([it][..].into()))
+    }
+
+    /// Renames a successor into the standard order, and returns how.
+    pub fn normalise(&self, node: &mut ProductState) -> Permutation {
+        let (program, mut permutation) = (&*self.product.world.program, Permutation::default());
+        for class in &self.classes {
+            let all = signatures(program, &class.domain, &self.slots, node);
+            for it in class.sort(|member| all[usize::from(member)]) {
+                self.transpositions[it].apply(program, node);
+                permutation.0.push(it);
+            }
+        }
+        self.finish(&permutation, node);
+        permutation
+    }
+
+    /// Renames a successor.
+    pub fn apply(&self, permutation: &Permutation, node: &mut ProductState) {
+        for it in &permutation.0 {
+            self.transpositions[*it].apply(&self.product.world.program, node);
+        }
+        self.finish(permutation, node);
+    }
+
+    fn finish(&self, permutation: &Permutation, node: &mut ProductState) {
+        if !permutation.0.is_empty() {
+            node.state.reorder_timers(&self.product.world.program);
+            self.product.monitors().sort(&mut node.memory);
+        }
+    }
+
+    /// The new name of a thread.
+    pub fn thread(&self, permutation: &Permutation, thread: ThreadId) -> ThreadId {
+        let pairs = permutation
+            .0
+            .iter()
+            .map(|it| &self.transpositions[*it].pair);
+        pairs.fold(thread, |it, pair| {
+            pair.thread(&self.product.world.program, it)
+        })
+    }
+
+    /// The permutation that reverses `undone` and then applies `then`.
+    pub fn undo_before(&self, undone: &Permutation, then: &Permutation) -> Permutation {
+        let shortest = self.classes.iter().flat_map(|class| {
+            class.sort(|member| {
+                let all = undone.0.iter().rev().chain(&then.0);
+                let pairs = all.map(|it| &self.transpositions[*it].pair);
+                let name = pairs.fold(member, |it, pair| pair.member(&class.domain, it));
+                class.members.iter().take_while(|it| **it != name).count() as u64
+            })
+        });
+        Permutation(shortest.collect())
+    }
+}
+
+impl Class {
+    /// The transpositions that sort the members by a key.
+    fn sort(&self, key: impl Fn(u8) -> u64) -> SmallVec<[usize; 2]> {
+        let mut keys: Signatures = self.members.iter().map(|it| key(*it)).collect();
+        let mut transpositions = SmallVec::new();
+        for later in (1..keys.len()).rev() {
+            let greatest = (0..=later).max_by_key(|it| keys[*it]).unwrap_or(later);
+            if greatest != later {
+                keys.swap(greatest, later);
+                transpositions.push(self.first + later * (later - 1) / 2 + greatest);
+            }
+        }
+        transpositions
+    }
+}
+
+/// Whether a state can record an order of a service's servers: in the replies to an instant call that waits, in the
+/// numbers of the ids that one call creates, or in the turns of the messages that they send.
+fn orders_servers(program: &Program, service: ServiceId) -> bool {
+    let operations = &program.services[usize::from(service)].operations;
+    let mut is_ordered = operations.iter().any(|it| it.waits);
+    program.each_expression(&mut |code, it| {
+        is_ordered |= *it == Expr::FreshId && operations.iter().any(|it| it.code == code);
+    });
+    let mut senders = program.network.links.iter().filter_map(|it| it.from.server);
+    is_ordered && program.network.delay(service).is_none() || senders.any(|it| it.0 == service)
+}

@@ -1,0 +1,301 @@
+//! Exchanges the names of two clients, or of two servers, in a state and its monitors.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{
+    ClientId, Domain, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId, Type,
+};
+
+use super::{Site, Timer};
+use crate::interpreter::instance::acts;
+use crate::interpreter::{Product, ProductState, State, Value};
+use crate::next_state::{IDS_PER_POOL, Owner, Slot, SlotType};
+
+/// Two members of [`Domain::Client`] or [`Domain::Server`], which trade names.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Pair {
+    pub(super) domain: Domain,
+    pub(super) members: [u8; 2],
+}
+
+/// Positions in a list that trade places.
+type Swaps = Vec<(usize, usize)>;
+
+/// A [`Pair`] and what it moves.
+#[derive(Clone, Debug)]
+pub(super) struct Transposition {
+    pub(super) pair: Pair,
+    nodes: Swaps,
+    threads: Swaps,
+    links: Swaps,
+    clocks: Swaps,
+    /// For each service, the deadlines of its actions.
+    actions: Vec<Swaps>,
+    slots: Swaps,
+    /// The monitors' slots that hold ids, with their offsets.
+    ids: Vec<(usize, u16)>,
+}
+
+impl Pair {
+    pub(super) fn member(&self, domain: &Domain, it: u8) -> u8 {
+        match self.members {
+            _ if self.domain != *domain => it,
+            [one, other] | [other, one] if it == one => other,
+            _ => it,
+        }
+    }
+
+    fn client(&self, it: ClientId) -> ClientId {
+        self.member(&Domain::Client, it)
+    }
+
+    fn server(&self, service: ServiceId, it: ServerId) -> ServerId {
+        self.member(&Domain::Server(service), it)
+    }
+
+    pub(super) fn thread(&self, program: &Program, id: ThreadId) -> ThreadId {
+        let thread = &program.threads[usize::from(id)];
+        let client = &program.clients[usize::from(self.client(thread.client))];
+        client.threads.start + thread.number
+    }
+
+    fn node(&self, program: &Program, node: u8) -> u8 {
+        let client = program.inhabitants(node).next();
+        client.map_or(node, |it| {
+            program.clients[usize::from(self.client(it))].node
+        })
+    }
+
+    fn machine(&self, program: &Program, it: Machine) -> Machine {
+        match it {
+            Machine::Node(node) => Machine::Node(self.node(program, node)),
+            Machine::Server(service, it) => Machine::Server(service, self.server(service, it)),
+        }
+    }
+
+    fn clock(&self, program: &Program, it: ClockOwner) -> ClockOwner {
+        match it {
+            ClockOwner::Node(node) => ClockOwner::Node(self.node(program, node)),
+            ClockOwner::Server(service, it) => {
+                ClockOwner::Server(service, self.server(service, it))
+            }
+            ClockOwner::Shared(_) => it,
+        }
+    }
+
+    fn owner(&self, it: Owner) -> Owner {
+        match it {
+            Owner::World => it,
+            Owner::Server(service, it) => Owner::Server(service, self.server(service, it)),
+            Owner::Client(it) => Owner::Client(self.client(it)),
+            Owner::ServerOfClient(service, server, client) => {
+                Owner::ServerOfClient(service, self.server(service, server), self.client(client))
+            }
+            Owner::Clients(one, other) => Owner::Clients(self.client(one), self.client(other)),
+        }
+    }
+
+    fn links(&self, program: &Program) -> Option<Swaps> {
+        let links = program.network.links.iter();
+        let links: Vec<_> = links
+            .map(|it| {
+                (
+                    it.from.thread,
+                    it.from.server,
+                    it.service,
+                    it.server,
+                    it.room,
+                )
+            })
+            .collect();
+        swaps(&links, |&(thread, server, service, to, room)| {
+            (
+                self.thread(program, thread),
+                server,
+                service,
+                self.server(service, to),
+                room,
+            )
+        })
+    }
+
+    fn actions(&self, program: &Program, service: ServiceId) -> Option<Swaps> {
+        let all: Vec<_> = acts(program, service)
+            .map(|it| (it.number, it.server, it.bound))
+            .collect();
+        swaps(&all, |(number, server, bound)| {
+            let act = &program.services[usize::from(service)].acts[usize::from(*number)];
+            let server = match act.of_each_server {
+                true => self.server(service, *server),
+                false => *server,
+            };
+            let bound = act.binders.iter().zip(bound);
+            (
+                *number,
+                server,
+                bound.map(|(domain, it)| self.member(domain, *it)).collect(),
+            )
+        })
+    }
+
+    fn value(&self, ty: &Type, value: &mut Value) {
+        match (ty, value) {
+            (
+                _,
+                Value::Client(it) | Value::Grant { to: Some(it), .. } | Value::Id { pool: it, .. },
+            ) => {
+                *it = self.client(*it);
+            }
+            (Type::Server(service), Value::Server(it)) => *it = self.server(*service, *it),
+            (Type::Table(domain, _), Value::Table(entries)) if *domain == self.domain => {
+                entries.swap(self.members[0].into(), self.members[1].into());
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Transposition {
+    /// `None` if a part of the state that belongs to one of the pair has no counterpart.
+    pub(super) fn new(product: &Product, pair: Pair) -> Option<Transposition> {
+        let (program, slots) = (&*product.world.program, product.monitors().slots());
+        let mut ids = Vec::new();
+        for (at, slot) in slots.iter().enumerate() {
+            match slot.meaning {
+                SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => {}
+                SlotType::Id(offset) | SlotType::WeakId(offset) => ids.push((at, offset)),
+                SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => return None,
+            }
+        }
+        let numbers = |count: usize| Vec::from_iter((0..=u8::MAX).take(count));
+        let nodes = swaps(&numbers(program.nodes.len()), |it| pair.node(program, *it))?;
+        if nodes
+            .iter()
+            .any(|it| program.nodes[it.0].state != program.nodes[it.1].state)
+        {
+            return None;
+        }
+        let clocks = &program.adversary.clocks;
+        Some(Transposition {
+            nodes,
+            threads: swaps(&numbers(program.threads.len()), |it| {
+                pair.thread(program, *it)
+            })?,
+            links: pair.links(program)?,
+            clocks: swaps(&Vec::from_iter((0..clocks.all.len()).map(Some)), |it| {
+                clocks.of(pair.clock(program, clocks.all[(*it)?].of))
+            })?,
+            actions: (0..)
+                .take(program.services.len())
+                .map(|it| pair.actions(program, it))
+                .collect::<Option<_>>()?,
+            slots: swaps(&places(slots), |it| (pair.owner(it.0), it.1))?,
+            ids,
+            pair,
+        })
+    }
+
+    /// Leaves the timers and the monitors' lists in their old order.
+    pub(super) fn apply(&self, program: &Program, node: &mut ProductState) {
+        let (pair, state) = (&self.pair, &mut node.state);
+        state.for_each(program, &mut |ty, value| pair.value(ty, value));
+        self.move_parts(state);
+        let beliefs = state.clients.iter_mut().flat_map(|it| &mut it.holds);
+        beliefs
+            .flatten()
+            .for_each(|it| it.thread = pair.thread(program, it.thread));
+        for pause in &mut state.paused {
+            pause.of = match pause.of {
+                PauseTarget::Thread(it) => PauseTarget::Thread(pair.thread(program, it)),
+                PauseTarget::Node(it) => PauseTarget::Node(pair.node(program, it)),
+            };
+        }
+        state.paused.sort_unstable();
+        state
+            .down
+            .iter_mut()
+            .for_each(|it| *it = pair.machine(program, *it));
+        state.down.sort_unstable();
+        state
+            .timers
+            .iter_mut()
+            .for_each(|it| self.timer(program, it));
+        exchange(&mut node.memory, &self.slots);
+        for (at, offset) in &self.ids {
+            let slot = &mut node.memory[*at];
+            if *slot > *offset
+                && let Ok(pool) = u8::try_from((*slot - offset) / IDS_PER_POOL)
+            {
+                let first = |pool: u8| u16::from(pool) * IDS_PER_POOL;
+                *slot = *slot - first(pool) + first(pair.client(pool));
+            }
+        }
+    }
+
+    fn move_parts(&self, state: &mut State) {
+        let [one, other] = self.pair.members.map(usize::from);
+        match self.pair.domain {
+            Domain::Server(service) => state.services[usize::from(service)]
+                .servers
+                .swap(one, other),
+            _ => state.clients.swap(one, other),
+        }
+        exchange(&mut state.nodes, &self.nodes);
+        exchange(&mut state.threads, &self.threads);
+        exchange(&mut state.letters, &self.links);
+        exchange(&mut state.clocks.all, &self.clocks);
+        for (service, actions) in state.services.iter_mut().zip(&self.actions) {
+            exchange(&mut service.countdowns, actions);
+        }
+    }
+
+    /// The sites of countdowns are left to [`State::reorder_timers`].
+    fn timer(&self, program: &Program, timer: &mut Timer) {
+        match &mut timer.site {
+            Site::Step(thread) => *thread = self.pair.thread(program, *thread),
+            Site::Handler(client, _) => *client = self.pair.client(*client),
+            _ => {}
+        }
+        let clocks = &program.adversary.clocks;
+        timer.clock = timer.clock.and_then(|it| {
+            let owner = self.pair.clock(program, clocks.all[usize::from(it)].of);
+            clocks.of(owner)?.try_into().ok()
+        });
+        for (lock, server, client) in &mut timer.promises {
+            let lock = &program.locks[usize::from(*lock)];
+            if !lock.shared {
+                *server = self.pair.server(lock.service, *server);
+            }
+            *client = self.pair.client(*client);
+        }
+        timer.promises.sort_unstable();
+    }
+}
+
+/// The owner of each slot, and its position among those of that owner.
+pub(super) fn places(slots: &[Slot]) -> Vec<(Owner, usize)> {
+    let mut counts = HashMap::new();
+    let place = |slot: &Slot| {
+        let count = counts.entry(slot.owner).or_insert(0);
+        *count += 1;
+        (slot.owner, *count)
+    };
+    slots.iter().map(place).collect()
+}
+
+/// The items that trade places with their images; `None` if an image is missing.
+fn swaps<T: Eq + Hash>(items: &[T], image: impl Fn(&T) -> T) -> Option<Swaps> {
+    let positions: HashMap<&T, usize> = items.iter().zip(0..).collect();
+    let mut swaps = Vec::new();
+    for (at, item) in items.iter().enumerate() {
+        let other = *positions.get(&image(item))?;
+        swaps.extend((at < other).then_some((at, other)));
+    }
+    Some(swaps)
+}
+
+fn exchange<T>(items: &mut [T], swaps: &Swaps) {
+    swaps.iter().for_each(|it| items.swap(it.0, it.1));
+}
