@@ -116,7 +116,8 @@ impl<'a> Pass<'a> {
         }
         let (asked, violated) = (self.automaton.product.asked, self.violated());
         // Beliefs mostly follow from the threads' positions, so a new pass without them would be no smaller.
-        if violated == asked || violated.iter().any(|it| it != Property::BeliefOverlap) {
+        let ends_pass = |it| it != Property::BeliefOverlap || violated == asked;
+        if violated.iter().any(ends_pass) {
             return Ok(Some(violated));
         }
         let open = asked

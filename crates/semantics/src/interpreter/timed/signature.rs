@@ -152,22 +152,22 @@ impl Signer<'_> {
                 self.values(place, fields.iter().map(|it| &it.1), values);
             }
             (Type::Queue(of, _), Value::List(all)) => {
-                self.values(place, all.iter().map(|_| &**of), all)
+                self.values(place, all.iter().map(|_| &**of), all);
             }
             (Type::Set(of, _), Value::List(all)) => {
-                all.iter().for_each(|it| self.value(place, of, it))
+                all.iter().for_each(|it| self.value(place, of, it));
             }
             (Type::Server(service), Value::Server(it)) => {
-                self.mention(place, &Domain::Server(*service), *it)
+                self.mention(place, &Domain::Server(*service), *it);
             }
             (_, Value::Client(it) | Value::Grant { to: Some(it), .. }) => {
-                self.mention(place, &Domain::Client, *it)
+                self.mention(place, &Domain::Client, *it);
             }
             (_, Value::Id { pool, number }) => {
-                self.mention(place.then(*number), &Domain::Client, *pool)
+                self.mention(place.then(*number), &Domain::Client, *pool);
             }
             (_, Value::YesNo(it) | Value::Snapshot { current: it, .. }) => {
-                self.add(place.then(*it))
+                self.add(place.then(*it));
             }
             (_, Value::Number(it)) => self.add(place.then(it.cast_unsigned())),
             (_, Value::Choice(it)) => self.add(place.then(*it)),

@@ -9,6 +9,7 @@ use super::signature::{Signatures, signatures};
 use super::transposition::{Pair, Transposition, places};
 use crate::interpreter::{Product, ProductState};
 use crate::next_state::Owner;
+use crate::property::Property;
 
 /// The clients and servers that a program's code and faults treat alike.
 #[derive(Clone, Debug, Default)]
@@ -45,7 +46,7 @@ impl Symmetry {
     pub fn new(product: &Product, alike: &Interchangeable) -> Option<Symmetry> {
         let program = &*product.world.program;
         // Liveness conditions, user properties and the sides of a partition have no renaming.
-        if product.asked.iter().any(|it| it.is_about_loops())
+        if product.asked.iter().any(Property::is_about_loops)
             || program.properties.selected.is_some()
             || program.adversary.partitions().is_some()
         {
