@@ -19,7 +19,8 @@ impl Executor<'_> {
             }
             let enabled = self.enabled();
             let waits = |event: &&Event| {
-                let arrives = matches!(event, Event::Deliver { .. });
+                let arrives = matches!(event, Event::Deliver { .. })
+                    && !self.node.state.ignores_reply(&self.model.program, event);
                 !arrives || self.is_scheduled_later(event)
             };
             let is_not_urgent =

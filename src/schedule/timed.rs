@@ -113,6 +113,7 @@ impl Executor<'_> {
     /// Whether a delivery must wait for an entry of `happens`.
     fn is_held_back(&self, event: &Event) -> bool {
         self.is_scheduled_later(event)
+            || self.node.state.ignores_reply(&self.model.program, event)
             || self
                 .product
                 .told(&self.node, event)

@@ -33,7 +33,7 @@ pub struct Acquisition {
     pub is_retry: bool,
     /// Whether it can repeat with no `want` in between, other than as the `retry` that follows a `want`.
     pub repeats: bool,
-    /// Whether it can wait for its answer with no `want` before it.
+    /// Whether it can wait for its answer. It asks meanwhile, even if other code or a grant has closed the attempt.
     pub blocks: bool,
 }
 
@@ -42,7 +42,8 @@ pub struct Acquisition {
 pub struct Acquisitions {
     /// Those that are retried, repeat or block.
     pub known: Vec<Acquisition>,
-    /// Whether there is a further one, whose entry in a table of locks is only known at run time.
+    /// Whether there is a further one that cannot be followed: its entry in a table of locks is only known at run time,
+    /// or it is a `send` that waits at the server and has no `want`.
     pub is_incomplete: bool,
 }
 
@@ -97,8 +98,11 @@ impl Program {
             let has_want = !from_entry && !reach(lines, &closes, &wants)[at];
             let repeats = !(has_want && is_retry)
                 && (restarts && from_entry || has_path(lines, successors(lines, at), at, &wants));
-            let blocks =
-                !has_want && matches!(lines[at], Instruction::Call(_)) && self.can_block(call);
+            let blocks = matches!(lines[at], Instruction::Call(_)) && self.can_block(call);
+            let mut own = self.siblings(site.thread).flat_map(|it| self.lines_of(it));
+            found.is_incomplete |= matches!(lines[at], Instruction::Send(_))
+                && self.callee(call).waits
+                && !own.any(wants);
             if !(is_retry || repeats || blocks) {
                 continue;
             }
@@ -113,10 +117,26 @@ impl Program {
                     repeats,
                     blocks,
                 }),
-                // The open attempt names the lock, until a grant that the client misses closes it.
-                _ => found.is_incomplete |= !has_want || self.can_miss_answer(call),
+                // The open attempt names the lock, until other code, or a grant that the client misses, closes it.
+                _ => {
+                    found.is_incomplete |= !has_want
+                        || self.can_miss_answer(call)
+                        || blocks && self.can_close_elsewhere(site, &locks);
+                }
             }
         }
+    }
+
+    /// Whether another thread or a handler can close an attempt for one of these locks.
+    fn can_close_elsewhere(&self, site: CallSite, locks: &[LockId]) -> bool {
+        let others = self.siblings(site.thread).filter(|it| *it != site.thread);
+        let lines = others.flat_map(|it| &self.thread_code(it).lines);
+        lines
+            .chain(self.handler_lines(site.thread))
+            .any(|line| match line {
+                Instruction::Hold { lock, .. } | Instruction::Drop(lock) => locks.contains(lock),
+                line => matches!(line, Instruction::Want(_)),
+            })
     }
 
     fn can_miss_answer(&self, call: &Call) -> bool {

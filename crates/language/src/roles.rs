@@ -1,8 +1,8 @@
 //! Syntactic facts about threads and connections that the definitions of the properties refer to.
 
 use super::program::{
-    Call, CallTarget, ClientKind, Code, DataId, Instruction, Link, Machine, Operation, Pc, Program,
-    ThreadId,
+    Call, CallTarget, ClientId, ClientKind, Code, DataId, Instruction, Link, Machine, Operation,
+    Pc, Program, ReplyMode, ThreadId,
 };
 
 impl Program {
@@ -133,7 +133,12 @@ impl Program {
     /// Whether a thread does the work of a holder: it has a `hold`, an `effect` or a `serve`, or accesses data.
     /// Other threads, such as watchers, may wait for ever while their client is live.
     pub fn is_working_thread(&self, thread: ThreadId) -> bool {
-        self.lines_of(thread).any(|line| match line {
+        self.lines_of(thread)
+            .any(|line| matches!(line, Instruction::Hold { .. }) || self.is_work(line))
+    }
+
+    fn is_work(&self, line: &Instruction) -> bool {
+        match line {
             Instruction::Call(call) | Instruction::Send(call) => {
                 let codes = self.with_callees([self.callee(call).code].into());
                 let mut lines = codes
@@ -141,11 +146,43 @@ impl Program {
                     .flat_map(|it| &self.codes[usize::from(*it)].lines);
                 lines.any(|it| matches!(it, Instruction::Read(_) | Instruction::Write(..)))
             }
-            line => matches!(
-                line,
-                Instruction::Hold { .. } | Instruction::Effect(..) | Instruction::Serve(_)
-            ),
+            line => matches!(line, Instruction::Effect(..) | Instruction::Serve(_)),
+        }
+    }
+
+    /// The working threads of a client whose work is over when they have all ended, though other threads may still run.
+    /// `None` if it has no other thread, does nothing but hold the lock, or works in a handler.
+    pub fn threads_that_end_work(&self, client: ClientId) -> Option<Vec<ThreadId>> {
+        let threads = self.clients[usize::from(client)].threads.clone();
+        let working: Vec<_> = threads
+            .clone()
+            .filter(|it| self.is_working_thread(*it))
+            .collect();
+        let first = *working.first()?;
+        let works = |thread: &ThreadId| self.lines_of(*thread).any(|it| self.is_work(it));
+        let can_outlive = working.len() < threads.len()
+            && working.iter().any(works)
+            && !self.handler_lines(first).any(|it| self.is_work(it));
+        can_outlive.then_some(working)
+    }
+
+    /// Whether a thread's attempt stays open when it stops at this line: it is the last, and other code has the `hold`.
+    pub fn hands_over_attempt(&self, thread: ThreadId, pc: Pc) -> bool {
+        let own = &self.thread_code(thread).lines;
+        usize::from(pc) + 1 == own.len() && own.iter().any(|line| {
+            let holds = |it: &Instruction| matches!(it, Instruction::Hold { lock, .. } if *line == Instruction::Want(*lock));
+            matches!(line, Instruction::Want(_))
+                && !own.iter().any(holds)
+                && self.siblings(thread).any(|it| self.lines_of(it).any(holds))
         })
+    }
+
+    /// Whether a reply can change the result of a call that already has enough.
+    pub fn uses_surplus_replies(&self, call: &Call) -> bool {
+        self.services[usize::from(call.service)].servers > 1
+            && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
+            && (call.answer != ReplyMode::YesNo && !call.into.is_empty()
+                || !self.callee(call).can_read.is_empty())
     }
 
     /// Whether a caller can have to wait for the answer.
@@ -153,7 +190,8 @@ impl Program {
         self.callee(call).waits || self.network.delay(call.service).is_some()
     }
 
-    pub(crate) fn kind_of_thread(&self, thread: ThreadId) -> &ClientKind {
+    /// The kind of a thread's client.
+    pub fn kind_of_thread(&self, thread: ThreadId) -> &ClientKind {
         &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)]
     }
 

@@ -135,6 +135,7 @@ impl<'a> Cycle<'a> {
                 .threads(client)
                 .filter(|it| self.history.program.is_working_thread(*it));
             let is_stuck = working.any(|it| self.is_hung(it))
+                || self.has_finished_work(client)
                 || self.locks().any(|it| self.stays_open(client, it));
             (!is_stuck || is_waiter((client, held)))
                 && !self
@@ -173,6 +174,16 @@ impl<'a> Cycle<'a> {
                     && self.grants.holds(lock, *client, *at)
             })
         })
+    }
+
+    /// Whether only threads such as heartbeats are left of a client.
+    fn has_finished_work(&self, client: ClientId) -> bool {
+        let stays_stopped = |thread: &ThreadId| {
+            let mut steps = self.steps.iter();
+            steps.all(|step| !step.after.threads[usize::from(*thread)].running)
+        };
+        let working = self.history.program.threads_that_end_work(client);
+        working.is_some_and(|threads| threads.iter().all(stays_stopped))
     }
 
     fn is_hung(&self, thread: ThreadId) -> bool {

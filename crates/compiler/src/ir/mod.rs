@@ -89,6 +89,8 @@ pub struct System {
 pub struct Command {
     /// Whether the command is enabled.
     pub guard: Query,
+    /// A slot that is not zero wherever the guard holds.
+    pub nonzero: Option<u16>,
     /// Its atomic effect.
     pub body: Procedure,
     /// The fairness marks of its transitions.

@@ -60,6 +60,7 @@ impl Builder<'_> {
         });
         self.out.commands.push(Command {
             guard,
+            nonzero: None,
             body,
             marks: 0,
         });

@@ -19,13 +19,15 @@ impl Builder<'_> {
             "deliver {}",
             self.layout.slots[usize::from(message.stage)].name
         );
-        self.command(
+        let command = self.command(
             label,
             Priority::Environment,
             Vec::new(),
-            |b| b.can_deliver(message, false),
-            |b| b.deliver(message),
+            |b| b.can_deliver(message, false).or(b.can_ignore(message)),
+            |b| b.deliver_or_ignore(message),
         );
+        const { assert!(stage::FREE == 0) };
+        command.nonzero = Some(message.stage);
         if message.operations.values().any(|it| !it.waiting.is_empty()) {
             self.urgent(true, |b| b.can_deliver(message, true));
         }
@@ -61,6 +63,34 @@ impl Builder<'_> {
         arrives.or(any(operations.map(|(it, state)| {
             self.can_resume(self.receiver(message, *it), state, urgently)
         })))
+    }
+
+    /// Whether a reply can come after the end of its call.
+    fn can_ignore(&mut self, message: &MessageSlots) -> Expr {
+        let link = self.link_of(message);
+        let can_come_later = self
+            .get(message.delay)
+            .gt(0)
+            .or(self.delay_of(message.link).endless);
+        let is_reply = self.is_reply(message).and(link.from.server.is_none());
+        self.and_then(is_reply.and(can_come_later), |b| {
+            b.is_late_for(link.from.thread, link.service)
+        })
+    }
+
+    fn deliver_or_ignore(&mut self, message: &MessageSlots) {
+        let (ignores, can_ignore) = (self.variable(FALSE), self.can_ignore(message));
+        self.when(can_ignore, |b| {
+            let can_deliver = b.can_deliver(message, false);
+            let must_ignore = b.save(&can_deliver.not());
+            let choice = b.choose(must_ignore.if_else(1, 2));
+            b.assign(ignores, must_ignore.or(choice.is(1)));
+        });
+        let ignore = |b: &mut Self| {
+            b.mark_lost(message);
+            b.set(message.delay, 0);
+        };
+        self.branch(ignores.get(), ignore, |b| b.deliver(message));
     }
 
     /// Whether an earlier request is in flight on the same connection. Duplicates are unordered.

@@ -4,7 +4,7 @@
 //! once per tick, and a ready thread blocks the tick unless its pace is `any`.
 
 use fencepost_language::clocks::ClockOwner;
-use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ThreadId};
+use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::CallStage;
 use fencepost_semantics::property::marks;
@@ -159,6 +159,26 @@ impl<'a> Builder<'a> {
         })
     }
 
+    /// Whether a thread's call to a service is over, and the thread may be delayed while further replies arrive.
+    pub(super) fn is_late_for(&mut self, thread: ThreadId, service: ServiceId) -> Expr {
+        let is_delayed = self
+            .all_hold(&self.unpaused(thread))
+            .not()
+            .or(self.has_any_pace(thread));
+        let is_over = |b: &mut Self, pc| match b.line_of(thread, pc) {
+            line @ Instruction::Call(call) if call.service == service => {
+                let timed_out = b.is_zero(b.slots_of(thread).wait).and(b.has_timeout(line));
+                let is_decided = b.is_decided(thread, call);
+                is_decided
+                    .not()
+                    .and(timed_out)
+                    .or(is_decided.and(b.program.uses_surplus_replies(call)))
+            }
+            _ => FALSE,
+        };
+        self.and_then(is_delayed, |b| b.by_location(thread, is_over))
+    }
+
     /// Whether enough positive replies have arrived for the call at which a thread waits.
     fn has_quorum(&self, thread: ThreadId, pc: Pc, call: &Call) -> Expr {
         let positive = match self.slots_of(thread).calls.get(&pc) {
@@ -264,6 +284,10 @@ impl<'a> Builder<'a> {
                 }
                 Instruction::StopThread(other) if *other != declared.number => {
                     b.statement(scope, point, line);
+                }
+                Instruction::Stop if b.program.hands_over_attempt(thread, point.pc) => {
+                    b.halt_thread(thread);
+                    b.goto(EXIT);
                 }
                 Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
                     b.stop_thread(thread);
@@ -378,12 +402,16 @@ impl<'a> Builder<'a> {
     pub(super) fn stop_thread(&mut self, thread: ThreadId) {
         self.shared(&Key::Stop(thread), |b| {
             b.when(b.is_stopped(thread).not(), |b| {
-                b.clear_thread(thread);
-                b.abandon_messages(thread);
-                b.observe(Observation::Stopped(thread));
+                b.halt_thread(thread);
                 b.withdraw_wants(thread);
             });
         });
+    }
+
+    fn halt_thread(&mut self, thread: ThreadId) {
+        self.clear_thread(thread);
+        self.abandon_messages(thread);
+        self.observe(Observation::Stopped(thread));
     }
 
     /// Puts a thread's slots into the stopped state.

@@ -105,7 +105,7 @@ impl Cutoff {
                 "a running timer is passed between clocks that drift or jump; start a new timer at the receiver"
             }
             Cutoff::LockIndex => {
-                "a call asks for a lock whose index is only known at run time; pass a constant index, or put a `want` before each try"
+                "a call asks for a lock whose index is only known at run time, or a `send` waits for one; put a `want` before each try"
             }
             Cutoff::Deadline => {
                 "a bound may cut executions off before the deadline; raise `under-way`, or bound the clients' attempts"

@@ -773,7 +773,9 @@ impl<'a> EventList<'a> {
         let links = links.filter(|link| own.contains(&link.from.thread));
         let letters: Vec<ThreadId> = links.flat_map(Link::letters).collect();
         for letter in letters {
-            if self.state.can_deliver(self.program(), letter).is_some() {
+            if self.state.can_deliver(self.program(), letter).is_some()
+                || self.state.can_ignore(self.program(), letter)
+            {
                 self.with_choices(&Event::Deliver {
                     letter,
                     choices: Choices::new(),

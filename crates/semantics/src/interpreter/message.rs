@@ -12,11 +12,11 @@ use fencepost_language::program::{
     Ticks,
 };
 
-use super::Observation;
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::Signal;
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value};
+use super::{Event, Observation};
 
 impl DeliveryStage {
     /// The payload.
@@ -133,6 +133,43 @@ impl State {
                     .iter()
                     .any(|message| message.remaining_delay().is_some_and(is_due))
             })
+    }
+
+    /// Whether a message is a reply that can come after the end of its call. A delayed thread may still see it, or may
+    /// have taken the call's result before it was delayed.
+    pub(super) fn can_ignore(&self, program: &Program, message: ThreadId) -> bool {
+        let Some(at) = program.network.link_of(message) else {
+            return false;
+        };
+        let link = &program.network.links[at];
+        let (id, number) = (link.from.thread, usize::from(message - link.first));
+        let Some(&DeliveryStage::Answers { left, .. }) =
+            self.letters[at].get(number).map(|it| &it.way)
+        else {
+            return false;
+        };
+        let thread = &self.threads[usize::from(id)];
+        let Instruction::Call(call) = &program.thread_code(id).lines[usize::from(thread.pc)] else {
+            return false;
+        };
+        let is_timed = program.timing.is_some();
+        let is_due = program
+            .network
+            .delay(link.service)
+            .is_some_and(|it| it.is_due(left));
+        let is_delayed =
+            self.pause_of(program, id).is_some() || program.kind_of_thread(id).any_pace;
+        (is_timed || !is_due)
+            && match self.is_call_decided(program, id, call) {
+                true => is_delayed && program.uses_surplus_replies(call),
+                false => (is_delayed || is_timed) && call.within.is_some() && thread.left == 0,
+            }
+    }
+
+    /// Whether an event discards a reply because its call is over.
+    pub fn ignores_reply(&self, program: &Program, event: &Event) -> bool {
+        matches!(event, Event::Deliver { letter, choices } if self.can_ignore(program, *letter)
+            && (self.can_deliver(program, *letter).is_none() || choices.first() == Some(&1)))
     }
 
     /// `Some(is_urgent)` if a message can advance now.
@@ -303,6 +340,12 @@ impl Run<'_> {
             program.origin(link.from),
             Machine::Server(link.service, link.server),
         );
+        if self.state.can_ignore(program, id)
+            && (self.state.can_deliver(program, id).is_none() || self.choose(2)? == 1)
+        {
+            self.state.letters[at][number].way = DeliveryStage::Lost;
+            return Ok(());
+        }
         self.state.takes_turn(program, at, number);
         let Message {
             operation,

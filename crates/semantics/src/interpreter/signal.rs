@@ -1,7 +1,7 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
 use fencepost_language::acquisitions::CallSite;
-use fencepost_language::program::{CodeId, DataId, Pc, ServiceId, ThreadId};
+use fencepost_language::program::{ClientId, CodeId, DataId, Pc, ServiceId, ThreadId};
 
 use super::state::Value;
 
@@ -27,6 +27,8 @@ pub enum Signal {
     /// An `assert` fails, with the names and values that it reads. Only emitted while assertions are
     /// selected.
     AssertionFailed(CodeId, Pc, Vec<(String, String)>),
+    /// A notification is dropped, because its client is down or cut off.
+    NoticeLost(ClientId, u8),
     /// A client's call reaches a stage.
     Call(CallSite, CallStage),
 }

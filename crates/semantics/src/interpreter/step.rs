@@ -60,6 +60,10 @@ impl Run<'_> {
                     self.yield_at(id, frame, pc, left);
                     break;
                 }
+                Next::Stop if self.program().hands_over_attempt(id, pc) => {
+                    self.halt(id);
+                    break;
+                }
                 Next::Stop => {
                     self.stop(id);
                     break;

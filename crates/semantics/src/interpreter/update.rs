@@ -395,6 +395,8 @@ impl Run<'_> {
                 None => self.cut(Cutoff::NoticeQueue),
             }
             self.emit(Observation::Notified(client, notice));
+        } else if let Some(client) = client {
+            self.signal(Signal::NoticeLost(client, notice));
         }
         Ok(())
     }
@@ -458,24 +460,28 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Stops a thread, resets its locals and abandons its calls.
+    /// Stops a thread, if it runs, and ends its attempts.
     pub(super) fn stop(&mut self, id: ThreadId) {
+        if !self.state.threads[usize::from(id)].running {
+            return;
+        }
+        self.halt(id);
+        if self.wants(id) {
+            self.emit(Observation::Rests(self.program().client_of(id)));
+        }
+    }
+
+    /// Stops a running thread, resets its locals and abandons its calls.
+    pub(super) fn halt(&mut self, id: ThreadId) {
         let program = self.program();
         let code = program.threads[usize::from(id)].code;
         let locals = &program.codes[usize::from(code)].locals;
         let thread = &mut self.state.threads[usize::from(id)];
-        if !thread.running {
-            return;
-        }
         thread.running = false;
         (thread.pc, thread.left, thread.call) = (0, 0, None);
         thread.locals = super::state::initials(program, locals);
         self.abandon_calls(id);
         self.emit(Observation::Stopped(id));
-        if self.wants(id) {
-            let client = self.program().threads[usize::from(id)].client;
-            self.emit(Observation::Rests(client));
-        }
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {

@@ -168,8 +168,12 @@ impl Applicability<'_> {
             Instruction::Write(place, _) => self.uses.data_of(place).any(has_guard),
             _ => false,
         });
-        self.no_grant()
-            .or_else(|| because(!is_guarded, "no lock guards what is written"))
+        self.no_grant().or_else(|| {
+            because(
+                !is_guarded,
+                "no lock that is ever granted guards what is written",
+            )
+        })
     }
 
     fn no_exclusive_guard(&self) -> Option<String> {
@@ -226,15 +230,26 @@ impl Applicability<'_> {
         });
         let acquisitions = self.program.acquisitions();
         let retries = acquisitions.is_incomplete || !acquisitions.known.is_empty();
+        let mut threads = 0..count(self.program.threads.len());
+        let hands_over = threads.any(|thread| {
+            let mut lines = (0..).take(self.program.thread_code(thread).lines.len());
+            lines.any(|pc| self.program.hands_over_attempt(thread, pc))
+        });
+        let asks = pauses_threads || retries || hands_over;
         because(
-            !(self.attempt_can_stay_open() || self.can_want_again() || pauses_threads || retries),
+            !(self.attempt_can_stay_open() || self.can_want_again() || asks),
             "every client's attempts are bounded, so none asks for ever",
         )
     }
 
     fn no_want(&self) -> Option<String> {
         let wants = self.has_line(|line| matches!(line, Instruction::Want(_)));
-        because(!wants, "no client's program has a `want`")
+        // Without `want` an acquisition asks, but only `hold` tells a healthy holder from a stuck lock.
+        let asks = || {
+            let found = self.program.acquisitions();
+            self.no_hold().is_none() && (found.is_incomplete || !found.known.is_empty())
+        };
+        because(!wants && !asks(), "no client's program has a `want`")
     }
 
     /// An attempt ends at the next `hold`, `drop`, `wait any` or end of code, so paths are cut

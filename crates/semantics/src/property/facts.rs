@@ -24,6 +24,8 @@ pub(crate) enum Fact {
     Unheld(LockId),
     /// One of these threads, which run the same code, belongs to a holder and is paused or waits for an answer.
     HolderHung(LockId, Vec<ThreadId>),
+    /// One of these clients is a holder, and the threads listed with it have all ended.
+    HolderEnded(LockId, Vec<(ClientId, Vec<ThreadId>)>),
     /// A holder of the first lock has an attempt open for the second, or is queued at one of these acquisitions of it.
     /// With a client, only that holder counts.
     HolderAsks(LockId, LockId, Vec<CallSite>, Option<ClientId>),
@@ -61,6 +63,10 @@ impl View<'_> {
             Fact::HolderHung(lock, threads) => threads.iter().any(|thread| {
                 self.stands_for_holder(ghost.client(*thread), *lock)
                     && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
+            }),
+            Fact::HolderEnded(lock, clients) => clients.iter().any(|(client, threads)| {
+                self.stands_for_holder(*client, *lock)
+                    && threads.iter().all(|it| activity(*it) == Activity::Stopped)
             }),
             Fact::Waiter(client, lock, fact) => fact.holds(self, *client, *lock),
             Fact::HolderAsks(lock, other, sites, only) => candidates(ghost, *lock).any(|client| {
@@ -136,6 +142,7 @@ impl Fact {
         }
         if let Fact::Unheld(lock)
         | Fact::HolderHung(lock, _)
+        | Fact::HolderEnded(lock, _)
         | Fact::HolderAsks(lock, ..)
         | Fact::BelievesWithoutLease(_, lock) = self
         {

@@ -1,7 +1,7 @@
 //! The liveness properties as acceptance conditions ([`AcceptanceCondition`]s) over state facts and transition marks.
 //!
 //! A client *asks forever* if an attempt stays open, it repeats `want`, or it repeats or waits at an acquisition.
-//! A holder is *live* unless it has ended, one of its working threads is paused forever or never completes a call, or
+//! A holder is *live* unless it or its work has ended, one of its working threads is paused forever or never completes a call, or
 //! it asks forever in vain.
 //!
 //! - `stuck-lock`: a client asks for ever, nobody is granted the lock, and no live holder has it.
@@ -313,7 +313,12 @@ impl Liveness {
             .iter()
             .map(|other| Fact::HolderAsks(lock, *other, self.blocking(*other), only))
             .collect();
-        for fact in hung.chain(asking) {
+        let can_end: Vec<_> = candidates(ghost, lock)
+            .filter(|it| is_meant(*it))
+            .filter_map(|it| Some((it, program.threads_that_end_work(it)?)))
+            .collect();
+        let ended = (!can_end.is_empty()).then_some(Fact::HolderEnded(lock, can_end));
+        for fact in hung.chain(ended).chain(asking) {
             let with = self.fact(fact)?;
             self.loops.push(AcceptanceCondition {
                 with,

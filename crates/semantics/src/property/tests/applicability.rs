@@ -41,10 +41,11 @@ fn what_stands_nowhere_is_not_asked() {
         names(&without(|line| matches!(line, Instruction::Serve(_)))),
         ["stale-read"]
     );
-    assert_eq!(
-        names(&without(|line| matches!(line, Instruction::Want(_)))),
-        ["stuck-lock", "work-done"]
-    );
+    // The retried acquisition still asks for the lock.
+    assert!(names(&without(|line| matches!(line, Instruction::Want(_)))).is_empty());
+    let is_annotation =
+        |line: &Instruction| matches!(line, Instruction::Want(_) | Instruction::Hold { .. });
+    assert!(names(&without(is_annotation)).ends_with(&["stuck-lock", "work-done"]));
     assert_eq!(
         names(&without(|line| matches!(line, Instruction::Hold { .. }))),
         ["token-order", "belief-overlap", "belief-without-end"]
