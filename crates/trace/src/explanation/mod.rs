@@ -66,8 +66,8 @@ fn length(trace: &Trace, property: Property) -> usize {
         .map_or(trace.steps.len(), |it| it + 1)
 }
 
-/// Tells the chosen steps among the first `length`, with the initial choices and the start and end of every fault.
-/// Each instant gets one sentence, followed by a space.
+/// Tells the chosen steps among the first `length`, with the initial choices, the start and end of every fault, and
+/// what a partition drops. Each instant gets one sentence, followed by a space.
 fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
     let ends_fault = |it: &Observation| {
         matches!(
@@ -77,10 +77,12 @@ fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
     };
     let told = (0..length).filter(|position| {
         let step = &trace.steps[*position];
+        let is_partitioned = trace.before(*position).node.state.partition.is_some();
         chosen.contains(position)
             || step.faults > 0
             || step.seen.iter().any(ends_fault)
             || matches!(step.event, Event::Begin { .. })
+            || is_partitioned && Narration::of(trace, *position).has_loss
     });
     let mut clauses = Vec::new();
     for (position, count) in without_repeats(trace, told) {

@@ -32,6 +32,8 @@ pub(crate) struct Narration {
     aliases: Vec<String>,
     /// Whether a client tests its timer or asks whether it holds the lock.
     pub is_check: bool,
+    /// Whether a message or notice is lost.
+    pub has_loss: bool,
 }
 
 impl Narration {
@@ -42,6 +44,7 @@ impl Narration {
             clauses: Vec::new(),
             aliases: Vec::new(),
             is_check: false,
+            has_loss: false,
         };
         let narrator = Narrator {
             trace,

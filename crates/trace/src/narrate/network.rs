@@ -1,6 +1,7 @@
 //! Narrates deliveries, resumed operations and lost messages.
 
 use fencepost_language::program::{Machine, Program, ServerId, ServiceId};
+use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::interpreter::{DeliveryStage, Event, Observation, Response};
 
 use super::{Narration, Narrator, grouped, refusal};
@@ -21,6 +22,8 @@ pub(crate) struct Delivery {
     /// The effect at the receiver; `None` if the message is lost.
     pub outcome: Option<String>,
     pub is_reply: bool,
+    /// Whether it is a reply that is lost because its call is over.
+    is_late: bool,
 }
 
 impl Delivery {
@@ -33,13 +36,22 @@ impl Delivery {
     pub(crate) fn sentence(&self, program: &Program) -> String {
         match &self.outcome {
             Some(outcome) => self.subject(program) + " arrives" + &prefixed(": ", outcome),
-            None => self.subject(program) + " is lost",
+            None => self.subject(program) + " " + self.fate(),
         }
     }
 
     /// "A's write: 'A'".
     pub(crate) fn text(&self, program: &Program) -> String {
-        self.subject(program) + &prefixed(": ", self.outcome.as_deref().unwrap_or("lost"))
+        let lost = if self.is_late { "too late" } else { "lost" };
+        self.subject(program) + &prefixed(": ", self.outcome.as_deref().unwrap_or(lost))
+    }
+
+    fn fate(&self) -> &'static str {
+        if self.is_late {
+            "comes too late"
+        } else {
+            "is lost"
+        }
     }
 }
 
@@ -69,6 +81,11 @@ impl Narrator<'_> {
             what,
             outcome: None,
             is_reply,
+            is_late: self
+                .before
+                .node
+                .state
+                .ignores_reply(program, &self.step.event),
         }
     }
 
@@ -102,9 +119,30 @@ impl Narrator<'_> {
             out.cell(lost.service, lost.text(self.program), TextStyle::Refused);
             out.summary.push(lost.sentence(self.program));
             out.clauses
-                .push(format!("{} is lost", self.in_prose(&lost)));
+                .push(format!("{} {}", self.in_prose(&lost), lost.fate()));
+            out.has_loss = true;
             if let Event::Deliver { .. } = self.step.event {
                 out.row.delivery = Some(lost);
+            }
+        }
+        self.lost_notices(out);
+    }
+
+    /// The notices that a partition drops.
+    fn lost_notices(&self, out: &mut Narration) {
+        let node = &self.before.node;
+        if node.state.partition.is_none() {
+            return;
+        }
+        let signals = self.trace.model.signals(node, &self.step.event);
+        for (_, signal) in signals.expect("the step has been replayed before") {
+            if let Signal::NoticeLost(client, notice) = signal {
+                let (notice, name) = (self.notice(notice), self.name(client));
+                out.row
+                    .act(client, &format!("misses: {notice}"), TextStyle::Refused);
+                out.clauses
+                    .push(format!("the notice {notice} to {name} is lost"));
+                out.has_loss = true;
             }
         }
     }

@@ -116,7 +116,14 @@ impl Request<'_> {
             ];
         }
         let mut actions = self.lease_actions(out);
-        actions.extend(self.access(out));
+        let write = self
+            .seen
+            .iter()
+            .position(|it| matches!(it, Observation::Wrote { .. }));
+        let writes_first =
+            write.is_some_and(|at| self.narrator.lease_events(&self.seen[..at]).is_empty());
+        let at = if writes_first { 0 } else { actions.len() };
+        actions.splice(at..at, self.access(out));
         if actions.is_empty() {
             let action = self
                 .attempt(out)

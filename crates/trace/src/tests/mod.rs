@@ -55,6 +55,37 @@ fn initial_values_are_described() {
     assert!(timeline.contains("starts with door = 2"), "{timeline}");
 }
 
+#[test]
+fn a_late_reply_is_not_called_lost() {
+    let text = include_str!("../../../../tests/soundness/timeout-before-pause.toml");
+    let events = events(&violation(text, Property::ForeignRelease));
+    let late = "the answer to A's acquire comes too late";
+    assert!(events.iter().any(|it| it == late), "{events:?}");
+}
+
+#[test]
+fn a_notice_that_a_partition_drops_is_named() {
+    let text = "name = \"missed\"\n[service.shop]\ncode = '''\nstate\n  buyer: client\noperation pay\n  buyer = caller\n\
+                when buyer is not nobody within 1\n  notify buyer of paid\n  buyer = nobody\n'''\n\
+                [client.A]\ncode = '''\nstate\n  done: yes/no\non notice paid\n  done = yes\nthread main\n\
+                \x20 pay: retry shop.pay\n       effect pay for 1\n       wait 4\n       if not done\n         effect pay for 1\n'''\n\
+                [network]\npartition = { times = 1, length = 1 }\n";
+    let story = explain(
+        &violation(text, Property::DuplicateEffect),
+        Property::DuplicateEffect,
+    );
+    assert!(story.contains("the notice paid to A is lost"), "{story}");
+}
+
+#[test]
+fn a_write_is_told_before_the_release_that_follows_it() {
+    let text = "name = \"commit\"\n[service.db]\ncode = '''\nstate\n  owner: grant\n  value: data\n\
+                operation take\n  read value\n  owner = caller\noperation commit\n  write value\n  owner = nobody\n'''\n\
+                [client.user]\ncopies = 2\ncode = '''\ntake: db.take\ncommit: db.commit\n'''\n";
+    let timeline = timeline(&violation(text, Property::LostUpdate), Property::LostUpdate);
+    assert!(timeline.contains("writes 'A'; releases"), "{timeline}");
+}
+
 /// The client retries a payment whose reply was lost.
 #[test]
 fn a_reply_lost_on_the_instant_network_is_described() {
