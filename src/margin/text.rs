@@ -79,7 +79,9 @@ fn notes(margin: &Margin) -> Vec<String> {
     }
     if let Some(limit) = margin.cut_off() {
         notes.push(format!("STOPPED by {limit}: the result is incomplete."));
-    } else if margin.points.values().all(|it| *it == Verdict::Safe) {
+    } else if margin.points.values().all(|it| *it == Verdict::Safe)
+        && margin.points.contains_key(&margin.range.to)
+    {
         notes.push(format!(
             "The search ends at {}; --to extends it.",
             key.describe(margin.range.to)

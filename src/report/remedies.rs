@@ -96,7 +96,7 @@ fn unfixed_line(unfixed: &BTreeMap<PropertyId, usize>) -> String {
     };
     let names: Vec<_> = unfixed.iter().map(name).collect();
     let line = format!(
-        "Not fixed by any variant that differs in one setting: {}",
+        "Not fixed by any variant with the same faults and one other setting: {}",
         names.join(", ")
     );
     wrapped(&line, "", "  ") + "\n"

@@ -157,3 +157,10 @@ fn a_rule_that_overrides_the_key_is_named() {
         run("margin MODEL network.delay --set network.lock.delay=1ms --to 4ms --format json");
     assert!(text.contains("not varied: network.lock.delay"), "{text}");
 }
+
+#[test]
+fn the_pauses_of_one_kind_of_client_can_be_varied_while_they_are_off() {
+    let (code, text) = run("margin MODEL adversary.worker.pauses.length --resolution 1s");
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains("safe up to 1 s; violated from 2 s"), "{text}");
+}

@@ -258,13 +258,20 @@ impl Values {
     ) -> Result<(Kind, Option<Amount>), Vec<SpecError>> {
         let table = key.trim_end_matches(".length").to_string();
         let is_off = |node: &Node| node.text() == Some("none") || node.whole() == Some(0);
+        let inherits_none = || {
+            let mut general = self
+                .settings
+                .iter()
+                .filter(|(known, _)| known.starts_with("adversary.pauses"));
+            general.all(|(known, _)| self.node(known).is_some_and(|it| is_off(&it)))
+        };
         let once = (Some("1".to_string()), Some(Amount::Number(0)));
         let (budget, configured) = match (
             self.node(&format!("{table}.{budget_key}")),
             self.node(&table),
         ) {
             (Some(budget), _) if !is_off(&budget) => (None, self.amount(self.node(key).as_ref())),
-            (None, None) if table.split('.').count() == 2 => once,
+            (None, None) if table.split('.').count() == 2 || inherits_none() => once,
             (None, Some(rule)) if is_off(&rule) => once,
             (None, Some(rule)) if rule.list().is_none() => (Some(rule.value.written()), None),
             _ => {
