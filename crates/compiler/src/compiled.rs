@@ -221,6 +221,10 @@ impl NextState for Compiled {
         &self.system.groups
     }
 
+    fn needs_nonzero(&self, group: usize) -> Option<u16> {
+        self.system.commands[group].nonzero
+    }
+
     fn parts(&self) -> &[TickPart] {
         &self.parts
     }
@@ -330,6 +334,15 @@ impl NextState for Compiled {
                 unite(&mut reads, &analysis.reads(query));
             }
         }
+        // A derived slot is read through the slots that define it.
+        for it in system.derived.iter().rev() {
+            if reads.contains(&it.slot) {
+                reads.retain(|slot| *slot != it.slot);
+                reads.extend([it.key.0].into_iter().chain(it.source));
+            }
+        }
+        reads.sort_unstable();
+        reads.dedup();
         reads
     }
 

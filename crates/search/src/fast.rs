@@ -4,6 +4,7 @@
 //! under a failed assumption is never used for a verdict.
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -18,8 +19,8 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
 
-use super::parallel::ParallelSearch;
 use super::parallel::cluster::ClusterSession;
+use super::parallel::{LivenessMode, ParallelSearch};
 use super::{
     Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Reference, Task,
     symbolic,
@@ -27,6 +28,15 @@ use super::{
 
 /// States to explore explicitly before trying the symbolic search.
 const EXPLICIT_STATES: usize = 1 << 17;
+
+/// A larger search drops the monitor of each property once it has its counterexample. Smaller in the crate's tests.
+const MONITORED_STATES: usize = if cfg!(test) { 1 << 8 } else { 1 << 19 };
+
+/// An outcome, and the liveness properties that it leaves undecided.
+type Partial = (Outcome, PropertySet);
+
+/// An explicit search of a task, and whether it should stop at the first violation.
+type Search<'a> = dyn Fn(&Task, &Limits, bool) -> Result<Partial, Failure> + 'a;
 
 /// The default engine, which searches the compiled model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,15 +62,16 @@ impl Engine for Fast {
             return Reference.explore(task, limits);
         }
         let parallel = self.parallel(self.reductions);
-        let search = |limits: &Limits| {
+        let search = |task: &Task, limits: &Limits, stops_early| {
             let outcome = self.compile_and_search(task, limits, |rules, limits| {
-                let found = parallel.explore(rules, limits)?;
+                let found =
+                    parallel.search(rules, limits, LivenessMode::FindLassos, stops_early)?;
                 self.decide_open(rules, limits, found).map(Some)
             })?;
             Ok((outcome, PropertySet::EMPTY))
         };
         let (outcome, _) = cancellable(task, limits, || {
-            self.explicit_or_symbolic(task, limits, PropertySet::EMPTY, search)
+            self.by_size(task, limits, PropertySet::EMPTY, &search)
         })?;
         Ok(outcome)
     }
@@ -76,17 +87,17 @@ impl Engine for Fast {
         }
         let parallel = self.parallel(self.reductions);
         let both = task.with(liveness);
-        let search = |limits: &Limits| {
+        let search = |task: &Task, limits: &Limits, stops_early| {
             let open = Cell::new(liveness);
-            let outcome = self.compile_and_search(&both, limits, |rules, limits| {
-                let found = parallel.rule_out(rules, limits)?;
+            let outcome = self.compile_and_search(task, limits, |rules, limits| {
+                let found = parallel.search(rules, limits, LivenessMode::RuleOut, stops_early)?;
                 open.set(found.open);
                 Ok(Some(found))
             })?;
             Ok((outcome, open.get()))
         };
         let (outcome, open) = cancellable(&both, limits, || {
-            self.explicit_or_symbolic(&both, limits, liveness, search)
+            self.by_size(&both, limits, liveness, &search)
         })?;
         let ruled_out = match outcome.is_whole() {
             true => liveness.iter().filter(|it| !open.contains(*it)).collect(),
@@ -104,40 +115,76 @@ impl Fast {
         }
     }
 
-    /// Runs the explicit `search`, but tries a symbolic proof first if the space is large and
-    /// messages go to several servers. Also returns the undecided properties, a subset of
-    /// `may_be_open`.
-    fn explicit_or_symbolic(
+    /// Runs the explicit `search`. If the space is large, it restarts without the monitor of each violated property,
+    /// which multiplies the states. If messages go to several servers, it also tries a symbolic proof of the rest. The
+    /// undecided properties are a subset of `may_be_open`.
+    fn by_size(
         &self,
         task: &Task,
         limits: &Limits,
         may_be_open: PropertySet,
-        search: impl Fn(&Limits) -> Result<(Outcome, PropertySet), Failure>,
-    ) -> Result<(Outcome, PropertySet), Failure> {
-        let begin = Instant::now();
-        let limits = &limits.begun();
-        let mut links = task.program.network.links.iter();
-        let suits = self.reductions == Reductions::ALL && links.any(|link| link.server > 0);
-        if !suits || limits.states.is_some() {
-            return search(limits);
+        search: &Search<'_>,
+    ) -> Result<Partial, Failure> {
+        let (begin, limits) = (Instant::now(), &limits.begun());
+        let is_symbolic = task
+            .program
+            .network
+            .links
+            .iter()
+            .any(|link| link.server > 0);
+        let has_monitors = task.program.properties.selected.is_none()
+            && task.asked.iter().any(|it| !it.is_about_loops());
+        if self.reductions != Reductions::ALL
+            || limits.states.is_some()
+            || !(is_symbolic || has_monitors)
+        {
+            return search(task, limits, false);
         }
         let few = Limits {
-            states: Some(limits.spent.states + EXPLICIT_STATES),
+            states: Some(
+                limits.spent.states
+                    + if is_symbolic {
+                        EXPLICIT_STATES
+                    } else {
+                        MONITORED_STATES
+                    },
+            ),
             ..limits.clone()
         };
-        let (outcome, open) = search(&few)?;
-        let is_large = matches!(outcome.cut_off, Some(Limit::States(_)));
-        if !is_large || outcome.lagged.is_some() {
-            return Ok((outcome, open));
-        }
-        if outcome.violations.is_empty()
-            && let Some((outcome, open)) = symbolic_outcome(task, limits)
-            && open.iter().all(|open| may_be_open.contains(open))
-        {
-            let time = begin.elapsed();
-            return Ok((Outcome { time, ..outcome }, open));
-        }
-        search(limits)
+        let is_stopped = |it: &Outcome| matches!(it.cut_off, Some(Limit::States(_)));
+        let (mut rest, mut violations) = (task.clone(), BTreeMap::new());
+        let (mut outcome, open) = loop {
+            if is_symbolic || violations.is_empty() {
+                let (outcome, open) = search(&rest, &few, false)?;
+                if !is_stopped(&outcome) {
+                    break (outcome, open);
+                }
+                if is_symbolic
+                    && outcome.violations.is_empty()
+                    && outcome.lagged.is_none()
+                    && let Some((outcome, open)) = symbolic_outcome(&rest, limits)
+                    && open.iter().all(|open| may_be_open.contains(open))
+                {
+                    break (outcome, open);
+                }
+            }
+            let (outcome, open) = search(&rest, limits, has_monitors)?;
+            if !has_monitors || !is_stopped(&outcome) || outcome.lagged.is_some() {
+                break (outcome, open);
+            }
+            if outcome.violations.is_empty() {
+                break search(&rest, limits, false)?;
+            }
+            violations.extend(outcome.violations);
+            rest.asked = rest
+                .asked
+                .iter()
+                .filter(|it| !violations.contains_key(it))
+                .collect();
+        };
+        outcome.violations.extend(violations);
+        (outcome.asked, outcome.time) = (task.asked, begin.elapsed());
+        Ok((task.qualify(outcome), open))
     }
 
     /// Searches on a cluster. Process 0 gets the outcome; the others get an empty one.
@@ -247,8 +294,8 @@ impl Fast {
 fn cancellable(
     task: &Task,
     limits: &Limits,
-    search: impl FnOnce() -> Result<(Outcome, PropertySet), Failure>,
-) -> Result<(Outcome, PropertySet), Failure> {
+    search: impl FnOnce() -> Result<Partial, Failure>,
+) -> Result<Partial, Failure> {
     let begin = Instant::now();
     let deadline = Deadline::new(limits, begin).with_grace();
     deadline.run(search).unwrap_or_else(|limit| {
@@ -263,7 +310,7 @@ fn cancellable(
 }
 
 /// The symbolic outcome and its undecided properties, if no safety property is violated.
-fn symbolic_outcome(task: &Task, limits: &Limits) -> Option<(Outcome, PropertySet)> {
+fn symbolic_outcome(task: &Task, limits: &Limits) -> Option<Partial> {
     let options = Options {
         derives_promises: false,
         ..Options::default()

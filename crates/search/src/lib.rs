@@ -20,6 +20,7 @@ mod reductions;
 pub mod reference;
 pub mod result;
 pub mod sequential;
+pub mod size;
 pub mod stateright_bfs;
 pub(crate) mod symbolic;
 #[cfg(test)]

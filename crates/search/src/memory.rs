@@ -38,7 +38,7 @@ fn is_granted(bytes: usize) -> bool {
 }
 
 /// Free memory of the machine and cgroups. With overcommit, a successful allocation proves nothing.
-fn available() -> Option<usize> {
+pub(crate) fn available() -> Option<usize> {
     let machine = fs::read_to_string("/proc/meminfo").ok();
     let machine = machine.and_then(|text| number(&text, "MemAvailable:"));
     let own = fs::read_to_string("/proc/self/cgroup").ok();

@@ -108,6 +108,10 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn slots(&self) -> &[Slot];
     /// The groups, in the order in which a state lists its transitions.
     fn groups(&self) -> &[Group];
+    /// A slot that is not zero wherever a group is enabled. Like [`Group::needs`], it saves looking at the group.
+    fn needs_nonzero(&self, _: usize) -> Option<u16> {
+        None
+    }
     /// The parts of the tick.
     fn parts(&self) -> &[TickPart];
     /// The read set of [`NextState::can_tick`].

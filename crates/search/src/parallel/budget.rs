@@ -3,6 +3,7 @@
 //! Workers claim large allocations in advance. Claims underestimate real use, so the resident size
 //! is also probed, more often as the limit gets closer.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
@@ -73,6 +74,16 @@ impl Budget {
         Ok(())
     }
 
+    /// Bytes that can still be claimed.
+    pub(super) fn spare(&self) -> usize {
+        let left = |max: usize| max.saturating_sub(memory::resident().unwrap_or(0));
+        let limits = self.limits.memory.map(left).into_iter();
+        limits
+            .chain(memory::available())
+            .min()
+            .unwrap_or(usize::MAX)
+    }
+
     pub(super) fn release(&self, bytes: usize) {
         self.used.fetch_sub(bytes, Ordering::Relaxed);
     }
@@ -87,5 +98,44 @@ impl Budget {
 
     pub(super) fn is_over(&self) -> Option<Limit> {
         self.limits.is_over(self.begin)
+    }
+}
+
+/// A claim on the memory budget, released on drop.
+#[derive(Debug)]
+pub(super) struct Claim {
+    budget: Arc<Budget>,
+    bytes: usize,
+}
+
+impl Claim {
+    pub(super) fn new(budget: &Arc<Budget>) -> Claim {
+        Claim {
+            budget: Arc::clone(budget),
+            bytes: 0,
+        }
+    }
+
+    /// Call before allocating.
+    pub(super) fn add(&mut self, bytes: usize) -> Result<(), Limit> {
+        self.budget.claim(bytes)?;
+        self.bytes += bytes;
+        Ok(())
+    }
+
+    pub(super) fn raise_to(&mut self, bytes: usize) -> Result<(), Limit> {
+        self.add(bytes.saturating_sub(self.bytes))
+    }
+
+    pub(super) fn remove(&mut self, bytes: usize) {
+        let bytes = bytes.min(self.bytes);
+        self.budget.release(bytes);
+        self.bytes -= bytes;
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.budget.release(self.bytes);
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! Keys are hashed by a bijection, so membership is exact and growing is one sequential pass. The
 //! hash selects a shard and a home bucket of one cache line. An entry holds the remainder, its
-//! distance from home, a pending flag and optionally an id (its insertion index).
+//! distance from home and a pending flag.
 //!
 //! ```text
 //! count (8 bits) │ tags (8 remainder bits each) │ the rest of each entry
@@ -16,8 +16,6 @@ use crate::Limit;
 pub(super) struct CompactSet {
     mix: Mix,
     shards: Vec<Shard>,
-    has_ids: bool,
-    len: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +51,7 @@ struct Shard {
     len: usize,
     /// Capacity before it must grow.
     max: usize,
-    /// Number of buckets in earlier shards.
+    /// Number of positions in earlier shards.
     before: u32,
 }
 
@@ -71,8 +69,6 @@ struct Shape {
     places: usize,
     /// Bits per entry, excluding the tag.
     rest: u32,
-    /// How many of those hold the id.
-    id: u32,
 }
 
 /// Log2 of the shard count. Shards grow at different times.
@@ -90,10 +86,8 @@ const MAX_DISTANCE: usize = (1 << DISTANCE_BITS) - 1;
 
 const TAG_BITS: u32 = 8;
 
-pub(super) const ID_BITS: u32 = 26;
-
-/// Wider keys leave no space for ids.
-const MAX_KEY_BITS_WITH_IDS: u32 = 46;
+/// Entries per bucket whose tags are compared at once.
+const MAX_PLACES: usize = 24;
 
 /// Bits for the distance and the pending flag.
 const EXTRA: u32 = DISTANCE_BITS + 1;
@@ -108,6 +102,13 @@ struct Query {
     high: u64,
 }
 
+impl Query {
+    #[inline]
+    fn rest(self, distance: usize, is_pending: bool) -> u64 {
+        self.high << EXTRA | (distance as u64) << 1 | u64::from(is_pending)
+    }
+}
+
 enum Probe {
     At(usize, usize),
     Vacant(usize, usize),
@@ -115,32 +116,19 @@ enum Probe {
 }
 
 impl CompactSet {
-    /// An empty set of `bits`-bit keys. Ids are stored only if they fit.
-    pub(super) fn new(bits: u32, has_ids: bool) -> CompactSet {
+    /// An empty set of `bits`-bit keys.
+    pub(super) fn new(bits: u32) -> CompactSet {
         let mix = Mix {
             bits: bits.max(MIN_KEY_BITS),
         };
-        let has_ids = has_ids && mix.bits <= MAX_KEY_BITS_WITH_IDS;
-        let id = if has_ids { ID_BITS } else { 0 };
         let shards = (0..1_u64 << SHARD_BITS).map(|shard| {
-            let shape =
-                Shape::smallest(8 + shard * 8 / (1 << SHARD_BITS), mix.bits - SHARD_BITS, id);
-            Shard::small(shape)
+            let eighths = 8 + shard * 8 / (1 << SHARD_BITS);
+            Shard::small(Shape::smallest(eighths, mix.bits - SHARD_BITS))
         });
         CompactSet {
             mix,
             shards: shards.collect(),
-            has_ids,
-            len: 0,
         }
-    }
-
-    pub(super) fn len(&self) -> u32 {
-        self.len
-    }
-
-    pub(super) fn has_ids(&self) -> bool {
-        self.has_ids
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -167,35 +155,19 @@ impl CompactSet {
         shard.bucket(shard.shape.home(home.sub))[0]
     }
 
-    /// Inserts a key, or settles it unless `is_pending`. Also returns its id, or 0 without ids.
+    /// Inserts a key, or settles it unless `is_pending`.
     #[inline]
-    pub(super) fn put(&mut self, home: Home, is_pending: bool) -> Result<(Insertion, u32), Limit> {
-        let id = if self.has_ids { self.len } else { 0 };
-        let (insertion, id) = self.shards[home.shard].put(home.sub, is_pending, id)?;
-        self.len += u32::from(insertion == Insertion::New);
-        Ok((insertion, id))
+    pub(super) fn put(&mut self, home: Home, is_pending: bool) -> Result<Insertion, Limit> {
+        self.shards[home.shard].put(home.sub, is_pending)
     }
 
+    /// Only valid after [`CompactSet::settle`].
     #[inline]
-    pub(super) fn id(&self, key: u64) -> Option<u32> {
-        let (at, sub) = self.mix.split(key);
-        let shard = &self.shards[at];
-        match shard.probe(shard.shape.query(sub)) {
-            Probe::At(bucket, place) => Some(shard.id(shard.rest(shard.bucket(bucket), place))),
-            Probe::Vacant(..) | Probe::Full => None,
-        }
-    }
-
-    #[inline]
-    pub(super) fn find(&self, key: u64) -> Option<Position> {
-        let (at, sub) = self.mix.split(key);
-        let shard = &self.shards[at];
+    pub(super) fn find(&self, Home { shard, sub }: Home) -> Option<Position> {
+        let shard = &self.shards[shard];
         match shard.probe(shard.shape.query(sub)) {
             Probe::At(bucket, place) => {
-                let bucket = shard.before + u32::try_from(bucket).ok()?;
-                bucket
-                    .checked_mul(self.places())?
-                    .checked_add(u32::try_from(place).ok()?)
+                Some(shard.before + u32::try_from(bucket * shard.shape.places + place).ok()?)
             }
             Probe::Vacant(..) | Probe::Full => None,
         }
@@ -206,27 +178,23 @@ impl CompactSet {
         let mut before = 0_u32;
         for shard in &mut self.shards {
             shard.before = before;
-            before = before.checked_add(u32::try_from(shard.shape.buckets()).ok()?)?;
+            let positions = shard.shape.buckets() * shard.shape.places;
+            before = before.checked_add(u32::try_from(positions).ok()?)?;
         }
-        before.checked_mul(self.places())
-    }
-
-    /// The largest number of entries per bucket.
-    fn places(&self) -> u32 {
-        let max = self.shards.iter().map(|shard| shard.shape.places).max();
-        u32::try_from(max.unwrap_or(1)).unwrap_or(u32::MAX)
+        Some(before)
     }
 
     /// The key at a position, and its pending flag.
+    #[inline]
     pub(super) fn key(&self, position: Position) -> Option<(u64, bool)> {
-        let (bucket, place) = (position / self.places(), position % self.places());
-        let at = self.shards.partition_point(|shard| shard.before <= bucket) - 1;
+        let at = self.shards.partition_point(|it| it.before <= position) - 1;
         let shard = &self.shards[at];
-        let bucket = (bucket - shard.before) as usize;
-        if place as usize >= usize::from(shard.bucket(bucket)[0]) {
+        let position = (position - shard.before) as usize;
+        let (bucket, place) = (position / shard.shape.places, position % shard.shape.places);
+        if place >= usize::from(shard.bucket(bucket)[0]) {
             return None;
         }
-        let (sub, is_pending, _) = shard.entry(bucket, place as usize);
+        let (sub, is_pending) = shard.entry(bucket, place);
         Some((self.mix.join(at, sub), is_pending))
     }
 
@@ -235,27 +203,27 @@ impl CompactSet {
         self.shards.iter().enumerate().flat_map(move |(at, shard)| {
             shard
                 .entries()
-                .map(move |(sub, is_pending, _)| (self.mix.join(at, sub), is_pending))
+                .map(move |(sub, is_pending)| (self.mix.join(at, sub), is_pending))
         })
     }
 
-    /// Maps every key to one of `bits` bits, keeping ids if requested and possible. Frees each
-    /// shard once it is copied.
+    /// Maps every key to one of `bits` bits. Frees each shard once it is copied.
     pub(super) fn map_keys(
-        mut self,
+        self,
         bits: u32,
-        has_ids: bool,
         change: impl Fn(u64) -> u64,
     ) -> Result<CompactSet, Limit> {
-        let mut set = CompactSet::new(bits, has_ids && self.has_ids);
-        set.len = self.len;
-        for at in 0..self.shards.len() {
-            let shape = Shape::smallest(8, self.mix.bits - SHARD_BITS, 0);
-            let shard = std::mem::replace(&mut self.shards[at], Shard::small(shape));
-            for (sub, is_pending, id) in shard.entries() {
-                let home = set.home(change(self.mix.join(at, sub)));
-                let id = if set.has_ids { id } else { 0 };
-                set.shards[home.shard].put(home.sub, is_pending, id)?;
+        let mut set = CompactSet::new(bits);
+        for (new, old) in set.shards.iter_mut().zip(&self.shards) {
+            let mut shape = new.shape;
+            while shape.max() < old.len {
+                shape = shape.larger();
+            }
+            *new = Shard::new(shape)?;
+        }
+        for (at, shard) in self.shards.into_iter().enumerate() {
+            for (sub, is_pending) in shard.entries() {
+                set.put(set.home(change(self.mix.join(at, sub))), is_pending)?;
             }
         }
         Ok(set)
@@ -293,9 +261,9 @@ impl Mix {
     fn unmix(self, mixed: u64) -> u64 {
         let (mask, half) = (self.mask(), self.bits.div_ceil(2));
         let mut key = mixed;
-        for odd in ODD.into_iter().rev() {
+        for inverse in const { [inverse(ODD[1]), inverse(ODD[0])] } {
             key ^= key >> half;
-            key = key.wrapping_mul(inverse(odd)) & mask;
+            key = key.wrapping_mul(inverse) & mask;
         }
         key ^ key >> half
     }
@@ -304,42 +272,37 @@ impl Mix {
 const ODD: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD6E8_FEB8_6659_FD93];
 
 /// Multiplicative inverse modulo 2^64, by Newton iteration.
-fn inverse(odd: u64) -> u64 {
-    (0..6).fold(odd, |known, _| {
-        known.wrapping_mul(2_u64.wrapping_sub(odd.wrapping_mul(known)))
-    })
+const fn inverse(odd: u64) -> u64 {
+    let mut known = odd;
+    while odd.wrapping_mul(known) != 1 {
+        known = known.wrapping_mul(2_u64.wrapping_sub(odd.wrapping_mul(known)));
+    }
+    known
 }
 
 impl Shape {
-    fn smallest(eighths: u64, bits: u32, id: u32) -> Shape {
+    fn smallest(eighths: u64, bits: u32) -> Shape {
         // An entry must fit into one 64-bit read.
-        let max = 54 - id.saturating_sub(TAG_BITS);
-        Shape::of(eighths, bits.saturating_sub(max).max(1), bits, id)
+        Shape::of(eighths, bits.saturating_sub(54).max(1), bits)
     }
 
-    fn of(eighths: u64, log: u32, bits: u32, id: u32) -> Shape {
+    fn of(eighths: u64, log: u32, bits: u32) -> Shape {
         let shift = bits.saturating_sub(log);
         let max = ((1_u64 << shift) - 1) / eighths;
         let remainder = (u64::BITS - max.leading_zeros()).max(TAG_BITS);
-        let rest = remainder - TAG_BITS + EXTRA + id;
+        let rest = remainder - TAG_BITS + EXTRA;
         Shape {
             eighths,
             log,
             shift,
             inverse: u64::MAX / eighths + 1,
-            places: (8 * (BUCKET - 1)) / (TAG_BITS + rest) as usize,
+            places: MAX_PLACES.min((8 * (BUCKET - 1)) / (TAG_BITS + rest) as usize),
             rest,
-            id,
         }
     }
 
     fn larger(self) -> Shape {
-        let bits = self.shift + self.log;
-        let eighths = self.eighths + (3 * self.eighths).div_ceil(8);
-        match eighths {
-            16.. => Shape::of(eighths.div_ceil(2), self.log + 1, bits, self.id),
-            _ => Shape::of(eighths, self.log, bits, self.id),
-        }
+        Shape::of(self.eighths, self.log + 1, self.shift + self.log)
     }
 
     /// Includes the overflow buckets at the end.
@@ -378,6 +341,7 @@ impl Shape {
     }
 
     /// Reconstructs a hash from its home bucket and remainder.
+    #[inline]
     fn sub(self, home: usize, remainder: u64) -> u64 {
         ((home as u64) << self.shift).div_ceil(self.eighths) + remainder
     }
@@ -429,22 +393,12 @@ impl Shard {
     }
 
     #[inline]
-    fn id(&self, rest: u64) -> u32 {
-        u32::try_from(rest >> EXTRA & ((1 << self.shape.id) - 1)).unwrap_or(0)
-    }
-
-    #[inline]
-    fn without_id(&self, rest: u64) -> u64 {
-        rest >> self.shape.id & !((1 << EXTRA) - 1) | rest & ((1 << EXTRA) - 1)
-    }
-
-    #[inline]
     fn probe(&self, query: Query) -> Probe {
         for distance in 0..=MAX_DISTANCE {
             let at = query.home + distance;
             let bucket = self.bucket(at);
             let filled = usize::from(bucket[0]);
-            let rest = query.high << EXTRA | (distance as u64) << 1;
+            let rest = query.rest(distance, false);
             if let Some(place) = self.place(bucket, filled, query.tag, rest) {
                 return Probe::At(at, place);
             }
@@ -455,34 +409,30 @@ impl Shard {
         Probe::Full
     }
 
-    /// Finds an entry in a bucket, comparing eight tags at a time.
+    /// Finds an entry in a bucket, comparing all tags at once.
     #[inline]
     fn place(&self, bucket: &Bytes, filled: usize, tag: u8, rest: u64) -> Option<usize> {
         const ONES: u64 = u64::MAX / 255;
-        let mut first = 0;
-        while first < filled {
-            let tags = bucket[1 + first..].first_chunk();
-            let tags = tags.map_or(0, |tags| u64::from_le_bytes(*tags));
-            let differs = tags ^ (ONES * u64::from(tag));
+        // Bit `8 * byte + word` is set if that byte of that word of tags may be equal.
+        let mut equal = 0;
+        for (word, tags) in bucket[1..=MAX_PLACES].as_chunks().0.iter().enumerate() {
+            let differs = u64::from_le_bytes(*tags) ^ (ONES * u64::from(tag));
             // Zero-byte test. A borrow can cause false positives, so matches are rechecked.
-            let mut equal = differs.wrapping_sub(ONES) & !differs & ONES << 7;
-            while equal != 0 {
-                let place = first + equal.trailing_zeros() as usize / 8;
-                let is_it = place < filled
-                    && bucket[1 + place] == tag
-                    && self.without_id(self.rest(bucket, place)) & !1 == rest;
-                if is_it {
-                    return Some(place);
-                }
-                equal &= equal - 1;
+            equal |= (differs.wrapping_sub(ONES) & !differs & ONES << 7) >> (7 - word);
+        }
+        while equal != 0 {
+            let bit = equal.trailing_zeros() as usize;
+            let place = bit % 8 * 8 + bit / 8;
+            if place < filled && bucket[1 + place] == tag && self.rest(bucket, place) & !1 == rest {
+                return Some(place);
             }
-            first += 8;
+            equal &= equal - 1;
         }
         None
     }
 
     #[inline]
-    fn put(&mut self, sub: u64, is_pending: bool, id: u32) -> Result<(Insertion, u32), Limit> {
+    fn put(&mut self, sub: u64, is_pending: bool) -> Result<Insertion, Limit> {
         if self.len >= self.max {
             self.grow()?;
         }
@@ -490,22 +440,18 @@ impl Shard {
             let query = self.shape.query(sub);
             match self.probe(query) {
                 Probe::At(bucket, place) => {
-                    let rest = self.rest(self.bucket(bucket), place);
-                    let id = self.id(rest);
-                    if rest & 1 == 0 {
-                        return Ok((Insertion::Known, id));
+                    if self.rest(self.bucket(bucket), place) & 1 == 0 {
+                        return Ok(Insertion::Known);
                     }
                     if is_pending {
-                        return Ok((Insertion::Pending, id));
+                        return Ok(Insertion::Pending);
                     }
                     self.write(bucket, place, 1);
-                    return Ok((Insertion::Settled, id));
+                    return Ok(Insertion::Settled);
                 }
                 Probe::Vacant(bucket, distance) => {
-                    let named = query.high << self.shape.id | u64::from(id);
-                    let rest = named << EXTRA | (distance as u64) << 1 | u64::from(is_pending);
-                    self.push(bucket, query.tag, rest);
-                    return Ok((Insertion::New, id));
+                    self.push(bucket, query.tag, query.rest(distance, is_pending));
+                    return Ok(Insertion::New);
                 }
                 Probe::Full => self.grow()?,
             }
@@ -535,24 +481,34 @@ impl Shard {
     #[cold]
     fn grow(&mut self) -> Result<(), Limit> {
         let mut larger = Shard::new(self.shape.larger())?;
-        for (sub, is_pending, id) in self.entries() {
-            larger.put(sub, is_pending, id)?;
+        for bucket in 0..self.shape.buckets() {
+            for place in 0..usize::from(self.bucket(bucket)[0]) {
+                let (sub, is_pending) = self.entry(bucket, place);
+                let query = larger.shape.query(sub);
+                // The entries are distinct, and nearly all fit into their home bucket.
+                if usize::from(larger.bucket(query.home)[0]) < larger.shape.places {
+                    larger.push(query.home, query.tag, query.rest(0, is_pending));
+                } else {
+                    larger.put(sub, is_pending)?;
+                }
+            }
         }
         *self = larger;
         Ok(())
     }
 
-    /// An entry's hash within the shard, pending flag and id.
-    fn entry(&self, bucket: usize, place: usize) -> (u64, bool, u32) {
+    /// An entry's hash within the shard, and its pending flag.
+    #[inline]
+    fn entry(&self, bucket: usize, place: usize) -> (u64, bool) {
         let bytes = self.bucket(bucket);
         let rest = self.rest(bytes, place);
         let distance = usize::try_from(rest >> 1).unwrap_or(0) & MAX_DISTANCE;
-        let remainder = (rest >> EXTRA >> self.shape.id) << TAG_BITS | u64::from(bytes[1 + place]);
+        let remainder = (rest >> EXTRA) << TAG_BITS | u64::from(bytes[1 + place]);
         let sub = self.shape.sub(bucket - distance, remainder);
-        (sub, rest & 1 == 1, self.id(rest))
+        (sub, rest & 1 == 1)
     }
 
-    fn entries(&self) -> impl Iterator<Item = (u64, bool, u32)> + '_ {
+    fn entries(&self) -> impl Iterator<Item = (u64, bool)> + '_ {
         (0..self.shape.buckets()).flat_map(move |bucket| {
             let filled = usize::from(self.bucket(bucket)[0]);
             (0..filled).map(move |place| self.entry(bucket, place))
@@ -584,11 +540,10 @@ mod tests {
     /// The set is full, so all combinations of adjacent tags occur.
     #[test]
     fn distinct_keys_never_collide() {
-        let mut set = CompactSet::new(MIN_KEY_BITS, true);
+        let mut set = CompactSet::new(MIN_KEY_BITS);
         for key in 0..1 << MIN_KEY_BITS {
             let home = set.home(key);
-            let id = u32::try_from(key).unwrap();
-            assert_eq!(set.put(home, false), Ok((Insertion::New, id)));
+            assert_eq!(set.put(home, false), Ok(Insertion::New));
         }
         let mut all: Vec<_> = set.keys().map(|(key, _)| key).collect();
         all.sort_unstable();
@@ -597,17 +552,8 @@ mod tests {
 
     #[test]
     fn behaves_like_a_btree_map() {
-        for (bits, has_ids) in [
-            (16, true),
-            (23, false),
-            (40, true),
-            (46, true),
-            (57, true),
-            (64, false),
-        ] {
-            let mut set = CompactSet::new(bits, has_ids);
-            assert_eq!(set.has_ids(), has_ids && bits <= MAX_KEY_BITS_WITH_IDS);
-            let mut ids = BTreeMap::new();
+        for bits in [16, 23, 40, 46, 57, 64] {
+            let mut set = CompactSet::new(bits);
             let mut all = BTreeMap::new();
             for (at, key) in keys(bits).enumerate() {
                 let is_pending = at % 3 == 0;
@@ -618,30 +564,21 @@ mod tests {
                     Some(_) => Insertion::Known,
                 };
                 let home = set.home(key);
-                let next = u32::try_from(ids.len()).unwrap();
-                let id = *ids.entry(key).or_insert(next);
-                let id = if set.has_ids() { id } else { 0 };
-                assert_eq!(set.put(home, is_pending), Ok((expected, id)));
+                assert_eq!(set.put(home, is_pending), Ok(expected));
                 let pending = all.entry(key).or_insert(is_pending);
                 *pending &= is_pending;
             }
             let end = set.settle().unwrap();
             assert_eq!(set.keys().collect::<BTreeMap<_, _>>(), all);
             for (key, is_pending) in &all {
-                let position = set.find(*key).unwrap();
+                let position = set.find(set.home(*key)).unwrap();
                 assert!(position < end);
                 assert_eq!(set.key(position), Some((*key, *is_pending)));
             }
-            if set.has_ids() {
-                let same = set.map_keys(bits, true, |key| key).unwrap();
-                assert!(ids.iter().all(|(key, id)| same.id(*key) == Some(*id)));
-                set = same.map_keys(bits, false, |key| key).unwrap();
-                assert!(!set.has_ids());
-            }
             for key in keys(bits).map(|key| key ^ 1) {
-                assert_eq!(set.find(key).is_some(), all.contains_key(&key));
+                assert_eq!(set.find(set.home(key)).is_some(), all.contains_key(&key));
             }
-            let more = set.map_keys(64, false, |key| key.rotate_left(7)).unwrap();
+            let more = set.map_keys(64, |key| key.rotate_left(7)).unwrap();
             let turned: BTreeMap<_, _> = all
                 .iter()
                 .map(|(key, pending)| (key.rotate_left(7), *pending))

@@ -1,8 +1,8 @@
 //! Liveness checking: finds accepting cycles in the explored state space.
 //!
 //! A cycle exists exactly if a strongly connected component of the allowed states and transitions
-//! meets the [`AcceptanceCondition`]. Components are found with Pearce's variant of Tarjan's
-//! algorithm, which needs one integer per state. Only unexplored edges of the DFS stack are stored.
+//! meets the [`AcceptanceCondition`]. Only the states that [`super::graph`] finds on some cycle are
+//! searched.
 //!
 //! A cycle of symmetry representatives unrolls to a concrete cycle by repeating its permutation, so
 //! components are computed on the quotient. The lasso itself is built from concrete states.
@@ -13,13 +13,12 @@
 //! symmetric. If no component satisfies the union, no member has a cycle. Otherwise the property
 //! stays open, and the caller searches again without client symmetry.
 
-use std::sync::Mutex;
+use std::cell::RefCell;
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 
-use super::Reductions;
-use super::budget::Budget;
-use super::expand::Expander;
+use super::components::{Components, Edge, Seen, StateSet, Subgraph};
+use super::expand::Borrowed;
 use super::paths::{Goal, Path, to_goals};
 use super::space::{Cursor, Space};
 use super::stored_successors::StoredSuccessors;
@@ -85,13 +84,14 @@ impl<'a> Family<'a> {
     pub(super) fn find(
         &self,
         space: &Space,
+        recurrent: &StateSet,
         threads: usize,
         mode: LivenessMode,
     ) -> Result<CycleVerdict, Limit> {
         let withs: Vec<u64> = self.0.iter().map(|condition| condition.with).collect();
         let union = self.union();
-        let components = Components::of(space, &union, &withs)?;
-        if !components.any {
+        let components = Cycles::of(space, recurrent, &union, &withs)?;
+        if components.found.accepting.is_empty() {
             return Ok(CycleVerdict::None);
         }
         let is_one = self.0.len() == 1;
@@ -101,10 +101,13 @@ impl<'a> Family<'a> {
         if is_one {
             return Ok(components.verdict(threads, mode));
         }
-        drop(components); // The memory budget covers one decomposition at a time.
+        // The memory budget covers one decomposition at a time.
+        let candidates = components.found.into_accepting();
         let mut lassos = Vec::new();
         for condition in &self.0 {
-            match Components::of(space, condition, &[condition.with])?.verdict(threads, mode) {
+            match Cycles::of(space, &candidates, condition, &[condition.with])?
+                .verdict(threads, mode)
+            {
                 CycleVerdict::None => {}
                 CycleVerdict::Found(lasso) => lassos.push(lasso),
                 undecided => return Ok(undecided),
@@ -128,228 +131,81 @@ impl<'a> Family<'a> {
     }
 }
 
-/// The marks and facts seen in a component or along a path.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Seen {
-    marks: u32,
-    facts: u64,
-    /// Whether any transition was seen.
-    moves: bool,
-}
-
-impl Seen {
-    fn add(&mut self, other: Seen) {
-        self.marks |= other.marks;
-        self.facts |= other.facts;
-        self.moves |= other.moves;
-    }
-}
-
-fn is_accepting(condition: &AcceptanceCondition, seen: Seen) -> bool {
-    let each = condition.each.iter().all(|marks| seen.marks & marks != 0);
-    let mut fair = condition.fair.iter();
-    each && seen.moves
-        && fair.all(|(marks, facts)| seen.marks & marks != 0 || seen.facts & facts != 0)
-}
-
-/// The strongly connected components of the subgraph that a condition allows.
-struct Components<'a> {
-    space: &'a Space,
+/// The states and transitions that a condition allows.
+struct Allowed<'a> {
+    stored: StoredSuccessors<'a>,
+    candidates: &'a StateSet,
     condition: &'a AcceptanceCondition,
     /// An allowed state has all facts of at least one of these masks.
     withs: &'a [u64],
-    needs_facts: bool,
-    /// Pearce's `rindex`: 0 if unvisited, then a DFS rank, finally a component number above every
-    /// rank.
-    component: Vec<u32>,
-    /// Bit set of the states in accepting components.
-    accepting: Vec<u64>,
-    any: bool,
 }
 
-/// A frame of the DFS stack.
-struct Frame {
-    state: u32,
-    is_root: bool,
-    /// Number of stacked edges that belong to earlier frames.
-    edges: usize,
-    /// Marks of the edge followed last.
-    marks: u32,
-    seen: Seen,
-}
-
-#[derive(Clone, Copy)]
-struct Edge {
-    to: u32,
-    marks: u32,
-}
-
-/// Steps between limit checks.
-const STRIDE: usize = 1 << 12;
-
-impl<'a> Components<'a> {
-    fn of(
-        space: &'a Space,
-        condition: &'a AcceptanceCondition,
-        withs: &'a [u64],
-    ) -> Result<Components<'a>, Limit> {
-        let states = space.end();
-        let mut memory = Memory::new(&space.job.budget);
-        memory.take(states as usize * size_of::<u32>() + states as usize / 8)?;
-        let mut components = Components {
-            space,
-            condition,
-            withs,
-            needs_facts: condition.needs_facts() || withs.iter().any(|with| *with != 0),
-            component: vec![0; states as usize],
-            accepting: vec![0; (states as usize).div_ceil(64)],
-            any: false,
-        };
-        let mut dfs = Dfs::new(space);
-        let mut steps = 0_usize;
-        for root in 0..states {
-            if components.component[root as usize] != 0 {
-                continue;
-            }
-            let Some(facts) = components.facts_if_allowed(root, &mut dfs) else {
-                continue;
-            };
-            components.enter(root, facts, &mut dfs);
-            while !dfs.path.is_empty() {
-                components.advance(&mut dfs);
-                steps += 1;
-                if steps.is_multiple_of(STRIDE) {
-                    space.job.budget.is_over().map_or(Ok(()), Err)?;
-                    memory.take(components.bytes() + dfs.bytes())?;
-                }
-            }
-        }
-        Ok(components)
+impl Subgraph for Allowed<'_> {
+    fn facts(&mut self, state: u32) -> Option<u64> {
+        let facts = self
+            .candidates
+            .contains(state)
+            .then(|| self.stored.facts(state))??;
+        let has_with = self.withs.iter().any(|with| facts & with == *with);
+        (has_with && facts & self.condition.without == 0).then_some(facts)
     }
 
-    fn bytes(&self) -> usize {
-        size_of_val(self.component.as_slice()) + size_of_val(self.accepting.as_slice())
-    }
-
-    /// The facts of a state, if it exists and the cycle may visit it.
-    fn facts_if_allowed(&self, number: u32, dfs: &mut Dfs<'_>) -> Option<u64> {
-        let facts = dfs.stored.state_label(number)?.facts;
-        (!self.needs_facts || self.allows(facts)).then_some(facts)
-    }
-
-    fn allows(&self, facts: u64) -> bool {
-        let mut withs = self.withs.iter();
-        withs.any(|with| facts & with == *with) && facts & self.condition.without == 0
-    }
-
-    fn counts(&self, kind: TransitionLabel) -> bool {
-        kind.faults == 0 && kind.marks & self.condition.never == 0
-    }
-
-    fn enter(&mut self, state: u32, facts: u64, dfs: &mut Dfs<'_>) {
-        self.component[state as usize] = dfs.rank;
-        dfs.rank += 1;
-        dfs.path.push(Frame {
-            state,
-            is_root: true,
-            edges: dfs.edges.len(),
-            marks: 0,
-            seen: Seen {
-                facts,
-                ..Seen::default()
-            },
-        });
-        self.push_edges(state, dfs);
-    }
-
-    /// Pushes a state's edges so that they pop in order.
-    fn push_edges(&self, state: u32, dfs: &mut Dfs<'_>) {
-        let first = dfs.edges.len();
-        let edges = &mut dfs.edges;
-        dfs.stored.steps(state, |kind, to| {
-            if self.counts(kind) {
+    fn edges(&mut self, state: u32, edges: &mut Vec<Edge>) {
+        let allows = |_, kind| counts(self.condition, kind);
+        self.stored
+            .steps_where([state], false, allows, |_, kind, to| {
                 let marks = kind.marks;
                 edges.push(Edge { to, marks });
-            }
-        });
-        dfs.edges[first..].reverse();
+            });
     }
 
-    /// Descends to the next unvisited successor of the top frame, or backtracks.
-    fn advance(&mut self, dfs: &mut Dfs<'_>) {
-        let Some(mut frame) = dfs.path.pop() else {
-            return;
+    fn accepts(&self, seen: Seen) -> bool {
+        unmet(self.condition, seen).all(|is_unmet| !is_unmet)
+    }
+}
+
+/// Whether a cycle of this condition may contain a transition.
+fn counts(condition: &AcceptanceCondition, kind: TransitionLabel) -> bool {
+    kind.faults == 0 && kind.marks & condition.never == 0
+}
+
+/// For each requirement of a condition, whether a cycle that has seen this still lacks it.
+fn unmet(condition: &AcceptanceCondition, seen: Seen) -> impl Iterator<Item = bool> {
+    let each = condition.each.iter().map(|marks| (*marks, 0));
+    let all = each.chain(condition.fair.iter().copied());
+    all.map(move |(marks, facts)| seen.marks & marks == 0 && seen.facts & facts == 0)
+}
+
+/// The strongly connected components of the subgraph that a condition allows.
+struct Cycles<'a> {
+    space: &'a Space,
+    condition: &'a AcceptanceCondition,
+    found: Components,
+}
+
+impl<'a> Cycles<'a> {
+    fn of(
+        space: &'a Space,
+        candidates: &StateSet,
+        condition: &'a AcceptanceCondition,
+        withs: &[u64],
+    ) -> Result<Cycles<'a>, Limit> {
+        let allowed = Allowed {
+            stored: StoredSuccessors::new(space),
+            candidates,
+            condition,
+            withs,
         };
-        while dfs.edges.len() > frame.edges
-            && let Some(Edge { to, marks }) = dfs.edges.pop()
-        {
-            if self.component[to as usize] != 0 {
-                self.reach_back(&mut frame, to, marks, dfs.rank);
-            } else if let Some(facts) = self.facts_if_allowed(to, dfs) {
-                frame.marks = marks;
-                dfs.path.push(frame);
-                return self.enter(to, facts, dfs);
-            }
-        }
-        self.leave(frame, dfs);
-    }
-
-    /// Handles an edge to a visited state. If that state's component is incomplete, the edge lies
-    /// in it.
-    fn reach_back(&mut self, from: &mut Frame, to: u32, marks: u32, rank: u32) {
-        let reached = self.component[to as usize];
-        if reached >= rank {
-            return; // A completed component.
-        }
-        from.seen.add(Seen {
-            marks,
-            facts: 0,
-            moves: true,
-        });
-        if reached < self.component[from.state as usize] {
-            self.component[from.state as usize] = reached;
-            from.is_root = false;
-        }
-    }
-
-    /// Backtracks, completing a component if the frame is its root.
-    fn leave(&mut self, frame: Frame, dfs: &mut Dfs<'_>) {
-        let own = self.component[frame.state as usize];
-        if frame.is_root {
-            let accepting = is_accepting(self.condition, frame.seen);
-            self.any |= accepting;
-            dfs.rank -= 1;
-            while let Some(state) = dfs.open.pop_if(|top| self.component[*top as usize] >= own) {
-                self.complete(state, dfs.next_component, accepting);
-                dfs.rank -= 1;
-            }
-            self.complete(frame.state, dfs.next_component, accepting);
-            dfs.next_component -= 1;
-        } else {
-            dfs.open.push(frame.state);
-        }
-        if let Some(mut before) = dfs.path.pop() {
-            if !frame.is_root {
-                before.seen.add(frame.seen);
-            }
-            let marks = before.marks;
-            self.reach_back(&mut before, frame.state, marks, dfs.rank);
-            dfs.path.push(before);
-        }
-    }
-
-    fn complete(&mut self, state: u32, component: u32, accepting: bool) {
-        self.component[state as usize] = component;
-        self.accepting[state as usize / 64] |= u64::from(accepting) << (state % 64);
-    }
-
-    fn is_accepting(&self, state: u32) -> bool {
-        self.accepting[state as usize / 64] >> (state % 64) & 1 == 1
+        Ok(Cycles {
+            space,
+            condition,
+            found: Components::of(space, allowed, candidates.iter())?,
+        })
     }
 
     fn verdict(&self, threads: usize, mode: LivenessMode) -> CycleVerdict {
         match mode {
-            _ if !self.any => CycleVerdict::None,
+            _ if self.found.accepting.is_empty() => CycleVerdict::None,
             LivenessMode::RuleOut => CycleVerdict::Open,
             LivenessMode::FindLassos => self
                 .lasso(threads)
@@ -364,17 +220,14 @@ impl<'a> Components<'a> {
         let entry = stem.end;
         let inside = concrete.inside(&entry);
         let (choice, kind, next) = inside.into_iter().find(|(_, kind, _)| self.begins(*kind))?;
-        let mut seen = concrete.seen_at(&entry, kind);
-        seen.add(concrete.seen_at(&next, kind));
-        let goal = (entry.clone(), self.missing(None));
-        let start = (next, self.missing(Some(seen)));
+        let missing = concrete.missing_at(&entry, kind) & concrete.missing_at(&next, kind);
+        let (start, goal) = ((next, missing), (entry, 0));
         let back = cheapest_path(start, &goal, |(state, missing)| {
             let steps = concrete
                 .inside(state)
                 .into_iter()
                 .map(|(choice, kind, next)| {
-                    let seen = concrete.seen_at(&next, kind);
-                    let left = missing & self.missing(Some(seen));
+                    let left = missing & concrete.missing_at(&next, kind);
                     (choice, false, (next, left))
                 });
             steps.collect()
@@ -400,27 +253,11 @@ impl<'a> Components<'a> {
         first.is_none_or(|marks| kind.marks & marks != 0)
     }
 
-    /// Bit set of the conditions not yet met.
-    fn missing(&self, seen: Option<Seen>) -> u64 {
-        let Some(seen) = seen else {
-            return 0;
-        };
-        let each = self.condition.each.iter().map(|marks| (*marks, 0));
-        let all = each.chain(self.condition.fair.iter().copied());
-        let mut missing = 0;
-        for (bit, (marks, facts)) in all.enumerate() {
-            let has = seen.marks & marks != 0 || seen.facts & facts != 0;
-            missing |= u64::from(!has) << bit;
-        }
-        missing
-    }
-
     fn stem(&self, threads: usize) -> Option<Path> {
-        let stored = Mutex::new(StoredSuccessors::new(self.space));
+        let stored = RefCell::new(StoredSuccessors::new(self.space));
         let begins = |number: u32| {
-            let stored = || stored.lock().ok();
-            self.is_accepting(number)
-                && stored().is_some_and(|mut stored| self.begins_at(number, &mut stored))
+            self.found.accepting.contains(number)
+                && self.begins_at(number, &mut stored.borrow_mut())
         };
         let goal = Goal {
             cost: None,
@@ -430,11 +267,12 @@ impl<'a> Components<'a> {
     }
 
     fn begins_at(&self, number: u32, stored: &mut StoredSuccessors<'_>) -> bool {
-        let component = self.component[number as usize];
+        let component = |number: u32| self.found.component[number as usize];
         let mut any = false;
-        stored.steps(number, |kind, to| {
-            any |=
-                self.counts(kind) && self.begins(kind) && self.component[to as usize] == component;
+        stored.steps([number], |from, kind, to| {
+            any |= counts(self.condition, kind)
+                && self.begins(kind)
+                && component(to) == component(from);
         });
         any
     }
@@ -442,55 +280,46 @@ impl<'a> Components<'a> {
 
 /// Transitions between concrete states whose representatives share a component.
 struct ConcreteSteps<'a> {
-    components: &'a Components<'a>,
-    /// Without symmetry reduction.
-    steps: Expander,
-    /// Computes representatives.
-    reducer: Expander,
+    cycles: &'a Cycles<'a>,
+    expander: Borrowed<'a>,
     cursor: Cursor,
-    unpacked: std::cell::RefCell<Vec<u16>>,
 }
 
 impl ConcreteSteps<'_> {
-    fn new<'a>(components: &'a Components<'a>) -> ConcreteSteps<'a> {
-        let job = &components.space.job;
+    fn new<'a>(cycles: &'a Cycles<'a>) -> ConcreteSteps<'a> {
         ConcreteSteps {
-            components,
-            steps: Expander::new(job, Reductions::NONE),
-            reducer: job.expander(),
-            cursor: components.space.cursor(),
-            unpacked: std::cell::RefCell::default(),
+            cycles,
+            expander: cycles.space.job.borrow_expander(),
+            cursor: cycles.space.cursor(),
         }
     }
 
     fn component_of(&mut self, state: &[u64]) -> Option<u32> {
         let mut representative = state.to_vec();
-        self.reducer.canonicalise(&mut representative).ok()?;
-        let number = self
-            .components
-            .space
-            .find(&mut self.cursor, &representative)?;
-        Some(self.components.component[number as usize]).filter(|component| *component != 0)
+        self.expander.canonicalise(&mut representative);
+        let number = self.cycles.space.find(&mut self.cursor, &representative)?;
+        Some(self.cycles.found.component[number as usize]).filter(|component| *component != 0)
     }
 
-    fn seen_at(&self, state: &[u64], kind: TransitionLabel) -> Seen {
-        let job = &self.components.space.job;
-        let mut unpacked = self.unpacked.borrow_mut();
-        job.packing.unpack(state, &mut unpacked);
-        Seen {
+    /// Bit set of the requirements that neither a state nor a transition meets.
+    fn missing_at(&mut self, state: &[u64], kind: TransitionLabel) -> u64 {
+        let seen = Seen {
             marks: kind.marks,
-            facts: job.rules.facts(&unpacked),
-            moves: true,
-        }
+            facts: self.expander.facts(state),
+        };
+        let unmet = unmet(self.cycles.condition, seen).enumerate();
+        unmet
+            .map(|(bit, is_unmet)| u64::from(is_unmet) << bit)
+            .sum()
     }
 
     fn inside(&mut self, state: &[u64]) -> Vec<(usize, TransitionLabel, Vec<u64>)> {
-        if self.steps.open(state).is_err() {
+        if self.expander.open_concrete(state).is_err() {
             return Vec::new();
         }
-        let steps = self.steps.steps().enumerate();
+        let steps = self.expander.steps().enumerate();
         let mut inside: Vec<_> = steps
-            .filter(|(_, (kind, _))| self.components.counts(*kind))
+            .filter(|(_, (kind, _))| counts(self.cycles.condition, *kind))
             .map(|(choice, (kind, next))| (choice, kind, next.to_vec()))
             .collect();
         let component = self.component_of(state);
@@ -499,63 +328,8 @@ impl ConcreteSteps<'_> {
     }
 }
 
-struct Dfs<'a> {
-    stored: StoredSuccessors<'a>,
-    rank: u32,
-    next_component: u32,
-    path: Vec<Frame>,
-    /// Unexplored edges of all frames, in stack order.
-    edges: Vec<Edge>,
-    open: Vec<u32>,
-}
-
-impl<'a> Dfs<'a> {
-    fn new(space: &'a Space) -> Dfs<'a> {
-        Dfs {
-            stored: StoredSuccessors::new(space),
-            rank: 1,
-            next_component: u32::MAX,
-            path: Vec::new(),
-            edges: Vec::new(),
-            open: Vec::new(),
-        }
-    }
-
-    fn bytes(&self) -> usize {
-        self.path.capacity() * size_of::<Frame>()
-            + self.edges.capacity() * size_of::<Edge>()
-            + self.open.capacity() * size_of::<u32>()
-    }
-}
-
-/// A claim on the memory budget, released on drop.
-struct Memory<'a> {
-    budget: &'a Budget,
-    claimed: usize,
-}
-
-impl Memory<'_> {
-    fn new(budget: &Budget) -> Memory<'_> {
-        Memory { budget, claimed: 0 }
-    }
-
-    /// Raises the claim to `bytes` in total.
-    fn take(&mut self, bytes: usize) -> Result<(), Limit> {
-        let more = bytes.saturating_sub(self.claimed);
-        self.budget.claim(more)?;
-        self.claimed += more;
-        Ok(())
-    }
-}
-
-impl Drop for Memory<'_> {
-    fn drop(&mut self) {
-        self.budget.release(self.claimed);
-    }
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LivenessMode {
+pub(crate) enum LivenessMode {
     /// Find the cheapest lasso of each property.
     FindLassos,
     /// Only prove the absence of cycles; leave other properties open.

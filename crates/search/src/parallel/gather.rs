@@ -17,7 +17,8 @@ use timely::worker::Worker;
 
 use super::Job;
 use super::dataflow::{Summary, WorkerResult, run};
-use super::store::{Root, Store};
+use super::store::Store;
+use super::tree::Root;
 use crate::Limit;
 
 #[derive(Debug)]
@@ -53,15 +54,20 @@ pub(super) fn gather(
     let output = Rc::new(output);
     let sent = Rc::clone(&output);
     let roots: Vec<Root> = match is_foreign && is_needed(job, &summaries) {
-        true => output.store.all().collect(),
+        true => {
+            let settled = output.store.entries().filter(|(_, is_pending)| !is_pending);
+            settled.map(|(root, _)| root).collect()
+        }
         false => Vec::new(),
     };
     let words = job.packing.words();
     let batches = (0..roots.len()).step_by(BATCH_STATES).map(move |first| {
         let roots = &roots[first..roots.len().min(first + BATCH_STATES)];
-        let mut states = vec![0; roots.len() * words];
-        for (root, state) in roots.iter().zip(states.chunks_exact_mut(words)) {
-            sent.store.state(*root, state);
+        let mut states = Vec::with_capacity(roots.len() * words);
+        let mut unfolded = sent.store.tree().empty_base();
+        for root in roots {
+            sent.store.tree().unfold(*root, &mut unfolded);
+            states.extend(unfolded.state());
         }
         StateBatch {
             to: 0,
@@ -75,7 +81,7 @@ pub(super) fn gather(
     for batch in received {
         let store = foreign.entry(batch.from).or_insert_with(|| job.store());
         if limit.is_none() {
-            limit = take(store, words, &batch).err();
+            limit = store.add(batch.states.chunks_exact(words), false).err();
         }
     }
     let output = Rc::into_inner(output)?;
@@ -85,13 +91,6 @@ pub(super) fn gather(
         foreign,
         limit,
     })
-}
-
-fn take(store: &mut Store, words: usize, batch: &StateBatch) -> Result<(), Limit> {
-    for state in batch.states.chunks_exact(words) {
-        store.add(state, false)?;
-    }
-    Ok(())
 }
 
 /// Whether process 0 needs the states.

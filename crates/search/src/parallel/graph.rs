@@ -1,156 +1,155 @@
-//! Adjacency lists recorded during the search, at four bytes per transition.
+//! Finds the states that can lie on the loop of a liveness violation. Usually they are few, and each acceptance
+//! condition is then checked on them alone.
 //!
-//! Path and cycle searches traverse the space repeatedly, and recomputing successors dominates
-//! their time. The graph is kept only for deep, narrow spaces explored by one worker. States are
-//! numbered in discovery order, so most edges are local.
+//! Cycle detection is sequential, and would spend most of its time recomputing successors. So all threads first list
+//! the transitions that some condition allows, at four bytes each. Blocks of states that do not fit into memory are left
+//! out, and their transitions are recomputed when they are needed.
 
-use std::collections::HashMap;
+use std::sync::Mutex;
 
-use fencepost_semantics::next_state::TransitionLabel;
-use foldhash::fast::FixedState;
+use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 
-use super::compact_set::ID_BITS;
+use super::budget::Claim;
+use super::components::{Components, Edge, Seen, StateSet, Subgraph};
+use super::space::Space;
+use super::stored_successors::StoredSuccessors;
+use crate::{Limit, threads};
 
-#[derive(Debug, Default)]
-pub(super) struct Graph {
-    /// Index of each state's first edge, or [`NO_STEP`].
-    first: Vec<u32>,
-    /// From the lowest bit: target state, label index, last-edge flag.
-    steps: Vec<u32>,
-    /// Number of edges whose target is set.
-    completed: usize,
-    kinds: Vec<TransitionLabel>,
-    /// Per state, an index into `distinct_labels`.
-    state_label: Vec<u16>,
-    distinct_labels: Vec<StateLabel>,
-    place_of: HashMap<StateLabel, usize, FixedState>,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct StateLabel {
-    /// Zero unless an acceptance condition needs facts.
-    pub(super) facts: u64,
-    /// Bit set of the properties that the incoming transition violated.
-    pub(super) violated: u16,
-}
-
-const LAST: u32 = 1 << 31;
-const NO_STEP: u32 = u32::MAX;
-const KINDS: usize = 1 << (LAST.ilog2() - ID_BITS);
+/// State numbers per block. Small in debug builds, so that tests have several blocks.
+const BLOCK: u32 = if cfg!(debug_assertions) {
+    1 << 8
+} else {
+    1 << 14
+};
 
 /// Small in debug builds, so that tests exceed it.
 const MAX_BYTES: usize = if cfg!(debug_assertions) {
     1 << 18
 } else {
-    96 << 20
+    u32::MAX as usize
 };
 
-impl Graph {
-    pub(super) fn bytes(&self) -> usize {
-        size_of_val(self.first.as_slice())
-            + size_of_val(self.steps.as_slice())
-            + size_of_val(self.state_label.as_slice())
-    }
+/// The states on a cycle of transitions that some acceptance condition allows.
+pub(super) fn recurrent_states(space: &Space, threads: usize) -> Result<StateSet, Limit> {
+    let graph = Graph::record(space, threads);
+    Components::of(space, graph, 0..space.end()).map(Components::into_accepting)
+}
 
-    #[inline]
-    pub(super) fn has_capacity(&self) -> bool {
-        self.steps.len() + self.first.len() < MAX_BYTES / size_of::<u32>()
-            && self.kinds.len() < KINDS
-            && self.distinct_labels.len() < usize::from(u16::MAX)
-    }
+struct Graph<'a> {
+    space: &'a Space,
+    stored: StoredSuccessors<'a>,
+    blocks: Vec<Option<Block>>,
+    _claim: Option<Claim>,
+}
 
-    /// Records a state and its edge labels. [`Graph::set_targets`] completes the edges.
-    #[inline]
-    pub(super) fn note(&mut self, state: u32, state_label: StateLabel, kinds: &[TransitionLabel]) {
-        let at = state as usize;
-        if at >= self.first.len() {
-            self.first.resize(at + 1, NO_STEP);
-            self.state_label.resize(at + 1, 0);
-        }
-        let place = self.place_of.entry(state_label).or_insert_with(|| {
-            self.distinct_labels.push(state_label);
-            self.distinct_labels.len() - 1
-        });
-        self.state_label[at] = u16::try_from(*place).unwrap_or(0);
-        if !kinds.is_empty() {
-            self.first[at] = u32::try_from(self.steps.len()).unwrap_or(NO_STEP);
-        }
-        for kind in kinds {
-            let place = self.kinds.iter().position(|known| known == kind);
-            let place = place.unwrap_or_else(|| {
-                self.kinds.push(*kind);
-                self.kinds.len() - 1
+struct Block {
+    /// For each state the index of its first target, then the end of the last.
+    first: Box<[u32]>,
+    targets: Box<[u32]>,
+}
+
+impl<'a> Graph<'a> {
+    fn record(space: &'a Space, threads: usize) -> Graph<'a> {
+        let budget = &space.job.budget;
+        // The search for components needs memory too.
+        let max = MAX_BYTES.min(budget.spare() / 3);
+        let claim = Mutex::new((Claim::new(budget), max));
+        let blocks = space.end().div_ceil(BLOCK);
+        let record = |numbers: std::ops::Range<u32>| -> Vec<_> {
+            let mut stored = StoredSuccessors::new(space);
+            let blocks = numbers.map_while(|number| {
+                let block = Block::record(space, number, &mut stored)?;
+                let bytes = size_of_val(&*block.first) + size_of_val(&*block.targets);
+                let (claim, left) = &mut *claim.lock().ok()?;
+                *left = left.checked_sub(bytes)?;
+                claim.add(bytes).ok().map(|()| (number, block))
             });
-            self.steps
-                .push(u32::try_from(place).unwrap_or(0) << ID_BITS);
-        }
-        if let Some(last) = self.steps.last_mut() {
-            *last |= LAST;
-        }
-    }
-
-    /// Sets the targets of all incomplete edges, in order.
-    #[inline]
-    pub(super) fn set_targets(&mut self, to: &[u32]) {
-        let (completed, steps) = (self.completed, &mut self.steps);
-        self.completed = steps.len();
-        for (step, to) in steps[completed..].iter_mut().zip(to) {
-            *step |= to;
-        }
-    }
-
-    /// Meaningful only for expanded states.
-    #[inline]
-    pub(super) fn state_label(&self, state: u32) -> StateLabel {
-        let place = self.state_label.get(state as usize);
-        place.map_or_else(StateLabel::default, |place| {
-            self.distinct_labels[usize::from(*place)]
-        })
-    }
-
-    /// Visits the label and target of each transition of a state.
-    #[inline]
-    pub(super) fn steps(&self, state: u32, mut visit: impl FnMut(TransitionLabel, u32)) {
-        let Some(first) = self.first.get(state as usize) else {
-            return;
+            blocks.collect()
         };
-        for step in self.steps.get(*first as usize..).unwrap_or_default() {
-            let kind = (step & !LAST) >> ID_BITS;
-            visit(self.kinds[kind as usize], step & ((1 << ID_BITS) - 1));
-            if step & LAST != 0 {
-                return;
-            }
+        let share = blocks.div_ceil(u32::try_from(threads).unwrap_or(1)).max(1);
+        let shares = (0..blocks).step_by(share as usize);
+        let shares = shares.map(|first| first..blocks.min(first + share));
+        let mut all: Vec<_> = (0..blocks).map(|_| None).collect();
+        for (number, block) in threads::each(shares, record).into_iter().flatten() {
+            all[number as usize] = Some(block);
         }
+        Graph {
+            space,
+            stored: StoredSuccessors::new(space),
+            blocks: all,
+            _claim: claim.into_inner().ok().map(|it| it.0),
+        }
+    }
+
+    /// The recorded targets of a state; `None` if its block was left out.
+    #[inline]
+    fn recorded(&self, state: u32) -> Option<&[u32]> {
+        let block = self.blocks[(state / BLOCK) as usize].as_ref()?;
+        let at = (state % BLOCK) as usize;
+        Some(&block.targets[block.first[at] as usize..block.first[at + 1] as usize])
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn recorded_edges_are_returned() {
-        let kind = |faults| TransitionLabel { faults, marks: 1 };
-        let state_label = StateLabel {
-            facts: 5,
-            violated: 2,
-        };
-        let mut graph = Graph::default();
-        graph.note(0, StateLabel::default(), &[kind(0), kind(1)]);
-        graph.set_targets(&[2, 1]);
-        graph.note(2, state_label, &[]);
-        graph.note(1, StateLabel::default(), &[kind(0)]);
-        graph.set_targets(&[1]);
-        let of = |state| {
-            let mut steps = Vec::new();
-            graph.steps(state, |kind, to| steps.push((kind.faults, to)));
-            steps
-        };
-        assert_eq!(of(0), [(0, 2), (1, 1)]);
-        assert_eq!(of(1), [(0, 1)]);
-        assert_eq!(of(2), []);
-        assert_eq!(graph.state_label(2), state_label);
-        assert_eq!(graph.state_label(0), StateLabel::default());
-        assert!(graph.has_capacity());
+impl Subgraph for Graph<'_> {
+    #[inline]
+    fn facts(&mut self, state: u32) -> Option<u64> {
+        let has_edges = self.recorded(state).is_none_or(|it| !it.is_empty());
+        has_edges.then_some(0)
     }
+
+    #[inline]
+    fn edges(&mut self, state: u32, edges: &mut Vec<Edge>) {
+        let mut push = |to| edges.push(Edge { to, marks: 0 });
+        match self.recorded(state) {
+            Some(targets) => targets.iter().copied().for_each(push),
+            None => repeatable(self.space, state..state + 1, &mut self.stored, |_, to| {
+                push(to);
+            }),
+        }
+    }
+
+    fn accepts(&self, _: Seen) -> bool {
+        true
+    }
+}
+
+impl Block {
+    /// `None` if it has too many transitions.
+    fn record(space: &Space, number: u32, stored: &mut StoredSuccessors<'_>) -> Option<Block> {
+        let begin = number * BLOCK;
+        let states = begin..space.end().min(begin.saturating_add(BLOCK));
+        let mut first = vec![0_u32; states.len() + 1];
+        let mut targets = Vec::new();
+        repeatable(space, states, stored, |from, to| {
+            let count = &mut first[(from - begin) as usize + 1];
+            *count = count.wrapping_add(1);
+            targets.push(to);
+        });
+        u32::try_from(targets.len()).ok()?;
+        for at in 1..first.len() {
+            first[at] += first[at - 1];
+        }
+        Some(Block {
+            first: first.into(),
+            targets: targets.into(),
+        })
+    }
+}
+
+/// Visits the source and target of the transitions that some acceptance condition allows.
+fn repeatable(
+    space: &Space,
+    states: std::ops::Range<u32>,
+    stored: &mut StoredSuccessors<'_>,
+    mut visit: impl FnMut(u32, u32),
+) {
+    let loops = space.job.rules.loops();
+    let allows = |facts: u64, kind: TransitionLabel| {
+        let allows = |it: &AcceptanceCondition| {
+            facts & it.with == it.with && facts & it.without == 0 && kind.marks & it.never == 0
+        };
+        kind.faults == 0 && loops.iter().any(allows)
+    };
+    let needs_facts = loops.iter().any(|it| it.with | it.without != 0);
+    stored.steps_where(states, needs_facts, allows, |from, _, to| visit(from, to));
 }

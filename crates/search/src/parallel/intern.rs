@@ -1,6 +1,7 @@
 //! Interning of 64-bit words by linear probing, for tree compression. Indices are dense and stable.
 
 use super::huge_pages::Pages;
+use super::store::mix;
 use crate::Limit;
 
 #[derive(Debug, Default)]
@@ -13,6 +14,17 @@ pub(super) struct Interner {
 }
 
 const MIN_CAPACITY: usize = 1 << 8;
+
+/// Tables up to this size are kept sparse, so that most lookups need one probe.
+const MAX_SPARSE_CAPACITY: usize = 1 << 18;
+
+/// How many words a table of this size holds.
+fn max_len(capacity: usize) -> usize {
+    match capacity <= MAX_SPARSE_CAPACITY {
+        true => capacity / 4,
+        false => capacity / 4 * 3,
+    }
+}
 
 impl Interner {
     pub(super) fn len(&self) -> usize {
@@ -45,10 +57,16 @@ impl Interner {
         }
     }
 
-    /// The returned value only forces the load.
+    /// Loads the entries of these words into the processor's cache, unless the table is small.
     #[inline]
-    pub(super) fn prefetch(&self, word: u64) -> u32 {
-        self.at(hash(word) & self.capacity.saturating_sub(1))
+    pub(super) fn prefetch(&self, words: impl Iterator<Item = u64> + Clone) {
+        if self.capacity <= MAX_SPARSE_CAPACITY / 8 {
+            return;
+        }
+        let numbers = words.map(|word| self.at(hash(word) & (self.capacity - 1)));
+        std::hint::black_box(numbers.clone().fold(0, |seen, number| seen ^ number));
+        let words = numbers.map(|number| self.words[number.saturating_sub(1) as usize]);
+        std::hint::black_box(words.fold(0, |seen, word| seen ^ word));
     }
 
     #[inline]
@@ -80,7 +98,7 @@ impl Interner {
         claim: impl FnOnce(usize) -> Result<(), Limit>,
     ) -> Result<u32, Limit> {
         let mut place = place;
-        if 4 * (self.words.len() + 1) > 3 * self.capacity {
+        if self.words.len() >= max_len(self.capacity) {
             self.grow(claim)?;
             place = self.probe(word).err().unwrap_or(place);
         }
@@ -95,11 +113,10 @@ impl Interner {
 
     fn grow(&mut self, claim: impl FnOnce(usize) -> Result<(), Limit>) -> Result<(), Limit> {
         let capacity = (2 * self.capacity).max(MIN_CAPACITY);
-        let more = capacity - self.capacity;
-        claim(4 * more + 6 * more)?; // The table, plus 8-byte words at load factor 3/4.
+        let additional = max_len(capacity) - self.words.len();
+        claim(size_of::<u32>() * (capacity - self.capacity) + size_of::<u64>() * additional)?;
         self.table = Pages::zeroed(4 * capacity)?;
         self.capacity = capacity;
-        let additional = capacity * 3 / 4 - self.words.len();
         let reserved = self.words.try_reserve_exact(additional);
         reserved.map_err(|_| Limit::NoMemory)?;
         for (number, word) in (1..).zip(0..self.words.len()) {
@@ -125,8 +142,7 @@ impl Interner {
 #[inline]
 #[allow(clippy::cast_possible_truncation, reason = "any bits will do")]
 fn hash(word: u64) -> usize {
-    let product = u128::from(word ^ 0x2545_F491_4F6C_DD1D) * 0x9E37_79B9_7F4A_7C15;
-    (product as u64 ^ (product >> 64) as u64) as usize
+    mix(word) as usize
 }
 
 #[cfg(test)]

@@ -1,13 +1,13 @@
 //! The context that all workers of a process share: model, state layout, plan and budget.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
 use fencepost_semantics::next_state::NextState;
 
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
-use super::graph::StateLabel;
+use super::expand::Expander;
 use super::locality::Locality;
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
@@ -33,13 +33,15 @@ pub(crate) struct Job {
     /// The bit set of violated properties; `violable` names its bits.
     pub(super) violated: Option<Field>,
     pub(super) violable: Vec<Property>,
-    /// Whether an acceptance condition reads state facts.
-    pub(super) uses_facts: bool,
+    /// Whether the search ends with the first level that has a violation or refutes a speculation of the compiler.
+    pub(super) stops_early: bool,
     /// Whether client symmetry applies.
     pub(super) merges_clients: bool,
     /// Set when a peer is lost and the search must abort.
     pub(super) is_aborted: Arc<AtomicBool>,
     pub(super) cross_check: CrossCheck,
+    /// Expanders that no thread is using.
+    pub(super) expanders: Mutex<Vec<Expander>>,
 }
 
 impl Job {
@@ -47,22 +49,7 @@ impl Job {
         self.is_aborted.load(Ordering::Relaxed)
     }
 
-    #[inline]
-    pub(super) fn state_label(&self, state: &[u64], unpacked: &mut Vec<u16>) -> StateLabel {
-        let facts = match self.uses_facts {
-            true => {
-                self.packing.unpack(state, unpacked);
-                self.rules.facts(unpacked)
-            }
-            false => 0,
-        };
-        StateLabel {
-            facts,
-            violated: self.violated.map_or(0, |field| field.of(state)),
-        }
-    }
-
     pub(super) fn store(&self) -> Store {
-        Store::new(&self.packing, Arc::clone(&self.budget))
+        Store::new(&self.packing, &self.budget)
     }
 }

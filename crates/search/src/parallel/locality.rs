@@ -9,11 +9,10 @@ use fencepost_semantics::next_state::{NextState, Owner};
 use super::pack::Packing;
 use super::store::hash;
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Locality {
     key_mask: Vec<u64>,
     partition_mask: Vec<u64>,
-    words: Vec<u64>,
 }
 
 /// Bits needed to spread states evenly.
@@ -56,7 +55,6 @@ impl Locality {
             partition_mask = packing.mask(packing.fields().iter().map(|field| &field.slot));
         }
         Locality {
-            words: key_mask.clone(),
             key_mask,
             partition_mask,
         }
@@ -64,17 +62,17 @@ impl Locality {
 
     /// The locality key.
     #[inline]
-    pub(super) fn of(&mut self, state: &[u64]) -> u64 {
-        masked(&mut self.words, state, &self.key_mask)
+    pub(super) fn of(&self, state: &[u64]) -> u64 {
+        masked(state, &self.key_mask)
     }
 
     /// Gives the same result in every process.
     #[inline]
-    pub(super) fn owner_of(&mut self, state: &[u64], workers: usize) -> usize {
+    pub(super) fn owner_of(&self, state: &[u64], workers: usize) -> usize {
         if workers == 1 {
             return 0;
         }
-        let hash = masked(&mut self.words, state, &self.partition_mask) >> 32;
+        let hash = masked(state, &self.partition_mask) >> 32;
         usize::try_from((hash * workers as u64) >> 32).unwrap_or(0)
     }
 }
@@ -98,9 +96,6 @@ fn is_steady(rules: &dyn NextState, slot: u16) -> bool {
 }
 
 #[inline]
-fn masked(words: &mut [u64], state: &[u64], mask: &[u64]) -> u64 {
-    for ((word, state), mask) in words.iter_mut().zip(state).zip(mask) {
-        *word = state & mask;
-    }
-    hash(words)
+fn masked(state: &[u64], mask: &[u64]) -> u64 {
+    hash(state.iter().zip(mask).map(|(word, mask)| word & mask))
 }

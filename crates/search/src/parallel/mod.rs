@@ -1,15 +1,16 @@
 //! Parallel explicit-state search over the [`NextState`] interface, on threads or a cluster.
 //!
 //! - Exploration: `dataflow` expands states in cost order, partitioned by `locality`.
-//! - Storage: states are bit-packed (`pack`) and tree-compressed (`store`), without loss.
+//! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a `store`, without loss.
 //! - Successors: `plan`, `successors` and `transition_cache`, then `normalise` and `symmetry`.
-//! - Counterexamples: `paths` (safety) and `cycles` (liveness) run after exploration.
+//! - Counterexamples: `paths` (safety), `graph` and `cycles` (liveness) run after exploration.
 //!
 //! The counts and counterexamples of a complete search do not depend on the number of workers.
 
 mod budget;
 pub mod cluster;
 mod compact_set;
+mod components;
 mod cross_check;
 mod cycles;
 mod dataflow;
@@ -27,6 +28,7 @@ mod paged_table;
 mod paths;
 mod plan;
 mod queue;
+mod sample;
 mod space;
 mod store;
 mod stored_successors;
@@ -36,6 +38,7 @@ mod symmetry;
 mod tests;
 mod timestamp;
 mod transition_cache;
+mod tree;
 mod unpacked;
 mod zeno;
 
@@ -49,20 +52,21 @@ use timely::{CommunicationConfig, WorkerConfig};
 use self::budget::Budget;
 use self::cross_check::CrossCheck;
 pub use self::cross_check::cross_checked;
-use self::cycles::{CycleVerdict, Family, LivenessMode};
+pub(crate) use self::cycles::LivenessMode;
+use self::cycles::{CycleVerdict, Family};
 use self::dataflow::{Handover, Start, Summary, WorkerResult};
-use self::expand::Expander;
 use self::job::Job;
 use self::locality::Locality;
 use self::normalise::Normaliser;
 use self::pack::Packing;
 use self::plan::Plan;
+pub(crate) use self::sample::slot_values;
 use self::space::Space;
 use self::store::Store;
 pub use super::reductions::Reductions;
 use super::result::{Property, PropertySet, SearchResult};
 use super::sequential::{Cost, guarded};
-use fencepost_semantics::next_state::{AcceptanceCondition, NextState};
+use fencepost_semantics::next_state::NextState;
 
 use super::{Cause, Failure, Limit, Limits, threads};
 
@@ -95,7 +99,7 @@ impl ParallelSearch {
         rules: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
-        self.search(rules, limits, LivenessMode::FindLassos)
+        self.search(rules, limits, LivenessMode::FindLassos, false)
     }
 
     /// Like [`ParallelSearch::explore`], but leaves a liveness property open instead of building
@@ -109,17 +113,20 @@ impl ParallelSearch {
         rules: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
-        self.search(rules, limits, LivenessMode::RuleOut)
+        self.search(rules, limits, LivenessMode::RuleOut, false)
     }
 
-    fn search(
+    /// A search that `stops_early` reports [`Limit::States`] after the cheapest violation. Its counterexamples are minimal.
+    pub(crate) fn search(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
         mode: LivenessMode,
+        stops_early: bool,
     ) -> Result<SearchResult, Failure> {
         let threads = self.threads.max(1);
         let job = Job::new(rules, limits, self.reductions, threads, Arc::default())?;
+        let job = Arc::new(Job { stops_early, ..job });
         threads::check(threads)?;
         let (stores, summaries) = job.run_with_handover()?;
         job.build_result(stores, summaries, threads, mode)
@@ -133,7 +140,7 @@ impl Job {
         reductions: Reductions,
         threads: usize,
         is_aborted: Arc<AtomicBool>,
-    ) -> Result<Arc<Job>, Failure> {
+    ) -> Result<Job, Failure> {
         let prepare = || Job::prepare(rules, limits, reductions, threads, is_aborted);
         let prepared = guarded(prepare, Vec::new);
         prepared.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
@@ -145,7 +152,7 @@ impl Job {
         reductions: Reductions,
         threads: usize,
         is_aborted: Arc<AtomicBool>,
-    ) -> Result<Arc<Job>, Failure> {
+    ) -> Result<Job, Failure> {
         let packing = Packing::new(rules);
         let names = Normaliser::of(&**rules);
         let wrong = |error: pack::ExpandError| Failure::new(Cause::World, error.to_string());
@@ -157,14 +164,13 @@ impl Job {
             Some((slot, violable)) => (Some(slot), violable),
             None => (None, Vec::new()),
         };
-        let uses_facts = rules.loops().iter().any(AcceptanceCondition::needs_facts);
         let mut job = Job {
             threads,
             plan: Arc::new(Plan::new(&**rules, &packing, &names)),
             locality: Locality::new(&**rules, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
-            uses_facts,
+            stops_early: false,
             merges_clients: reductions.clients && symmetry::merges_clients(&**rules),
             rules: Arc::clone(rules),
             packing: Arc::new(packing),
@@ -175,16 +181,12 @@ impl Job {
             initial,
             is_aborted,
             cross_check: CrossCheck::for_this_thread(),
+            expanders: Mutex::default(),
         };
         let mut representative = job.initial.clone();
-        let found = job.expander().canonicalise(&mut representative);
-        found.map_err(wrong)?;
+        job.borrow_expander().canonicalise(&mut representative);
         job.initial = representative;
-        Ok(Arc::new(job))
-    }
-
-    fn expander(&self) -> Expander {
-        Expander::new(self, self.reductions)
+        Ok(job)
     }
 
     /// Starts with one worker and hands over to all threads at the first large level.
@@ -362,10 +364,22 @@ impl Job {
     ) -> Result<(), Failure> {
         let threads = threads.max(1);
         let mut families = Family::all(self.rules.loops());
+        if families.is_empty() || found.cut_off.is_some() {
+            return Ok(());
+        }
+        let recurrent = match graph::recurrent_states(space, threads) {
+            Ok(recurrent) => recurrent,
+            Err(limit) => {
+                found.cut_off = Some(limit);
+                return Ok(());
+            }
+        };
         let mut lassos = Vec::new();
         while !families.is_empty() && found.cut_off.is_none() {
             let batch: Vec<_> = families.drain(..threads.min(families.len())).collect();
-            let results = threads::each(&batch, |family| family.find(space, threads, mode));
+            let results = threads::each(&batch, |family| {
+                family.find(space, &recurrent, threads, mode)
+            });
             for (property, result) in batch.iter().map(Family::property).zip(results) {
                 match result {
                     Ok(CycleVerdict::None) => {}

@@ -104,7 +104,7 @@ impl Packing {
     }
 
     /// The first word of the second half. Slots that the tick changes form one half and the rest
-    /// the other. Most transitions then change only one, which keeps the tables of [`super::store`]
+    /// the other. Most transitions then change only one, which keeps the tables of [`super::tree`]
     /// small.
     pub(super) fn half(&self) -> usize {
         self.half
@@ -191,6 +191,16 @@ impl Field {
     pub(super) fn put(self, number: u16, packed: &mut [u64]) {
         let word = &mut packed[usize::from(self.word)];
         *word = *word & !self.mask() | u64::from(number) << self.shift;
+    }
+}
+
+/// Sorts the values of these fields.
+pub(super) fn sort_fields(list: &[Field], state: &mut [u64]) {
+    let values = list.iter().map(|field| field.of(state));
+    let mut values: smallvec::SmallVec<[u16; 8]> = values.collect();
+    values.sort_unstable();
+    for (field, value) in list.iter().zip(values) {
+        field.put(value, state);
     }
 }
 

@@ -7,12 +7,11 @@
 //! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
 //! symmetry reduction does not change it.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 
-use super::Reductions;
 use super::dataflow::{FailedState, Summary};
-use super::expand::{Expander, after};
+use super::expand::after;
 use super::paged_table::PagedTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
@@ -23,7 +22,7 @@ use crate::{Cause, Failure, cancel, threads};
 /// Bit set of the goals that a state leads to.
 type Marks = u32;
 
-pub(super) type Test<'a> = dyn Fn(u32) -> bool + Sync + 'a;
+pub(super) type Test<'a> = dyn Fn(u32) -> bool + 'a;
 
 /// A set of target states of equal cost.
 pub(super) struct Goal<'a> {
@@ -44,14 +43,8 @@ pub(super) fn to_violations(
     first: &BTreeMap<usize, Cost>,
     threads: usize,
 ) -> BTreeMap<Property, Choices> {
-    let stored = Mutex::new(StoredSuccessors::new(space));
-    let violated = |number| {
-        let state_label = stored
-            .lock()
-            .ok()
-            .and_then(|mut stored| stored.state_label(number));
-        state_label.unwrap_or_default().violated
-    };
+    let stored = RefCell::new(StoredSuccessors::new(space));
+    let violated = |number| stored.borrow_mut().violated(number);
     let goals: Vec<_> = first
         .iter()
         .map(|(bit, cost)| Goal {
@@ -105,8 +98,8 @@ fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
 
 /// The error message of the concrete state, which may differ from its representative's.
 fn error_message(space: &Space, state: &[u64]) -> Option<String> {
-    let mut steps = Expander::new(&space.job, Reductions::NONE);
-    match guarded(|| steps.open(state), Vec::new) {
+    let mut expander = space.job.borrow_expander();
+    match guarded(|| expander.open_concrete(state), Vec::new) {
         Ok(opened) => opened.err().map(|error| error.to_string()),
         Err(panicked) => Some(panicked.message),
     }
@@ -116,6 +109,7 @@ pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec
     let max = Marks::BITS as usize;
     let chunks = goals.chunks(max).flat_map(|goals| {
         let mut marked = Marked::towards(space, goals, threads);
+        marked.per_thread.clear(); // Returns their expanders to the pool.
         (0..goals.len())
             .map(|goal| marked.walk(goal))
             .collect::<Vec<_>>()
@@ -239,18 +233,16 @@ impl<'a> Marked<'a> {
         let mut per_thread = std::mem::take(&mut self.per_thread);
         let of_part = |stored: &mut StoredSuccessors<'_>, part: &[u32]| {
             let mut found: Vec<Vec<u32>> = Vec::new();
-            for number in part {
-                stored.steps(*number, |kind, to| {
-                    let cost = after(cost, kind);
-                    if self.cost(to).is_none_or(|known| cost < known) {
-                        let faults = usize::from(kind.faults);
-                        if found.len() <= faults {
-                            found.resize(faults + 1, Vec::new());
-                        }
-                        found[faults].push(to);
+            stored.steps(part.iter().copied(), |_, kind, to| {
+                let cost = after(cost, kind);
+                if self.cost(to).is_none_or(|known| cost < known) {
+                    let faults = usize::from(kind.faults);
+                    if found.len() <= faults {
+                        found.resize(faults + 1, Vec::new());
                     }
-                });
-            }
+                    found[faults].push(to);
+                }
+            });
             vec![found]
         };
         let mut parts = in_parts(&mut per_thread, level, of_part).into_iter();
@@ -298,22 +290,19 @@ impl<'a> Marked<'a> {
     fn mark_predecessors(&mut self, cost: Cost, level: &[u32]) -> bool {
         let mut per_thread = std::mem::take(&mut self.per_thread);
         let of_part = |stored: &mut StoredSuccessors<'_>, part: &[u32]| {
-            let mut marks = vec![0; part.len()];
-            for (number, all) in part.iter().zip(&mut marks) {
-                stored.steps(*number, |kind, number| {
-                    *all |= self.marks_at(number, after(cost, kind));
-                });
-            }
-            marks
+            let mut found = Vec::new();
+            stored.steps(part.iter().copied(), |from, kind, to| {
+                let marks = self.marks_at(to, after(cost, kind));
+                found.extend((marks != 0).then_some((from, marks)));
+            });
+            found
         };
-        let marks = in_parts(&mut per_thread, level, of_part);
+        let found = in_parts(&mut per_thread, level, of_part);
         self.per_thread = per_thread;
-        let mut any = false;
-        for (number, new) in level.iter().zip(marks) {
-            self.mark(*number, new);
-            any |= new != 0;
+        for (number, marks) in &found {
+            self.mark(*number, *marks);
         }
-        any
+        !found.is_empty()
     }
 
     /// The marks of a state, if it has this cost.
@@ -328,17 +317,14 @@ impl<'a> Marked<'a> {
     }
 
     fn mark(&mut self, number: u32, marks: Marks) {
-        if marks != 0 {
-            self.reached.at(number).marks |= marks;
-        }
+        self.reached.at(number).marks |= marks;
     }
 
     /// Follows the marks from the initial state to a goal.
     fn walk(&mut self, goal: usize) -> Option<Path> {
         let to = self.goals[goal]?;
         let job = &self.space.job;
-        let mut steps = Expander::new(job, Reductions::NONE);
-        let mut reducer = job.expander();
+        let (mut steps, mut reducer) = (job.borrow_expander(), job.borrow_expander());
         let mut cursor = self.space.cursor();
         let mut path = Path {
             choices: Vec::new(),
@@ -347,14 +333,14 @@ impl<'a> Marked<'a> {
         };
         while path.cost != to {
             cancel::checkpoint();
-            steps.open(&path.end).ok()?;
+            steps.open_concrete(&path.end).ok()?;
             let step = steps
                 .steps()
                 .enumerate()
                 .find_map(|(choice, (kind, next))| {
                     let after = after(path.cost, kind);
                     let mut representative = next.to_vec();
-                    reducer.canonicalise(&mut representative).ok()?;
+                    reducer.canonicalise(&mut representative);
                     let number = self.space.find(&mut cursor, &representative)?;
                     let leads_on = self.marks_at(number, after) >> goal & 1 == 1;
                     leads_on.then(|| (choice, after, next.to_vec()))

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use fencepost_semantics::next_state::{Group, NextState, Owner, SlotSet};
 
-use super::normalise::{Coding, Normaliser, RankedSlot};
+use super::normalise::{Coding, MAX_RANKS, Normaliser, Number, RankedSlot};
 use super::pack::{Field, Packing, narrow};
 
 #[derive(Clone, Debug)]
@@ -17,6 +17,10 @@ pub(super) struct Plan {
     pub(super) bundles: Vec<Bundle>,
     /// Slots that keep counter values and ids alive.
     pub(super) strong_fields: Vec<RankedField>,
+    /// For each of them, what each of its values keeps alive.
+    pub(super) alive: Vec<Vec<Alive>>,
+    /// The bits that the liveness facts depend on.
+    pub(super) fact_mask: Vec<u64>,
     /// Urgency conditions, which block the tick.
     pub(super) dues: Vec<Urgency>,
     pub(super) ticks: Vec<Tick>,
@@ -46,7 +50,9 @@ pub(super) struct Bundle {
     pub(super) mask: Vec<u64>,
     /// Guard conjuncts common to all groups.
     pub(super) needs: Vec<Conjunct>,
-    /// Indices into [`Plan::strong_fields`] of those outside the mask.
+    /// If there is one, a word and bits of it. No group is enabled while those are zero.
+    pub(super) nonzero: Option<(usize, u64)>,
+    /// Indices into [`Plan::strong_fields`] of those outside the mask. Empty if the groups write no counter or id.
     pub(super) outside: Vec<u16>,
     /// Normalised slots outside the mask.
     pub(super) renamed: Vec<RankedField>,
@@ -64,6 +70,26 @@ pub(super) struct Conjunct {
 pub(super) struct RankedField {
     pub(super) field: Field,
     pub(super) coding: Coding,
+}
+
+/// A value's position in the bit set of live values.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Alive {
+    pub(super) word: u16,
+    /// Whether the value is too large for the set.
+    pub(super) overflows: bool,
+    /// 0 if the value is no counter or id.
+    pub(super) bit: u64,
+}
+
+impl Alive {
+    fn of(Number { class, number }: Number) -> Alive {
+        Alive {
+            word: class / 4,
+            overflows: number >= MAX_RANKS,
+            bit: 1 << (number % MAX_RANKS + MAX_RANKS * (class % 4)),
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -131,10 +157,23 @@ const MAX_DENSE_BITS: u32 = 17;
 impl Plan {
     pub(super) fn new(rules: &dyn NextState, packing: &Packing, names: &Normaliser) -> Plan {
         let mut known = HashMap::new();
+        let strong_fields = ranked_fields(packing, names, true);
+        let alive = |named: &RankedField| {
+            let values = 0..=rules.slots()[usize::from(named.field.slot)].most;
+            let numbers = values.map(|value| named.coding.number(value));
+            numbers
+                .map(|it| it.map_or_else(Alive::default, Alive::of))
+                .collect()
+        };
         let mut plan = Plan {
             runs: Vec::new(),
             bundles: Vec::new(),
-            strong_fields: ranked_fields(packing, names, true),
+            alive: strong_fields.iter().map(alive).collect(),
+            strong_fields,
+            fact_mask: match rules.loops() {
+                [] => Vec::new(),
+                _ => reads_of(rules, packing, &rules.fact_reads()),
+            },
             dues: dues(rules, packing),
             ticks: ticks(rules, packing),
             timed: packing.mask(rules.parts().iter().flat_map(|part| &part.slots)),
@@ -403,20 +442,38 @@ impl Builder<'_> {
         let is_outside =
             |named: &RankedField| mask[usize::from(named.field.word)] & named.field.mask() == 0;
         let strong_fields = ranked_fields(self.packing, self.names, true);
+        // Otherwise the successor of a normalised state is normalised.
+        let mut written = groups.iter().flat_map(|group| &self.group(*group).writes);
+        let renames = written.any(|slot| self.names.named.iter().any(|it| it.slot == *slot));
         let outside = (0..)
             .zip(&strong_fields)
-            .filter(|(_, named)| is_outside(named));
+            .filter(|(_, named)| renames && is_outside(named));
         let outside = outside.map(|(number, _)| number).collect();
         let mut renamed = ranked_fields(self.packing, self.names, false);
         renamed.retain(is_outside);
         let needs = groups.first().map(|group| self.needs(*group, selector));
         Bundle {
+            nonzero: self.nonzero(&groups),
             outside,
             renamed,
             mask,
             needs: self.bits_of(needs.into_iter().flatten()),
             groups,
         }
+    }
+
+    fn nonzero(&self, groups: &[u16]) -> Option<(usize, u64)> {
+        let fields = groups.iter().map(|group| {
+            self.packing
+                .field(self.rules.needs_nonzero((*group).into())?)
+        });
+        let fields: Vec<_> = fields.collect::<Option<_>>()?;
+        let word = fields.first()?.word;
+        let mask = fields.iter().fold(0, |mask, field| mask | field.mask());
+        fields
+            .iter()
+            .all(|it| it.word == word)
+            .then_some((word.into(), mask))
     }
 
     fn bits_of(&self, needs: impl Iterator<Item = (u16, u16)>) -> Vec<Conjunct> {

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::budget::Budget;
-use super::store::Root;
+use super::tree::Root;
 use crate::Limit;
 
 #[derive(Debug, Default)]

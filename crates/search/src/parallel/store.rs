@@ -1,181 +1,68 @@
-//! One worker's visited set, with tree compression (Laarman, van de Pol and Weber, "Parallel
-//! Recursive State Compression for Free", 2011).
-//!
-//! A state is split recursively, first at [`Packing::half`]. Every word and every pair of child
-//! indices is interned. The top pair, the *root*, identifies the state and goes into a
-//! [`super::compact_set`]. A one-word state is its own root.
+//! One worker's visited set: the roots of [tree-compressed](super::tree) states, in a [`CompactSet`].
 //!
 //! Storage is exact. Parents and costs are not stored; [`super::paths`] recomputes them.
 
-use std::hash::{BuildHasher, Hasher};
 use std::sync::Arc;
 
-use fencepost_semantics::next_state::TransitionLabel;
-use foldhash::fast::FixedState;
-
-use super::budget::Budget;
+use super::budget::{Budget, Claim};
 use super::compact_set::{CompactSet, Home, Insertion, Position};
-use super::graph::{Graph, StateLabel};
-use super::intern::Interner;
 use super::pack::Packing;
+use super::tree::{Batch, Root, Tree, Unfolded, split};
 use crate::Limit;
 
 #[derive(Debug)]
 pub(super) struct Store {
-    words: usize,
-    /// One table per word, then one per inner node.
-    parts: Vec<Interner>,
-    /// Children of the inner nodes, in post-order.
-    nodes: Vec<(usize, usize)>,
-    /// Children of the root.
-    root: (usize, usize),
-    /// Widths of a root's two indices in `roots`.
+    tree: Tree,
+    /// Widths of a root's two halves in `roots`.
     bits: (u32, u32),
     roots: CompactSet,
-    /// While the graph is recorded, states have ids.
-    graph: Option<Graph>,
     len: u64,
-    base: BaseState,
-    batch: Batch,
-    budget: Arc<Budget>,
-    claimed: usize,
-    /// Bytes claimed for the graph.
-    graph_bytes: usize,
+    claim: Claim,
 }
 
-/// Graph growth, in bytes, between budget claims.
-const GRAPH_CLAIM_BYTES: usize = 1 << 20;
-
-/// A stored state with its tree indices. Similar states need lookups only where they differ.
-#[derive(Clone, Debug, Default)]
-pub(super) struct BaseState {
-    words: Vec<u64>,
-    numbers: Vec<u32>,
-}
-
-/// States to compress together, table by table, so that cache misses overlap.
-#[derive(Debug, Default)]
-struct Batch {
-    len: usize,
-    /// Tree indices of each state; [`UNKNOWN`] where it differs from the base state.
-    numbers: Vec<u32>,
-    /// Per table, the `(state, word)` pairs to look up.
-    open: Vec<Vec<(usize, u64)>>,
-}
-
-const UNKNOWN: u32 = u32::MAX;
-
+/// States whose cache misses overlap.
 pub(super) const BATCH: usize = 64;
 
-/// A compressed state: the indices of its halves, or its only word.
-pub(super) type Root = u64;
+const INITIAL_INDEX_BITS: u32 = 12;
 
-const INITIAL_INDEX_BITS: u32 = 10;
+/// Bits that a half gains beyond its need when it is widened. Widening rebuilds the set.
+const SPARE_INDEX_BITS: u32 = 2;
+
+/// A hash of one word, which is the same in every process.
+#[inline]
+#[allow(clippy::cast_possible_truncation, reason = "it folds both halves")]
+pub(super) fn mix(word: u64) -> u64 {
+    let product = u128::from(word ^ 0x2545_F491_4F6C_DD1D) * 0x9E37_79B9_7F4A_7C15;
+    product as u64 ^ (product >> 64) as u64
+}
 
 /// Gives the same hash in every process.
 #[inline]
-pub(super) fn hash(state: &[u64]) -> u64 {
-    let mut hasher = FixedState::with_seed(0).build_hasher();
-    state.iter().for_each(|word| hasher.write_u64(*word));
-    hasher.finish()
+pub(super) fn hash(words: impl IntoIterator<Item = u64>) -> u64 {
+    words.into_iter().fold(0, |hash, word| mix(hash ^ word))
 }
 
 impl Store {
-    pub(super) fn new(packing: &Packing, budget: Arc<Budget>) -> Store {
-        let words = packing.words();
-        let mut nodes = Vec::new();
-        let half = packing.half();
-        let root = match words {
-            1 => (0, 0),
-            _ => (
-                node(0, half, words, &mut nodes),
-                node(half, words, words, &mut nodes),
-            ),
-        };
-        let bits = match words {
-            1 => (packing.used()[0], 0),
+    pub(super) fn new(packing: &Packing, budget: &Arc<Budget>) -> Store {
+        let bits = match packing.used() {
+            [only] => (u32::BITS.min(*only), only.saturating_sub(u32::BITS)),
             _ => (INITIAL_INDEX_BITS, INITIAL_INDEX_BITS),
         };
-        let parts = words + nodes.len();
         let mut store = Store {
-            parts: (0..parts).map(|_| Interner::default()).collect(),
-            base: BaseState::none(words, parts),
-            batch: Batch {
-                open: vec![Vec::new(); parts],
-                ..Batch::default()
-            },
-            words,
-            nodes,
-            root,
+            tree: Tree::new(packing),
             bits,
-            roots: CompactSet::new(bits.0 + bits.1, false),
-            graph: None,
+            roots: CompactSet::new(bits.0 + bits.1),
             len: 0,
-            budget,
-            claimed: 0,
-            graph_bytes: 0,
+            claim: Claim::new(budget),
         };
         // If this exceeds the budget, the next claim fails too.
-        let _ = store.claim(store.roots.bytes());
+        let _ = store.claim.add(store.roots.bytes());
         store
     }
 
-    /// Starts recording the graph, if ids fit. The store must be empty.
-    pub(super) fn record_graph(&mut self) {
-        let roots = CompactSet::new(self.bits.0 + self.bits.1, true);
-        if roots.has_ids() {
-            self.graph = Some(Graph::default());
-            self.roots = roots;
-        }
-    }
-
     #[inline]
-    pub(super) fn graph(&self) -> Option<&Graph> {
-        self.graph.as_ref()
-    }
-
-    pub(super) fn record_edges(
-        &mut self,
-        root: Root,
-        kinds: &[TransitionLabel],
-        state_label: impl FnOnce() -> StateLabel,
-    ) {
-        let root = self.to_key(root);
-        if let Some(graph) = &mut self.graph
-            && let Some(number) = self.roots.id(root)
-        {
-            graph.note(number, state_label(), kinds);
-        }
-    }
-
-    /// Completes the edges recorded last, and drops the graph if it is too large.
-    pub(super) fn set_targets(&mut self, to: &[u32]) -> Result<(), Limit> {
-        let Some(graph) = &mut self.graph else {
-            return Ok(());
-        };
-        graph.set_targets(to);
-        let more = graph.bytes().saturating_sub(self.graph_bytes);
-        let has_capacity =
-            graph.has_capacity() && (more < GRAPH_CLAIM_BYTES || self.budget.claim(more).is_ok());
-        if !has_capacity {
-            return self.drop_graph();
-        }
-        if more >= GRAPH_CLAIM_BYTES {
-            self.graph_bytes += more;
-        }
-        Ok(())
-    }
-
-    pub(super) fn drop_graph(&mut self) -> Result<(), Limit> {
-        if self.graph.take().is_none() {
-            return Ok(());
-        }
-        self.budget.release(std::mem::take(&mut self.graph_bytes));
-        self.rebuild(|number| number)
-    }
-
-    pub(super) fn empty_base(&self) -> BaseState {
-        BaseState::none(self.words, self.parts.len())
+    pub(super) fn tree(&self) -> &Tree {
+        &self.tree
     }
 
     /// Number of settled states.
@@ -183,357 +70,132 @@ impl Store {
         self.len
     }
 
-    #[inline]
-    pub(super) fn state(&self, root: Root, state: &mut [u64]) {
-        if self.words == 1 {
-            state[0] = root;
-            return;
-        }
-        self.unfold(self.root.0, low(root), state);
-        self.unfold(self.root.1, low(root >> 32), state);
+    /// Compresses a batch and empties it.
+    pub(super) fn compress<'a>(&mut self, batch: &'a mut Batch) -> Result<&'a [Root], Limit> {
+        let roots = self.tree.intern(batch, |bytes| self.claim.add(bytes))?;
+        self.widen()?;
+        Ok(roots)
     }
 
-    fn unfold(&self, part: usize, number: u32, state: &mut [u64]) {
-        let word = self.parts[part].get(number);
-        if part < self.words {
-            state[part] = word;
-            return;
-        }
-        let (left, right) = self.nodes[part - self.words];
-        self.unfold(left, low(word), state);
-        self.unfold(right, low(word >> 32), state);
+    /// Compresses states that have no base, and inserts them as pending or settled.
+    pub(super) fn add<'a>(
+        &mut self,
+        states: impl Iterator<Item = &'a [u64]>,
+        is_pending: bool,
+    ) -> Result<(), Limit> {
+        let (mut batch, base) = (Batch::default(), self.tree.empty_base());
+        states.for_each(|state| batch.push(state, &base));
+        let roots = self.compress(&mut batch)?;
+        self.insert(roots, |_| is_pending, |_, _| Ok(()))
     }
 
-    /// Decompresses a state and makes it the base for the next lookups.
-    #[inline]
-    pub(super) fn load_base(&mut self, root: Root, state: &mut [u64]) {
-        let mut base = std::mem::take(&mut self.base);
-        self.decompress(root, &mut base);
-        state.copy_from_slice(&base.words);
-        self.base = base;
-    }
-
-    #[inline]
-    pub(super) fn decompress(&self, root: Root, base: &mut BaseState) {
-        if self.words == 1 {
-            base.words[0] = root;
-            return;
-        }
-        self.note(self.root.0, low(root), base);
-        self.note(self.root.1, low(root >> 32), base);
-    }
-
-    fn note(&self, part: usize, number: u32, base: &mut BaseState) {
-        base.numbers[part] = number;
-        let word = self.parts[part].get(number);
-        if part < self.words {
-            base.words[part] = word;
-            return;
-        }
-        let (left, right) = self.nodes[part - self.words];
-        self.note(left, low(word), base);
-        self.note(right, low(word >> 32), base);
-    }
-
-    /// Adds a state to the batch for [`Store::roots`].
-    #[inline]
-    pub(super) fn enqueue(&mut self, state: &[u64]) {
-        let (base, Batch { len, numbers, open }) = (&self.base, &mut self.batch);
-        let number = *len;
-        *len += 1;
-        if self.words == 1 {
-            open[0].push((number, state[0]));
-            return;
-        }
-        let first = numbers.len();
-        let known = base.words.iter().zip(&base.numbers);
-        let parts = state.iter().zip(known).zip(&mut *open);
-        numbers.extend(parts.map(|((word, (base, known)), open)| {
-            if word == base && *known != UNKNOWN {
-                return *known;
-            }
-            open.push((number, *word));
-            UNKNOWN
-        }));
-        for (part, (left, right)) in (self.words..).zip(&self.nodes) {
-            let is_open = numbers[first + left] == UNKNOWN || numbers[first + right] == UNKNOWN;
-            if is_open {
-                open[part].push((number, 0)); // Filled in once the children are interned.
-            }
-            numbers.push(if is_open { UNKNOWN } else { base.numbers[part] });
-        }
-    }
-
-    /// Compresses the batch and visits its roots in order.
-    #[inline]
-    pub(super) fn roots(&mut self, mut visit: impl FnMut(Root)) -> Result<(), Limit> {
-        let mut batch = std::mem::take(&mut self.batch);
-        let mut found = Ok(());
-        if self.words == 1 {
-            batch.open[0].iter().for_each(|(_, word)| visit(*word));
-        } else {
-            found = (0..self.parts.len()).try_for_each(|part| self.look_up(part, &mut batch));
-            if found.is_ok() {
-                let states = batch.numbers.chunks_exact(self.parts.len());
-                states.for_each(|of| visit(pair(of[self.root.0], of[self.root.1])));
-            }
-        }
-        batch.len = 0;
-        batch.numbers.clear();
-        batch.open.iter_mut().for_each(Vec::clear);
-        self.batch = batch;
-        found
-    }
-
-    fn look_up(&mut self, part: usize, batch: &mut Batch) -> Result<(), Limit> {
-        let parts = self.parts.len();
-        let Batch { numbers, open, .. } = batch;
-        let open = &mut open[part];
-        if part >= self.words {
-            let (left, right) = self.nodes[part - self.words];
-            for (number, word) in &mut *open {
-                let of = &numbers[*number * parts..][..parts];
-                *word = pair(of[left], of[right]);
-            }
-        }
-        let known = &self.parts[part];
-        let seen = open
-            .iter()
-            .fold(0, |seen, (_, word)| seen ^ known.prefetch(*word));
-        std::hint::black_box(seen); // Keeps the prefetch loads.
-        for (number, word) in open {
-            numbers[*number * parts + part] = self.number(part, *word)?;
-        }
-        Ok(())
-    }
-
-    /// Compresses one state. The batch must be empty.
-    pub(super) fn root(&mut self, state: &[u64]) -> Result<Root, Limit> {
-        let mut only = 0;
-        self.enqueue(state);
-        self.roots(|root| only = root)?;
-        Ok(only)
-    }
-
-    #[inline]
-    fn number(&mut self, part: usize, word: u64) -> Result<u32, Limit> {
-        let (budget, claimed) = (&self.budget, &mut self.claimed);
-        self.parts[part].number(word, |bytes| {
-            budget.claim(bytes)?;
-            *claimed += bytes;
-            Ok(())
-        })
-    }
-
-    /// The root of a state, if all its subtrees are interned.
-    fn find_root(&self, state: &[u64], base: &BaseState) -> Option<Root> {
-        if self.words == 1 {
-            return Some(state[0]);
-        }
-        Some(pair(
-            self.fold(self.root.0, state, base)?,
-            self.fold(self.root.1, state, base)?,
-        ))
-    }
-
-    fn fold(&self, part: usize, state: &[u64], base: &BaseState) -> Option<u32> {
-        let known = base.numbers[part];
-        let (word, is_near) = if part < self.words {
-            (state[part], state[part] == base.words[part])
-        } else {
-            let (left, right) = self.nodes[part - self.words];
-            let numbers = (
-                self.fold(left, state, base)?,
-                self.fold(right, state, base)?,
-            );
-            let are_near = numbers == (base.numbers[left], base.numbers[right]);
-            (pair(numbers.0, numbers.1), are_near)
-        };
-        match is_near && known != UNKNOWN {
-            true => Some(known),
-            false => self.parts[part].find(word),
-        }
-    }
-
-    pub(super) fn add(&mut self, state: &[u64], is_pending: bool) -> Result<(), Limit> {
-        let root = self.root(state)?;
-        self.insert(&[root], is_pending, |_, _, _| Ok(()))
-    }
-
-    /// Inserts at most [`BATCH`] roots as pending or settled. `visit` gets each result and id.
+    /// Inserts roots as pending or settled. The callbacks get a root's index.
     #[inline]
     pub(super) fn insert(
         &mut self,
         roots: &[Root],
-        is_pending: bool,
-        mut visit: impl FnMut(Root, Insertion, u32) -> Result<(), Limit>,
+        is_pending: impl Fn(usize) -> bool,
+        mut visit: impl FnMut(usize, Insertion) -> Result<(), Limit>,
     ) -> Result<(), Limit> {
-        if self.words > 1 {
-            self.widen()?;
+        for (first, roots) in (0..).step_by(BATCH).zip(roots.chunks(BATCH)) {
+            for (index, home) in (first..).zip(&self.homes(roots)[..roots.len()]) {
+                if let Some(bytes) = self.roots.growth(*home) {
+                    self.claim.add(bytes)?;
+                }
+                let is_pending = is_pending(index);
+                let insertion = self.roots.put(*home, is_pending)?;
+                let is_new = insertion == Insertion::New;
+                self.len += u64::from((insertion == Insertion::Settled) | (is_new & !is_pending));
+                visit(index, insertion)?;
+            }
         }
-        // Prefetch all buckets first.
+        Ok(())
+    }
+
+    /// Hashes at most [`BATCH`] roots, and prefetches their buckets.
+    #[inline]
+    fn homes(&self, roots: &[Root]) -> [Home; BATCH] {
         let mut homes = [Home::default(); BATCH];
         let mut seen = 0;
         for (home, root) in homes.iter_mut().zip(roots) {
             *home = self.roots.home(self.to_key(*root));
+        }
+        for home in &homes[..roots.len()] {
             seen ^= self.roots.prefetch(*home);
         }
         std::hint::black_box(seen); // Keeps the prefetch loads.
-        for (home, root) in homes.iter().zip(roots) {
-            if let Some(bytes) = self.roots.growth(*home) {
-                self.claim(bytes)?;
-            }
-            let (insertion, number) = self.roots.put(*home, is_pending)?;
-            if insertion == Insertion::Settled || insertion == Insertion::New && !is_pending {
-                self.len += 1;
-            }
-            visit(*root, insertion, number)?;
-        }
-        Ok(())
+        homes
     }
 
-    /// A state's id, or without a graph its position. Valid after [`Store::settle`].
-    #[inline]
-    pub(super) fn find(&self, state: &[u64], base: &BaseState) -> Option<Position> {
-        let root = self.find_root(state, base)?;
-        if self.words > 1 && !self.fits(root) {
-            return None;
-        }
-        match self.graph {
-            Some(_) => self.roots.id(self.to_key(root)),
-            None => self.roots.find(self.to_key(root)),
+    /// Visits the position of each state of a batch, and empties it. Valid after [`Store::settle`].
+    pub(super) fn find(&self, batch: &mut Batch, mut visit: impl FnMut(Option<Position>)) {
+        for roots in self.tree.find(batch).chunks(BATCH) {
+            for (root, home) in roots.iter().zip(self.homes(roots)) {
+                let is_known = self.to_root(self.to_key(*root)) == *root;
+                visit(self.roots.find(home).filter(|_| is_known));
+            }
         }
     }
 
-    /// Fixes the state numbers and returns their upper bound; `None` on overflow. No insertion may
-    /// follow.
+    /// Fixes the positions and returns their upper bound; `None` on overflow. No insertion may follow.
     pub(super) fn settle(&mut self) -> Option<u32> {
-        match self.graph {
-            Some(_) => Some(self.roots.len()),
-            None => self.roots.settle(),
-        }
+        self.roots.settle()
     }
 
-    /// The settled root at a position. Only valid without a recorded graph.
-    pub(super) fn root_at(&self, position: Position) -> Option<Root> {
-        let (number, is_pending) = self.roots.key(position)?;
-        (!is_pending).then(|| self.to_root(number))
-    }
-
-    /// The roots of all settled states.
-    pub(super) fn all(&self) -> impl Iterator<Item = Root> + '_ {
-        let settled = self.entries().filter(|(_, is_pending)| !is_pending);
-        settled.map(|(root, _)| root)
+    /// Decompresses the settled state at a position. Returns whether there is one.
+    #[inline]
+    pub(super) fn unfold_at(&self, position: Position, to: &mut Unfolded) -> bool {
+        let Some((key, false)) = self.roots.key(position) else {
+            return false;
+        };
+        self.tree.unfold(self.to_root(key), to);
+        true
     }
 
     /// All roots with their pending flags.
     pub(super) fn entries(&self) -> impl Iterator<Item = (Root, bool)> + '_ {
-        let numbers = self.roots.keys();
-        numbers.map(|(number, is_pending)| (self.to_root(number), is_pending))
+        let keys = self.roots.keys();
+        keys.map(|(key, is_pending)| (self.to_root(key), is_pending))
     }
 
+    /// Drops the bits of each half that are beyond its width.
     #[inline]
     fn to_key(&self, root: Root) -> u64 {
-        match self.words {
-            1 => root,
-            _ => u64::from(low(root)) | (root >> 32) << self.bits.0,
-        }
+        let (left, right) = split(root);
+        low_bits(left.into(), self.bits.0) | low_bits(right.into(), self.bits.1) << self.bits.0
     }
 
-    fn to_root(&self, number: u64) -> Root {
-        match self.words {
-            1 => number,
-            _ => number & ((1 << self.bits.0) - 1) | (number >> self.bits.0) << 32,
-        }
-    }
-
-    fn fits(&self, root: Root) -> bool {
-        root >> 32 >> self.bits.1 == 0 && u64::from(low(root)) >> self.bits.0 == 0
-    }
-
-    /// Widens the keys when an index no longer fits.
     #[inline]
+    fn to_root(&self, key: u64) -> Root {
+        low_bits(key, self.bits.0) | (key >> self.bits.0) << 32
+    }
+
+    /// Widens the keys when an index no longer fits. The highest index of a width stays unused, so that an unknown
+    /// half matches no key.
     fn widen(&mut self) -> Result<(), Limit> {
-        let lens = (self.parts[self.root.0].len(), self.parts[self.root.1].len());
-        if lens.0 <= 1 << self.bits.0 && lens.1 <= 1 << self.bits.1 {
+        let Some(lens) = self.tree.halves() else {
+            return Ok(());
+        };
+        let needed = |len: usize| usize::BITS - len.leading_zeros();
+        let old = self.bits;
+        if needed(lens.0) <= old.0 && needed(lens.1) <= old.1 {
             return Ok(());
         }
-        self.widen_to(lens)
+        let wider = |len, old| (needed(len) + SPARE_INDEX_BITS).clamp(old, u32::BITS);
+        let new = (wider(lens.0, old.0), wider(lens.1, old.1));
+        // Both sets exist for a moment.
+        self.claim.add(self.roots.bytes())?;
+        let before = 2 * self.roots.bytes();
+        let roots = std::mem::replace(&mut self.roots, CompactSet::new(0));
+        let change = |key| low_bits(key, old.0) | (key >> old.0) << new.0;
+        self.roots = roots.map_keys(new.0 + new.1, change)?;
+        self.bits = new;
+        self.claim.remove(before);
+        self.claim.add(self.roots.bytes())
     }
-
-    #[cold]
-    fn widen_to(&mut self, lens: (usize, usize)) -> Result<(), Limit> {
-        let old = self.bits;
-        let bits = |len: usize| usize::BITS - (len - 1).leading_zeros();
-        self.bits = (bits(lens.0).max(old.0), bits(lens.1).max(old.1));
-        let shift = self.bits.0;
-        self.rebuild(|number| number & ((1 << old.0) - 1) | (number >> old.0) << shift)
-    }
-
-    /// Rebuilds the root set with mapped keys, dropping ids that are no longer needed.
-    fn rebuild(&mut self, change: impl Fn(u64) -> u64) -> Result<(), Limit> {
-        let roots = std::mem::replace(&mut self.roots, CompactSet::new(0, false));
-        let before = roots.bytes();
-        let bits = self.bits.0 + self.bits.1;
-        self.roots = roots.map_keys(bits, self.graph.is_some(), change)?;
-        if !self.roots.has_ids() {
-            self.graph = None; // Its state ids are gone.
-        }
-        let after = self.roots.bytes();
-        self.claim(after.saturating_sub(before))
-    }
-
-    fn claim(&mut self, bytes: usize) -> Result<(), Limit> {
-        self.budget.claim(bytes)?;
-        self.claimed += bytes;
-        Ok(())
-    }
-}
-
-impl BaseState {
-    fn none(words: usize, parts: usize) -> BaseState {
-        BaseState {
-            words: vec![0; words],
-            numbers: vec![UNKNOWN; parts],
-        }
-    }
-
-    #[inline]
-    pub(super) fn state(&self) -> &[u64] {
-        &self.words
-    }
-}
-
-impl Drop for Store {
-    fn drop(&mut self) {
-        self.budget.release(self.claimed + self.graph_bytes);
-    }
-}
-
-/// Builds the subtree for the words `first..end` and returns its table index.
-fn node(first: usize, end: usize, words: usize, nodes: &mut Vec<(usize, usize)>) -> usize {
-    if end - first == 1 {
-        return first;
-    }
-    let half = first + (end - first).div_ceil(2);
-    let pair = (
-        node(first, half, words, nodes),
-        node(half, end, words, nodes),
-    );
-    nodes.push(pair);
-    words + nodes.len() - 1
 }
 
 #[inline]
-fn pair(left: u32, right: u32) -> u64 {
-    u64::from(left) | u64::from(right) << 32
-}
-
-#[inline]
-#[allow(
-    clippy::cast_possible_truncation,
-    reason = "the lower half is what is wanted"
-)]
-fn low(word: u64) -> u32 {
-    word as u32
+fn low_bits(word: u64, bits: u32) -> u64 {
+    word & ((1 << bits) - 1)
 }

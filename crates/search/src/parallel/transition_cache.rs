@@ -10,8 +10,9 @@ use std::sync::Arc;
 use fencepost_semantics::next_state::TransitionLabel;
 use foldhash::fast::FixedState;
 
-use super::budget::Budget;
+use super::budget::{Budget, Claim};
 use super::normalise::Renaming;
+use super::store::mix;
 
 /// Maps a bundle number and a masked state to a list of *moves*. A move is a keep mask, a flip mask
 /// and a trailer word. It describes only the change, so most keys can share their lists.
@@ -22,14 +23,15 @@ pub(super) struct TransitionCache {
     /// Words per key.
     words: usize,
     len: usize,
+    /// The number of entries, a power of two.
+    capacity: usize,
     moves: Vec<u64>,
     /// Start of the move list with a given hash.
     begins: HashMap<u64, u32, FixedState>,
     /// Interned renamings, one entry per class each.
     names: Vec<Renaming>,
     known: HashMap<Vec<Renaming>, u32, FixedState>,
-    budget: Arc<Budget>,
-    claimed: usize,
+    claim: Claim,
 }
 
 /// The location of a move list.
@@ -43,28 +45,33 @@ pub(super) struct Moves {
 const INITIAL_KEYS: usize = 1 << 8;
 const MAX_WORDS: usize = 1 << 23;
 
+const SPARSE_BYTES: usize = 1 << 18;
+
 /// Position of the renaming index in a trailer.
 const RENAMING_SHIFT: u32 = 40;
 
 impl TransitionCache {
-    pub(super) fn new(words: usize, budget: Arc<Budget>) -> TransitionCache {
+    pub(super) fn new(words: usize, budget: &Arc<Budget>) -> TransitionCache {
         TransitionCache {
             entries: vec![0; INITIAL_KEYS * (words + 1)],
             words,
             len: 0,
+            capacity: INITIAL_KEYS,
             moves: Vec::new(),
             begins: HashMap::default(),
             names: Vec::new(),
             known: HashMap::default(),
-            budget,
-            claimed: 0,
+            claim: Claim::new(budget),
         }
     }
 
-    #[inline]
+    pub(super) fn bytes(&self) -> usize {
+        size_of_val(&*self.entries) + size_of_val(&*self.moves)
+    }
+
+    #[inline(always)]
     pub(super) fn find(&self, number: u16, key: &[u64]) -> Option<Moves> {
-        let words = self.words;
-        let max = self.entries.len() / (words + 1) - 1;
+        let (words, max) = (key.len(), self.capacity - 1);
         let mut at = hash(number, key) & max;
         loop {
             let entry = &self.entries[at * (words + 1)..][..=words];
@@ -72,7 +79,9 @@ impl TransitionCache {
             if place == 0 {
                 return None;
             }
-            if place >> 48 == u64::from(number) + 1 && entry[..words] == *key {
+            // Comparing slices would call `memcmp`.
+            let differences = entry.iter().zip(key).map(|(known, key)| known ^ key);
+            if differences.fold((place >> 48) ^ (u64::from(number) + 1), |all, it| all | it) == 0 {
                 return Some(moves(place));
             }
             at = (at + 1) & max;
@@ -111,7 +120,9 @@ impl TransitionCache {
         count: usize,
         words: &[u64],
     ) -> Option<Moves> {
-        if 2 * (self.len + 1) * (self.words + 1) > self.entries.len() {
+        // A small table is kept sparse, so that most lookups need one probe.
+        let spread = if self.bytes() < SPARSE_BYTES { 4 } else { 2 };
+        if spread * self.len >= self.capacity {
             self.grow();
         }
         let first = self.begin_of(words)?;
@@ -124,7 +135,7 @@ impl TransitionCache {
 
     /// Interns a move list and returns its start.
     fn begin_of(&mut self, words: &[u64]) -> Option<u32> {
-        let hash = super::store::hash(words);
+        let hash = super::store::hash(words.iter().copied());
         if let Some(first) = self.begins.get(&hash)
             && self.moves[*first as usize..].starts_with(words)
         {
@@ -143,7 +154,7 @@ impl TransitionCache {
 
     fn put(&mut self, hash: usize, key: &[u64], place: u64) {
         let stride = self.words + 1;
-        let max = self.entries.len() / stride - 1;
+        let max = self.capacity - 1;
         let mut at = hash & max;
         while self.entries[at * stride + self.words] != 0 {
             at = (at + 1) & max;
@@ -161,6 +172,7 @@ impl TransitionCache {
         let stride = self.words + 1;
         let larger = vec![0; 2 * self.entries.len()];
         let old = std::mem::replace(&mut self.entries, larger);
+        self.capacity *= 2;
         let words = self.words;
         for entry in old.chunks_exact(stride).filter(|entry| entry[words] != 0) {
             let (key, place) = (&entry[..words], entry[words]);
@@ -171,11 +183,7 @@ impl TransitionCache {
     fn try_claim(&mut self, words: usize) -> bool {
         let bytes = size_of::<u64>() * words;
         let total = self.entries.len() + self.moves.len() + self.names.len() * 2 + words;
-        if total > MAX_WORDS || self.budget.claim(bytes).is_err() {
-            return false;
-        }
-        self.claimed += bytes;
-        true
+        total <= MAX_WORDS && self.claim.add(bytes).is_ok()
     }
 
     fn clear(&mut self) {
@@ -184,12 +192,6 @@ impl TransitionCache {
         self.moves.clear();
         self.begins.clear();
         // Keep the renamings: they are few, and moves under construction refer to them.
-    }
-}
-
-impl Drop for TransitionCache {
-    fn drop(&mut self) {
-        self.budget.release(self.claimed);
     }
 }
 
@@ -247,13 +249,8 @@ fn number_in(place: u64) -> u16 {
 #[inline]
 #[allow(clippy::cast_possible_truncation, reason = "any bits will do")]
 fn hash(number: u16, key: &[u64]) -> usize {
-    const ODD: u64 = 0x9E37_79B9_7F4A_7C15;
-    let mut all = u64::from(number).wrapping_mul(0xD6E8_FEB8_6659_FD93);
-    for word in key {
-        let product = u128::from(all ^ word) * u128::from(ODD);
-        all = product as u64 ^ (product >> 64) as u64;
-    }
-    (all ^ all >> 32) as usize
+    let seed = u64::from(number).wrapping_mul(0xD6E8_FEB8_6659_FD93);
+    key.iter().fold(seed, |hash, word| mix(hash ^ word)) as usize
 }
 
 #[cfg(test)]
@@ -268,7 +265,7 @@ mod tests {
                 memory,
                 ..Limits::default()
             };
-            let mut cache = TransitionCache::new(2, Arc::new(Budget::new(&limits)));
+            let mut cache = TransitionCache::new(2, &Arc::new(Budget::new(&limits)));
             for code in 0..5_000 {
                 let key = [code, code * 3];
                 assert!(cache.find(7, &key).is_none());

@@ -1,6 +1,7 @@
 //! Zeno check on packed states: reports a model error if time can never advance without a fault
 //! (see [`fencepost_semantics::trap`]).
 
+use fencepost_semantics::property::marks;
 use fencepost_semantics::trap::{MESSAGE, Traps};
 
 use super::expand::Expander;
@@ -8,12 +9,16 @@ use super::job::Job;
 use super::pack::ExpandError;
 use super::successors::Successors;
 
+/// How far the first transitions are followed before a full search for a trap.
+const GREEDY_STEPS: usize = 8;
+
 /// One worker's check for stopped time.
 pub(super) struct TimeCheck {
     dues: Vec<usize>,
     /// Without symmetry reduction.
     successors: Successors,
     traps: Traps<Vec<u64>>,
+    current: Vec<u64>,
 }
 
 impl TimeCheck {
@@ -24,6 +29,7 @@ impl TimeCheck {
             dues,
             successors: Successors::new(job),
             traps: Traps::default(),
+            current: Vec::new(),
         })
     }
 
@@ -38,28 +44,42 @@ impl TimeCheck {
             dues,
             successors,
             traps,
+            current,
         } = self;
         let mut is_busy = |state| successors.is_any_due(&job.plan, dues, state);
         // Nearly every state is settled here, by cached lookups.
-        if !is_busy(state)
+        if opened
+            .steps()
+            .any(|(kind, _)| kind.marks & marks::TICK != 0)
+            || !is_busy(state)
             || opened
                 .steps()
                 .any(|(kind, next)| kind.faults == 0 && !is_busy(next))
         {
             return Ok(());
         }
+        // Most others leave their urgent actions within a few steps.
+        current.clear();
+        current.extend(state);
+        for _ in 0..GREEDY_STEPS {
+            if successors.open(&job.plan, current).is_err() {
+                break;
+            }
+            let Some((_, next)) = successors.steps().find(|(kind, _)| kind.faults == 0) else {
+                break;
+            };
+            current.copy_from_slice(next);
+            if !successors.is_any_due(&job.plan, dues, current) {
+                return Ok(());
+            }
+        }
         let trap = traps.find(&state.to_vec(), |state| {
             if !successors.is_any_due(&job.plan, dues, state) {
                 return None;
             }
-            successors.open(state).ok()?;
-            let kinds = successors.kinds().iter().enumerate();
-            let fault_free = kinds.filter(|(_, kind)| kind.faults == 0);
-            Some(
-                fault_free
-                    .map(|(at, _)| successors.state(at).to_vec())
-                    .collect(),
-            )
+            successors.open(&job.plan, state).ok()?;
+            let fault_free = successors.steps().filter(|(kind, _)| kind.faults == 0);
+            Some(fault_free.map(|(_, next)| next.to_vec()).collect())
         });
         let mut unpacked = Vec::new();
         let is_cut = |state: &Vec<u64>| {

@@ -78,7 +78,13 @@ impl ParallelSearch {
             ..limits.clone()
         };
         let is_aborted = Arc::clone(&session.peers.is_aborted);
-        let job = Job::new(rules, &limits, self.reductions, session.threads, is_aborted)?;
+        let job = Arc::new(Job::new(
+            rules,
+            &limits,
+            self.reductions,
+            session.threads,
+            is_aborted,
+        )?);
         let subject = Subject {
             digest: digest(&job),
             reductions: handshake::word(self.reductions),
@@ -116,7 +122,7 @@ fn digest(job: &Job) -> u64 {
     );
     let mut hasher = FixedState::with_seed(0).build_hasher();
     hasher.write(text.as_bytes());
-    hasher.write_u64(super::store::hash(&job.initial)); // The layout too.
+    hasher.write_u64(super::store::hash(job.initial.iter().copied())); // The layout too.
     hasher.finish()
 }
 

@@ -3,8 +3,8 @@
 use timely::dataflow::operators::Capability;
 
 use crate::parallel::queue::Queue;
-use crate::parallel::store::Root;
 use crate::parallel::timestamp::CostTime;
+use crate::parallel::tree::Root;
 
 pub(super) struct Level {
     pub(super) capability: Capability<CostTime>,

@@ -41,11 +41,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs one worker of the search. `None` if a peer was lost.
 pub(super) fn explore(worker: &mut Worker, job: &Arc<Job>, how: Start) -> Option<WorkerResult> {
-    let mut store = job.store();
-    if worker.peers() == 1 && !job.rules.loops().is_empty() {
-        store.record_graph();
-    }
-    let searcher = SearchWorker::new(job, store, worker.index(), worker.peers());
+    let searcher = SearchWorker::new(job, worker.index(), worker.peers());
     let searcher = Rc::new(RefCell::new(searcher));
     let shared = Rc::clone(&searcher);
     worker.dataflow::<CostTime, _, _>(move |scope| {

@@ -16,17 +16,18 @@ use super::message::{MESSAGE_BYTES, Message, Output, Stop};
 use crate::Limit;
 use crate::parallel::Job;
 use crate::parallel::compact_set::Insertion;
-use crate::parallel::locality::Locality;
 use crate::parallel::queue::Queue;
-use crate::parallel::store::{BATCH, Root, Store};
+use crate::parallel::store::{BATCH, Store};
 use crate::parallel::timestamp::CostTime;
+use crate::parallel::tree::{Batch, Root, Unfolded};
 use crate::sequential::Cost;
 
 pub(super) struct Sink {
     pub(super) worker: usize,
     pub(super) job: Arc<Job>,
     pub(super) store: Store,
-    locality: Locality,
+    /// The state being expanded.
+    base: Unfolded,
     /// The level of the open level's fault-free successors.
     next: CostTime,
     next_queue: Queue,
@@ -38,7 +39,12 @@ pub(super) struct Sink {
     /// Whether some transition costs several faults. A pending state may then be found again more
     /// cheaply.
     has_multi_faults: bool,
+    /// Local successors, inserted together so that their cache misses overlap.
     batch: Batch,
+    /// The faults of each one's transition.
+    faults: Vec<u8>,
+    /// Those of them that became pending, each with its faults.
+    deferred: Vec<(u8, Root)>,
     /// Outgoing states, by worker and by the faults of their transition.
     outbox: Vec<Vec<Vec<u8>>>,
     pub(super) is_full: bool,
@@ -49,18 +55,6 @@ pub(super) struct Sink {
     pub(super) depth: u32,
     pub(super) limit: Option<Limit>,
     words: Vec<u64>,
-}
-
-/// Local successors, inserted together so that their cache misses overlap.
-#[derive(Default)]
-struct Batch {
-    /// The faults of each state's transition.
-    faults: Vec<u8>,
-    /// Roots and their batch indices, grouped by faults.
-    roots: Vec<Vec<Root>>,
-    places: Vec<Vec<usize>>,
-    /// State ids, while the graph is recorded.
-    numbers: Vec<u32>,
 }
 
 /// Future levels with the same fault count.
@@ -78,11 +72,12 @@ struct Early {
 }
 
 impl Sink {
-    pub(super) fn new(job: &Arc<Job>, store: Store, worker: usize, workers: usize) -> Sink {
+    pub(super) fn new(job: &Arc<Job>, worker: usize, workers: usize) -> Sink {
+        let store = job.store();
         Sink {
             worker,
+            base: store.tree().empty_base(),
             store,
-            locality: job.locality.clone(),
             words: vec![0; job.packing.words()],
             job: Arc::clone(job),
             next: CostTime::default(),
@@ -92,6 +87,8 @@ impl Sink {
             layers: BTreeMap::new(),
             has_multi_faults: false,
             batch: Batch::default(),
+            faults: Vec::new(),
+            deferred: Vec::new(),
             outbox: vec![Vec::new(); workers],
             is_full: false,
             found: vec![0; workers],
@@ -104,16 +101,9 @@ impl Sink {
     /// Queues the initial state if this worker owns it.
     pub(super) fn begin(&mut self, begin: Capability<CostTime>) {
         let initial = self.job.initial.clone();
-        if self.locality.owner_of(&initial, self.outbox.len()) == self.worker {
+        if self.job.locality.owner_of(&initial, self.outbox.len()) == self.worker {
             self.add(0, &initial);
             self.flush_batch(&begin, Cost::default());
-        }
-    }
-
-    /// Stops recording the graph, which does not pay off in a wide space.
-    pub(super) fn drop_graph(&mut self) {
-        if let Err(limit) = self.store.drop_graph() {
-            self.limit = Some(limit);
         }
     }
 
@@ -140,13 +130,15 @@ impl Sink {
         handover: &Handover,
     ) -> Result<(), Limit> {
         let workers = self.outbox.len();
-        let mut state = vec![0; self.words.len()];
+        let mut state = handover.store.tree().empty_base();
         for (root, is_pending) in handover.store.entries() {
-            handover.store.state(root, &mut state);
-            let owner = self.locality.owner_of(&state, workers);
+            handover.store.tree().unfold(root, &mut state);
+            let owner = self.job.locality.owner_of(state.state(), workers);
             self.found[owner] += u64::from(!is_pending);
             if owner == self.worker {
-                self.store.add(&state, is_pending)?;
+                self.batch.push(state.state(), &self.base);
+                let roots = self.store.compress(&mut self.batch)?;
+                self.store.insert(roots, |_| is_pending, |_, _| Ok(()))?;
             }
         }
         let (timestamp, queue) = &handover.waiting.next;
@@ -177,131 +169,109 @@ impl Sink {
 
     /// Translates the owned states of `queue` to local roots. They must be stored already.
     fn own(&mut self, queue: &Queue, store: &Store) -> Result<Queue, Limit> {
-        let job = Arc::clone(&self.job);
         let mut own = Queue::default();
-        let mut state = vec![0; self.words.len()];
+        let mut state = store.tree().empty_base();
         for root in queue.iter() {
-            store.state(root, &mut state);
-            if self.locality.owner_of(&state, self.outbox.len()) == self.worker {
-                own.push(self.store.root(&state)?, &job.budget)?;
+            store.tree().unfold(root, &mut state);
+            if self.job.locality.owner_of(state.state(), self.outbox.len()) == self.worker {
+                self.batch.push(state.state(), &self.base);
+                own.push(self.store.compress(&mut self.batch)?[0], &self.job.budget)?;
                 self.waiting += 1;
             }
         }
         Ok(own)
     }
 
+    /// Makes a stored state the current one.
+    #[inline]
+    pub(super) fn load(&mut self, root: Root) {
+        self.store.tree().unfold(root, &mut self.base);
+    }
+
+    #[inline]
+    pub(super) fn state(&self) -> &[u64] {
+        self.base.state()
+    }
+
     #[inline]
     pub(super) fn locality(&mut self, root: Root) -> u64 {
-        self.store.state(root, &mut self.words);
-        self.locality.of(&self.words)
+        self.load(root);
+        self.job.locality.of(self.state())
     }
 
     /// Routes a successor to the local batch or its owner's outbox.
     #[inline]
     pub(super) fn take(&mut self, kind: TransitionLabel, next: &[u64]) {
-        let owner = self.locality.owner_of(next, self.outbox.len());
+        let owner = self.job.locality.owner_of(next, self.outbox.len());
         if owner == self.worker {
             return self.add(kind.faults, next);
         }
         let states = of_faults(&mut self.outbox[owner], kind.faults);
-        states.extend(next.iter().flat_map(|word| word.to_le_bytes()));
+        for word in next {
+            states.extend_from_slice(&word.to_le_bytes());
+        }
         self.is_full |= states.len() >= MESSAGE_BYTES;
     }
 
     #[inline]
     fn add(&mut self, faults: u8, state: &[u64]) {
-        self.store.enqueue(state);
-        self.batch.faults.push(faults);
+        self.batch.push(state, &self.base);
+        self.faults.push(faults);
     }
 
     #[inline]
     pub(super) fn is_batch_full(&self) -> bool {
-        self.batch.faults.len() >= BATCH
+        self.faults.len() >= BATCH
     }
 
     /// Stores and queues the batch. `cost` is that of the predecessors, or zero for the initial
     /// state.
     pub(super) fn flush_batch(&mut self, from: &Capability<CostTime>, cost: Cost) {
-        let mut batch = std::mem::take(&mut self.batch);
-        let is_noted = self.store.graph().is_some();
-        batch.numbers.clear();
-        if is_noted {
-            batch.numbers.resize(batch.faults.len(), 0);
-        }
-        let mut faults = batch.faults.drain(..).enumerate();
-        let found = self.store.roots(|root| {
-            let (place, faults) = faults.next().unwrap_or_default();
-            of_faults(&mut batch.roots, faults).push(root);
-            let places = of_faults(&mut batch.places, faults);
-            if is_noted {
-                places.push(place);
-            }
-        });
-        drop(faults);
-        let mut found = found;
-        for (faults, (roots, places)) in
-            (0_u32..).zip(batch.roots.iter_mut().zip(&mut batch.places))
-        {
-            let mut places = places.drain(..);
-            let mut note = |number| {
-                if let Some(place) = places.next() {
-                    batch.numbers[place] = number;
-                }
-            };
-            for some in roots.chunks(BATCH) {
-                found = found.and(self.put(from, cost, faults, some, &mut note));
-            }
-            roots.clear();
-        }
-        found = found.and(self.store.set_targets(&batch.numbers));
-        if let Err(limit) = found {
+        if let Err(limit) = self.store_batch(from, cost) {
             self.limit = Some(limit);
         }
-        self.batch = batch;
+        self.faults.clear();
+        self.deferred.clear();
     }
 
-    fn put(
-        &mut self,
-        from: &Capability<CostTime>,
-        cost: Cost,
-        faults: u32,
-        roots: &[Root],
-        mut note: impl FnMut(u32),
-    ) -> Result<(), Limit> {
-        let (budget, waiting) = (&self.job.budget, &mut self.waiting);
-        if faults == 0 {
-            let (capability, next) = (&mut self.next_capability, &self.next);
-            let queue = &mut self.next_queue;
-            return self.store.insert(roots, false, |root, insertion, number| {
-                note(number);
-                if is_newly_settled(insertion) {
-                    capability.get_or_insert_with(|| from.delayed(next));
-                    queue.push(root, budget)?;
-                    *waiting += 1;
-                }
-                Ok(())
-            });
-        }
-        self.has_multi_faults |= faults > 1;
-        let (faults, steps) = (cost.faults + faults, cost.steps + 1);
-        let timestamp = CostTime::of(Cost { faults, steps });
-        let layer = self.layers.entry(faults).or_insert_with(|| Layer {
-            capability: from.delayed(&timestamp),
-            queues: BTreeMap::new(),
-        });
-        if *layer.capability.time() > timestamp {
-            layer.capability = from.delayed(&timestamp);
-        }
-        let queue = layer.queues.entry(steps).or_default();
-        let has_multi_faults = self.has_multi_faults;
-        self.store.insert(roots, true, |root, insertion, number| {
-            note(number);
-            if insertion == Insertion::New || insertion == Insertion::Pending && has_multi_faults {
-                queue.push(root, budget)?;
-                *waiting += 1;
+    fn store_batch(&mut self, from: &Capability<CostTime>, cost: Cost) -> Result<(), Limit> {
+        let (faults, budget) = (&self.faults, &self.job.budget);
+        self.has_multi_faults |= faults.iter().fold(0, |all, it| all | it) > 1;
+        let roots = self.store.compress(&mut self.batch)?;
+        let before = self.next_queue.len();
+        let is_pending = |index: usize| faults[index] > 0;
+        let inserted = self.store.insert(roots, is_pending, |index, insertion| {
+            match (insertion, faults[index]) {
+                (Insertion::Known, _) => {}
+                (_, 0) => self.next_queue.push(roots[index], budget)?,
+                (Insertion::Pending, _) if !self.has_multi_faults => {}
+                (_, faults) => self.deferred.push((faults, roots[index])),
             }
             Ok(())
-        })
+        });
+        self.waiting += self.next_queue.len() - before;
+        if self.next_queue.len() > before {
+            self.next_capability
+                .get_or_insert_with(|| from.delayed(&self.next));
+        }
+        inserted?;
+        for same in self.deferred.chunk_by(|one, next| one.0 == next.0) {
+            let (faults, steps) = (cost.faults + u32::from(same[0].0), cost.steps + 1);
+            let timestamp = CostTime::of(Cost { faults, steps });
+            let layer = self.layers.entry(faults).or_insert_with(|| Layer {
+                capability: from.delayed(&timestamp),
+                queues: BTreeMap::new(),
+            });
+            if *layer.capability.time() > timestamp {
+                layer.capability = from.delayed(&timestamp);
+            }
+            let queue = layer.queues.entry(steps).or_default();
+            for (_, root) in same {
+                queue.push(*root, budget)?;
+                self.waiting += 1;
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn receive(&mut self, at: &Capability<CostTime>, faults: u8, states: Vec<u8>) {
@@ -429,16 +399,14 @@ impl Sink {
         self.waiting -= pending.len();
         while pending.len() > 0 {
             pending.take(BATCH, &mut roots, &job.budget);
-            let waiting = &mut self.waiting;
-            for roots in roots.chunks(BATCH) {
-                self.store.insert(roots, false, |root, insertion, _| {
-                    if is_newly_settled(insertion) {
-                        queue.push(root, &job.budget)?;
-                        *waiting += 1;
-                    }
-                    Ok(())
-                })?;
-            }
+            let queue_settled = |index: usize, insertion| {
+                if insertion != Insertion::Known {
+                    queue.push(roots[index], &job.budget)?;
+                    self.waiting += 1;
+                }
+                Ok(())
+            };
+            self.store.insert(&roots, |_| false, queue_settled)?;
         }
         Ok(())
     }
@@ -486,12 +454,6 @@ impl Sink {
             }
         }
     }
-}
-
-/// Whether the insertion fixed the state's cost.
-#[inline]
-fn is_newly_settled(insertion: Insertion) -> bool {
-    matches!(insertion, Insertion::New | Insertion::Settled)
 }
 
 #[inline]

@@ -14,11 +14,11 @@ use crate::parallel::Job;
 use crate::parallel::expand::Expander;
 use crate::parallel::order::{Order, PART};
 use crate::parallel::pack::ExpandError;
-use crate::parallel::store::{Root, Store};
 use crate::parallel::timestamp::CostTime;
+use crate::parallel::tree::Root;
 use crate::parallel::zeno::TimeCheck;
 use crate::sequential::{Cost, guarded};
-use crate::{Progress, cancel};
+use crate::{Limit, Progress, cancel};
 
 pub(super) struct SearchWorker {
     expander: Expander,
@@ -26,8 +26,6 @@ pub(super) struct SearchWorker {
     sink: Sink,
     level: Option<Level>,
     order: Order,
-    state: Vec<u64>,
-    unpacked: Vec<u16>,
     transitions: u64,
     /// Cost of the cheapest violation of each safety property.
     first: Vec<Option<Cost>>,
@@ -35,6 +33,8 @@ pub(super) struct SearchWorker {
     stop_after: Option<CostTime>,
     stopped: bool,
     has_sent_stop: bool,
+    /// Whether this worker has ended a search that [stops early](Job::stops_early).
+    has_stopped_early: bool,
     /// Whether it runs alone and hands over at the first large level.
     is_first: bool,
     /// The frontier to hand over, if any.
@@ -45,25 +45,24 @@ pub(super) struct SearchWorker {
 const SLICE: usize = 1024;
 
 /// Smaller chunks are not worth sorting by locality.
-const MIN_SORTED: usize = 64;
+const MIN_SORTED: usize = 1024;
 
 impl SearchWorker {
-    pub(super) fn new(job: &Arc<Job>, store: Store, worker: usize, workers: usize) -> SearchWorker {
+    pub(super) fn new(job: &Arc<Job>, worker: usize, workers: usize) -> SearchWorker {
         let properties = job.violable.len();
         SearchWorker {
-            expander: job.expander(),
+            expander: job.take_expander(),
             time_check: TimeCheck::new(job),
-            sink: Sink::new(job, store, worker, workers),
+            sink: Sink::new(job, worker, workers),
             level: None,
             order: Order::default(),
-            state: vec![0; job.packing.words()],
-            unpacked: Vec::new(),
             transitions: 0,
             first: vec![None; properties],
             failed_states: Vec::new(),
             stop_after: None,
             stopped: false,
             has_sent_stop: false,
+            has_stopped_early: false,
             is_first: false,
             waiting: None,
         }
@@ -130,17 +129,13 @@ impl SearchWorker {
                 return false;
             }
             self.level = self.sink.open();
-            if self
-                .level
-                .as_ref()
-                .is_some_and(|it| it.left() >= LARGE_LEVEL)
+            let is_large = |level: &mut Level| level.left() >= LARGE_LEVEL;
+            if self.is_first
+                && self.sink.limit.is_none()
+                && let Some(level) = self.level.take_if(is_large)
             {
-                self.sink.drop_graph();
-                if self.is_first && self.sink.limit.is_none() {
-                    let level = self.level.take();
-                    self.waiting = level.map(|level| self.sink.hand_over(level));
-                    return false;
-                }
+                self.waiting = Some(self.sink.hand_over(level));
+                return false;
             }
             if self.level.is_some() {
                 return true;
@@ -200,7 +195,7 @@ impl SearchWorker {
             .queue
             .take(PART as usize, &mut level.part, &job.budget);
         level.cursor = 0;
-        if level.part.len() >= MIN_SORTED {
+        if level.part.len() >= MIN_SORTED && self.expander.is_large() {
             let count = u32::try_from(level.part.len()).unwrap_or(u32::MAX);
             let locality = |number: u32| self.sink.locality(level.part[number as usize]);
             self.order.prepare(0..count, locality);
@@ -211,7 +206,7 @@ impl SearchWorker {
 
     #[inline]
     fn expand_one(&mut self, root: Root, cost: Cost) {
-        self.sink.store.load_base(root, &mut self.state);
+        self.sink.load(root);
         self.record_violations(cost);
         let opened = match cancel::catch(|| guarded(|| self.open_state(), Vec::new)) {
             Ok(opened) => opened,
@@ -222,8 +217,7 @@ impl SearchWorker {
         };
         let message = match opened {
             Ok(Ok(())) => {
-                self.transitions += self.expander.kinds().len() as u64;
-                self.record_edges(root);
+                self.transitions += self.expander.steps().len() as u64;
                 for (kind, next) in self.expander.steps() {
                     self.sink.take(kind, next);
                 }
@@ -235,7 +229,7 @@ impl SearchWorker {
         self.stop_after = Some(CostTime::of(cost));
         self.failed_states.push(FailedState {
             cost,
-            state: self.state.clone(),
+            state: self.sink.state().to_vec(),
             is_model_error: message.0,
             message: message.1,
         });
@@ -244,20 +238,11 @@ impl SearchWorker {
     /// Computes the successors of the current state and checks it for stopped time.
     #[inline]
     fn open_state(&mut self) -> Result<(), ExpandError> {
-        self.expander.open(&self.state)?;
+        self.expander.open(self.sink.state())?;
         match &mut self.time_check {
-            Some(time) => time.check(&self.sink.job, &self.state, &self.expander),
+            Some(time) => time.check(&self.sink.job, self.sink.state(), &self.expander),
             None => Ok(()),
         }
-    }
-
-    #[inline]
-    fn record_edges(&mut self, root: Root) {
-        let (job, state, unpacked) = (&self.sink.job, &self.state, &mut self.unpacked);
-        let state_label = || job.state_label(state, unpacked);
-        self.sink
-            .store
-            .record_edges(root, self.expander.kinds(), state_label);
     }
 
     #[inline]
@@ -265,7 +250,7 @@ impl SearchWorker {
         let Some(field) = self.sink.job.violated else {
             return;
         };
-        let violated = field.of(&self.state);
+        let violated = field.of(self.sink.state());
         if violated != 0 {
             for (bit, first) in self.first.iter_mut().enumerate() {
                 if violated >> bit & 1 == 1 && first.is_none_or(|first| cost < first) {
@@ -288,15 +273,20 @@ impl SearchWorker {
             rest.map(|root| (cost, root)).collect::<Vec<_>>()
         });
         for (cost, root) in roots.into_iter().chain(level.unwrap_or_default()) {
-            self.sink.store.state(root, &mut self.state);
+            self.sink.load(root);
             self.record_violations(cost);
         }
     }
 
-    /// Flushes the outboxes and, after an error, announces that this level is the last.
+    /// Flushes the outboxes and, after an error or an early stop, announces that this level is the last.
     fn close(&mut self, level: &Level, output: Output<'_, '_>) {
-        let sends_stop =
-            self.stop_after.is_some() && !self.has_sent_stop && !self.failed_states.is_empty();
+        let job = &self.sink.job;
+        if job.stops_early && (self.first.iter().any(Option::is_some) || job.rules.doubts() != 0) {
+            self.has_stopped_early = true;
+            self.stop_after = Some(*level.capability.time());
+        }
+        let is_last = self.has_stopped_early || !self.failed_states.is_empty();
+        let sends_stop = is_last && !self.has_sent_stop;
         self.has_sent_stop |= sends_stop;
         let stop = sends_stop.then(|| Stop::After(*level.capability.time()));
         self.sink.send(&level.capability, 1, stop, output);
@@ -334,6 +324,7 @@ impl SearchWorker {
     }
 
     pub(super) fn finish(self) -> WorkerResult {
+        self.sink.job.return_expander(self.expander);
         let Sink {
             store,
             limit,
@@ -350,7 +341,7 @@ impl SearchWorker {
             failed_states: self.failed_states,
             doubts: 0,
             executed: Vec::new(),
-            cut_off: limit,
+            cut_off: limit.or(self.has_stopped_early.then_some(Limit::States(0))),
         };
         WorkerResult {
             store,

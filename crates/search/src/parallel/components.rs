@@ -1,0 +1,219 @@
+//! Strongly connected components of a subgraph of the stored states.
+//!
+//! This is Pearce's variant of Tarjan's algorithm, which needs one integer per state. Only unexplored edges of the DFS
+//! stack are stored.
+
+use super::budget::Claim;
+use super::space::Space;
+use crate::Limit;
+
+pub(super) trait Subgraph {
+    /// The facts of a state, if it belongs to the subgraph.
+    fn facts(&mut self, state: u32) -> Option<u64>;
+    /// Appends the edges of a state. Their targets need not belong to the subgraph.
+    fn edges(&mut self, state: u32, edges: &mut Vec<Edge>);
+    /// Whether a component with a cycle is accepting.
+    fn accepts(&self, seen: Seen) -> bool;
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Edge {
+    pub(super) to: u32,
+    pub(super) marks: u32,
+}
+
+/// The marks and facts seen in a component or along a path.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Seen {
+    pub(super) marks: u32,
+    pub(super) facts: u64,
+}
+
+/// A set of state numbers.
+pub(super) struct StateSet(Vec<u64>);
+
+impl StateSet {
+    #[inline]
+    pub(super) fn contains(&self, state: u32) -> bool {
+        self.0[state as usize / 64] >> (state % 64) & 1 == 1
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.iter().all(|word| *word == 0)
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = u32> {
+        let words = (0_u32..).zip(&self.0).filter(|(_, word)| **word != 0);
+        let states = words.flat_map(|(at, _)| (0..64).map(move |bit| 64 * at + bit));
+        states.filter(|state| self.contains(*state))
+    }
+}
+
+pub(super) struct Components {
+    /// Pearce's `rindex`: 0 if unvisited, then a DFS rank, finally a component number above every rank.
+    pub(super) component: Vec<u32>,
+    /// The states of accepting components.
+    pub(super) accepting: StateSet,
+    claim: Claim,
+}
+
+/// A frame of the DFS stack.
+struct Frame {
+    state: u32,
+    is_root: bool,
+    /// Whether an edge inside the component was seen.
+    has_cycle: bool,
+    /// Number of stacked edges that belong to earlier frames.
+    edges: usize,
+    /// Marks of the edge followed last.
+    marks: u32,
+    seen: Seen,
+}
+
+struct Dfs<G> {
+    graph: G,
+    found: Components,
+    rank: u32,
+    next_component: u32,
+    path: Vec<Frame>,
+    /// Unexplored edges of all frames, in stack order.
+    edges: Vec<Edge>,
+    open: Vec<u32>,
+}
+
+/// Steps between limit checks.
+const STRIDE: usize = 1 << 12;
+
+impl Components {
+    /// Finds the components that can be reached from `roots`.
+    pub(super) fn of(
+        space: &Space,
+        graph: impl Subgraph,
+        roots: impl Iterator<Item = u32>,
+    ) -> Result<Components, Limit> {
+        let (states, budget) = (space.end() as usize, &space.job.budget);
+        let (mut claim, mut stacks) = (Claim::new(budget), Claim::new(budget));
+        claim.add(states * size_of::<u32>() + states / 8)?;
+        let mut dfs = Dfs {
+            graph,
+            found: Components {
+                component: vec![0; states],
+                accepting: StateSet(vec![0; states.div_ceil(64)]),
+                claim,
+            },
+            rank: 1,
+            next_component: u32::MAX,
+            path: Vec::new(),
+            edges: Vec::new(),
+            open: Vec::new(),
+        };
+        let mut steps = 0_usize;
+        for root in roots {
+            if dfs.found.component[root as usize] == 0
+                && let Some(facts) = dfs.graph.facts(root)
+            {
+                dfs.enter(root, facts);
+            }
+            loop {
+                steps += 1;
+                if steps.is_multiple_of(STRIDE) {
+                    budget.is_over().map_or(Ok(()), Err)?;
+                    stacks.raise_to(dfs.bytes())?;
+                }
+                let Some(frame) = dfs.path.pop() else { break };
+                dfs.advance(frame);
+            }
+        }
+        Ok(dfs.found)
+    }
+
+    pub(super) fn into_accepting(self) -> StateSet {
+        drop(self.claim);
+        self.accepting
+    }
+}
+
+impl<G: Subgraph> Dfs<G> {
+    fn bytes(&self) -> usize {
+        self.path.capacity() * size_of::<Frame>()
+            + self.edges.capacity() * size_of::<Edge>()
+            + self.open.capacity() * size_of::<u32>()
+    }
+
+    fn enter(&mut self, state: u32, facts: u64) {
+        self.found.component[state as usize] = self.rank;
+        self.rank += 1;
+        self.path.push(Frame {
+            state,
+            is_root: true,
+            has_cycle: false,
+            edges: self.edges.len(),
+            marks: 0,
+            seen: Seen { marks: 0, facts },
+        });
+        self.graph.edges(state, &mut self.edges);
+    }
+
+    /// Descends to the next unvisited successor of a frame, or backtracks.
+    fn advance(&mut self, mut frame: Frame) {
+        while self.edges.len() > frame.edges
+            && let Some(Edge { to, marks }) = self.edges.pop()
+        {
+            frame.marks = marks;
+            if self.found.component[to as usize] != 0 {
+                self.reach_back(&mut frame, to);
+            } else if let Some(facts) = self.graph.facts(to) {
+                self.path.push(frame);
+                return self.enter(to, facts);
+            }
+        }
+        self.leave(&frame);
+    }
+
+    /// Handles a frame's last edge, to a visited state. If that state's component is incomplete, the edge lies in it.
+    fn reach_back(&mut self, from: &mut Frame, to: u32) {
+        let component = &mut self.found.component;
+        let reached = component[to as usize];
+        if reached >= self.rank {
+            return; // A completed component.
+        }
+        from.seen.marks |= from.marks;
+        from.has_cycle = true;
+        if reached < component[from.state as usize] {
+            component[from.state as usize] = reached;
+            from.is_root = false;
+        }
+    }
+
+    /// Backtracks, completing a component if the frame is its root.
+    fn leave(&mut self, frame: &Frame) {
+        let own = self.found.component[frame.state as usize];
+        if frame.is_root {
+            let is_accepting = frame.has_cycle && self.graph.accepts(frame.seen);
+            while let Some(state) = self
+                .open
+                .pop_if(|top| self.found.component[*top as usize] >= own)
+            {
+                self.complete(state, is_accepting);
+            }
+            self.complete(frame.state, is_accepting);
+            self.next_component -= 1;
+        } else {
+            self.open.push(frame.state);
+        }
+        if let Some(mut before) = self.path.pop() {
+            if !frame.is_root {
+                before.seen.marks |= frame.seen.marks;
+                before.seen.facts |= frame.seen.facts;
+            }
+            self.reach_back(&mut before, frame.state);
+            self.path.push(before);
+        }
+    }
+
+    fn complete(&mut self, state: u32, is_accepting: bool) {
+        self.rank -= 1;
+        self.found.component[state as usize] = self.next_component;
+        self.found.accepting.0[state as usize / 64] |= u64::from(is_accepting) << (state % 64);
+    }
+}

@@ -1,0 +1,43 @@
+//! Estimates how many values each slot takes, from seeded random walks.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use fencepost_semantics::next_state::{NextState, SlotType};
+
+use super::store::mix;
+use super::{Job, Reductions};
+use crate::{Limits, cancel};
+
+/// Steps after which a walk restarts from the initial state.
+const WALK_LENGTH: usize = 500;
+
+/// The number of values of each slot after `steps` steps, or after a limit stops the walks. A countdown is assumed to
+/// pass through all values below its highest. Derived slots count as having none.
+pub(crate) fn slot_values(rules: &Arc<dyn NextState>, steps: usize, limits: &Limits) -> Vec<usize> {
+    let mut seen = vec![BTreeSet::new(); rules.slots().len()];
+    if let Ok(job) = Job::new(rules, limits, Reductions::NONE, 1, Arc::default()) {
+        let (mut expander, mut state) = (job.borrow_expander(), job.initial.clone());
+        let _ = job.budget.deadline().run(|| {
+            for step in 1..=steps {
+                cancel::checkpoint();
+                let is_over = step % WALK_LENGTH == 0 || expander.open_concrete(&state).is_err();
+                let count = expander.steps().len() as u64;
+                let choice = mix(step as u64).checked_rem(count).filter(|_| !is_over);
+                let next = choice.and_then(|it| expander.steps().nth(it.try_into().ok()?));
+                state.copy_from_slice(next.map_or(&job.initial, |it| it.1));
+                for field in job.packing.fields() {
+                    seen[usize::from(field.slot)].insert(field.of(&state));
+                }
+            }
+        });
+    }
+    let mut values: Vec<_> = seen.iter().map(BTreeSet::len).collect();
+    for slot in rules.parts().iter().flat_map(|part| &part.slots) {
+        let (slot, last) = (usize::from(*slot), seen[usize::from(*slot)].last());
+        if rules.slots()[slot].meaning == SlotType::Plain {
+            values[slot] = last.map_or(0, |it| usize::from(*it) + 1);
+        }
+    }
+    values
+}

@@ -1,0 +1,266 @@
+//! Where the fields of interchangeable clients and servers lie in a packed state.
+//!
+//! The fields of one [`Owner`] form a *cell*. Cells that a permutation can exchange are cut into corresponding
+//! [`Span`]s, so that adjacent fields are moved, hashed and compared as one.
+
+use std::collections::BTreeMap;
+use std::hash::BuildHasher;
+
+use fencepost_semantics::next_state::{NextState, Owner, SlotType};
+use foldhash::fast::FixedState;
+
+use crate::parallel::pack::{Field, Packing};
+
+/// Adjacent fields in one word.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Span {
+    word: usize,
+    shift: u32,
+    /// All its bits, from bit 0.
+    mask: u64,
+    /// Those of them that refer to no client or symmetric server.
+    pub(super) plain: u64,
+}
+
+impl Span {
+    #[inline]
+    pub(super) fn of(self, state: &[u64]) -> u64 {
+        state[self.word] >> self.shift & self.mask
+    }
+
+    #[inline]
+    pub(super) fn put(self, value: u64, state: &mut [u64]) {
+        let word = &mut state[self.word];
+        *word = *word & !(self.mask << self.shift) | value << self.shift;
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Cell {
+    pub(super) owner: Owner,
+    /// Equal for cells that a permutation can exchange.
+    pub(super) salt: u64,
+    pub(super) spans: Vec<Span>,
+}
+
+/// A field whose value a permutation renames.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Reference {
+    pub(super) field: Field,
+    pub(super) offset: u16,
+    /// Equal for fields that a permutation can exchange.
+    pub(super) salt: u64,
+}
+
+/// The servers of a symmetric service.
+#[derive(Debug, Default)]
+pub(super) struct Service {
+    /// The spans of each server.
+    pub(super) columns: Vec<Vec<Span>>,
+    pub(super) references: Vec<Reference>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Layout {
+    /// Classes of interchangeable clients.
+    pub(super) classes: Vec<Vec<usize>>,
+    /// The cells that belong to a client or to a pair of them.
+    pub(super) cells: Vec<Cell>,
+    /// The spans of each client, including its entries at servers.
+    pub(super) rows: Vec<Vec<Span>>,
+    /// The spans of each pair of clients.
+    pub(super) pairs: Vec<Vec<Vec<Span>>>,
+    pub(super) services: Vec<Service>,
+    pub(super) clients_in: Vec<Reference>,
+    /// Ids encode the client that created them.
+    pub(super) ids_in: Vec<Reference>,
+    /// Sets of clients.
+    pub(super) sets_in: Vec<Reference>,
+    /// Fields that are kept sorted.
+    pub(super) lists: Vec<Vec<Field>>,
+}
+
+impl Layout {
+    /// `None` if interchangeable owners have fields of different widths.
+    pub(super) fn new(
+        rules: &dyn NextState,
+        packing: &Packing,
+        classes: &[Vec<u8>],
+        services: &[u8],
+    ) -> Option<Layout> {
+        let slots = rules.slots();
+        let mut orbits: BTreeMap<_, BTreeMap<Owner, Vec<u16>>> = BTreeMap::new();
+        for (number, slot) in (0..).zip(slots) {
+            let cells = orbits.entry(orbit(slot.owner, classes, services));
+            let cell = cells.or_default().entry(slot.owner).or_default();
+            cell.push(number);
+        }
+        let fields = |list: &std::ops::Range<u16>| {
+            let list = list.clone();
+            list.filter_map(|slot| packing.field(slot)).collect()
+        };
+        let mut layout = Layout {
+            classes: classes
+                .iter()
+                .map(|class| class.iter().copied().map(usize::from).collect())
+                .collect(),
+            services: services.iter().map(|_| Service::default()).collect(),
+            lists: rules.lists().iter().map(fields).collect(),
+            ..Layout::default()
+        };
+        for client in classes.iter().flatten() {
+            get_or_extend(&mut layout.rows, usize::from(*client));
+        }
+        let service_at = |service| services.iter().position(|it| *it == service);
+        let is_plain = |slot: u16| match slots[usize::from(slot)].meaning {
+            SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => true,
+            SlotType::Server(service, _) => service_at(service).is_none(),
+            SlotType::Client(_) | SlotType::Clients | SlotType::Id(_) | SlotType::WeakId(_) => {
+                false
+            }
+        };
+        let mut all = BTreeMap::new();
+        for (orbit, cells) in &orbits {
+            let members: Vec<&[u16]> = cells.values().map(Vec::as_slice).collect();
+            let salt = FixedState::with_seed(0).hash_one(orbit);
+            for ((owner, cell), spans) in cells.iter().zip(spans(packing, &members, is_plain)?) {
+                all.insert(*owner, (salt, spans));
+                for (index, slot) in cell.iter().enumerate() {
+                    // Sorting can exchange the members of a list.
+                    let list = rules.lists().iter().find(|list| list.contains(slot));
+                    let index = index.saturating_sub(list.map_or(0, |it| (slot - it.start).into()));
+                    let salt = FixedState::with_seed(0).hash_one((orbit, index));
+                    if let Some(field) = packing.field(*slot) {
+                        let meaning = slots[usize::from(*slot)].meaning;
+                        layout.add_reference(field, meaning, salt, service_at);
+                    }
+                }
+            }
+        }
+        for (owner, (salt, spans)) in all {
+            layout.add_cell(Cell { owner, salt, spans }, service_at);
+        }
+        Some(layout)
+    }
+
+    /// Cells must be added in the order of their owners, so that rows and columns correspond.
+    fn add_cell(&mut self, cell: Cell, service_at: impl Fn(u8) -> Option<usize>) {
+        if let Owner::Server(service, server) | Owner::ServerOfClient(service, server, _) =
+            cell.owner
+            && let Some(at) = service_at(service)
+        {
+            get_or_extend(&mut self.services[at].columns, server.into()).extend(&cell.spans);
+        }
+        match cell.owner {
+            Owner::Client(client) | Owner::ServerOfClient(_, _, client) => {
+                get_or_extend(&mut self.rows, client.into()).extend(&cell.spans);
+            }
+            Owner::Clients(one, other) => {
+                get_or_extend(&mut self.rows, one.max(other).into());
+                let row = get_or_extend(&mut self.pairs, one.into());
+                get_or_extend(row, other.into()).extend(&cell.spans);
+            }
+            Owner::World | Owner::Server(..) => return,
+        }
+        self.cells.push(cell);
+    }
+
+    fn add_reference(
+        &mut self,
+        field: Field,
+        meaning: SlotType,
+        salt: u64,
+        service_at: impl Fn(u8) -> Option<usize>,
+    ) {
+        let (list, offset) = match meaning {
+            SlotType::Client(offset) => (&mut self.clients_in, offset),
+            SlotType::Clients => (&mut self.sets_in, 0),
+            SlotType::Id(offset) | SlotType::WeakId(offset) => (&mut self.ids_in, offset),
+            SlotType::Server(service, offset) => match service_at(service) {
+                Some(at) => (&mut self.services[at].references, offset),
+                None => return,
+            },
+            SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => return,
+        };
+        list.push(Reference {
+            field,
+            offset,
+            salt,
+        });
+    }
+}
+
+/// Equal for owners that a permutation can exchange.
+fn orbit(owner: Owner, classes: &[Vec<u8>], services: &[u8]) -> (Owner, bool) {
+    let first = |client: u8| {
+        let class = classes.iter().find(|class| class.contains(&client));
+        class.map_or(client, |class| class[0])
+    };
+    let server = |service, server| {
+        if services.contains(&service) {
+            0
+        } else {
+            server
+        }
+    };
+    match owner {
+        Owner::World => (owner, false),
+        Owner::Server(service, it) => (Owner::Server(service, server(service, it)), false),
+        Owner::Client(client) => (Owner::Client(first(client)), false),
+        Owner::ServerOfClient(service, it, client) => (
+            Owner::ServerOfClient(service, server(service, it), first(client)),
+            false,
+        ),
+        Owner::Clients(one, other) => (Owner::Clients(first(one), first(other)), one == other),
+    }
+}
+
+/// Cuts the cells of an orbit into spans. Two fields share a span if they are adjacent in every cell.
+fn spans(
+    packing: &Packing,
+    cells: &[&[u16]],
+    is_plain: impl Fn(u16) -> bool,
+) -> Option<Vec<Vec<Span>>> {
+    let widths = |cell: &[u16]| -> Vec<_> {
+        let fields = cell.iter().map(|slot| packing.field(*slot));
+        fields.map(|field| field.map(|it| it.bits)).collect()
+    };
+    if cells.iter().any(|cell| widths(cell) != widths(cells[0])) {
+        return None;
+    }
+    let across = |index: usize| -> Option<Vec<Field>> {
+        let slots = cells.iter().map(|cell| cell[index]);
+        slots.map(|slot| packing.field(slot)).collect()
+    };
+    let mut fields: Vec<_> = (0..cells[0].len()).filter_map(across).collect();
+    fields.sort_by_key(|across| (across[0].word, across[0].shift));
+    let mut spans: Vec<Vec<Span>> = vec![Vec::new(); cells.len()];
+    for across in fields {
+        let is_adjacent = spans.iter().zip(&across).all(|(spans, field)| {
+            spans.last().is_some_and(|last| {
+                let end = last.shift + last.mask.count_ones();
+                (last.word, end) == (field.word.into(), field.shift.into())
+            })
+        });
+        for (spans, field) in spans.iter_mut().zip(across) {
+            let mut span = spans.pop_if(|_| is_adjacent).unwrap_or(Span {
+                word: field.word.into(),
+                shift: field.shift.into(),
+                mask: 0,
+                plain: 0,
+            });
+            let bits = field.mask() >> span.shift;
+            span.mask |= bits;
+            span.plain |= if is_plain(field.slot) { bits } else { 0 };
+            spans.push(span);
+        }
+    }
+    Some(spans)
+}
+
+fn get_or_extend<T: Default>(list: &mut Vec<T>, at: usize) -> &mut T {
+    if list.len() <= at {
+        list.resize_with(at + 1, T::default);
+    }
+    &mut list[at]
+}

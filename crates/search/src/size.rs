@@ -1,0 +1,68 @@
+//! Estimates what makes a state space large, and which smaller configurations would shrink it most.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use fencepost_compiler::{Compiled, Options};
+use fencepost_language::program::Program;
+use fencepost_semantics::next_state::NextState;
+use fencepost_semantics::property::PropertySet;
+
+use crate::cancel::Deadline;
+use crate::parallel::slot_values;
+use crate::{Limits, Task};
+
+/// The variables of a model, by the number of values that they take.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Size {
+    /// Each variable that changes, with its estimated number of values. The largest come first.
+    pub variables: Vec<(String, usize)>,
+    asked: PropertySet,
+}
+
+impl Size {
+    /// Samples this many states. `None` if the model cannot be compiled within the limits.
+    pub fn estimate(task: &Task, states: usize, limits: &Limits) -> Option<Size> {
+        let rules: Arc<dyn NextState> = Arc::new(compile(&task.program, task.asked, limits)?);
+        let violated = rules.violated().map(|(slot, _)| usize::from(slot));
+        let slots = rules
+            .slots()
+            .iter()
+            .zip(slot_values(&rules, states, limits));
+        let mut variables: Vec<_> = slots
+            .enumerate()
+            .filter(|(slot, (_, values))| *values > 1 && Some(*slot) != violated)
+            .map(|(_, (slot, values))| (slot.name.clone(), values))
+            .collect();
+        variables.sort_by_key(|(_, values)| std::cmp::Reverse(*values));
+        Some(Size {
+            variables,
+            asked: task.asked,
+        })
+    }
+
+    /// The bits per state that another configuration of the model saves, because it removes variables or narrows them.
+    #[allow(
+        clippy::cast_precision_loss,
+        reason = "a slot has at most 65,536 values"
+    )]
+    pub fn saving(&self, smaller: &Arc<Program>, limits: &Limits) -> Option<f64> {
+        let compiled = compile(smaller, self.asked, limits)?;
+        let slots = compiled.slots().iter();
+        let ranges: BTreeMap<_, _> = slots
+            .map(|it| (&it.name, usize::from(it.most) + 1))
+            .collect();
+        let saved = self.variables.iter().map(|(name, values)| {
+            let left = ranges.get(name).map_or(1, |range| *range.min(values));
+            (*values as f64 / left as f64).log2()
+        });
+        Some(saved.sum())
+    }
+}
+
+fn compile(program: &Arc<Program>, asked: PropertySet, limits: &Limits) -> Option<Compiled> {
+    let compile = || Compiled::new(program, asked, Options::default()).ok();
+    Deadline::new(limits, Instant::now()).run(compile).ok()?
+}
