@@ -3,12 +3,13 @@
 use clap::Args;
 use fencepost::check::{Conclusion, Configuration, Job, Request, Run};
 use fencepost::report::human;
+use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_errors};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
-use super::output::{emit, painted, wants_color};
+use super::output::{emit, emit_stderr, painted, wants_color};
 use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
@@ -60,7 +61,7 @@ pub(super) struct Check {
 
 impl Check {
     pub(super) fn run(&self) -> CliResult {
-        let jobs = self.jobs()?;
+        let (files, jobs) = self.jobs()?;
         let is_one = jobs.len() == 1 && self.property.len() == 1;
         let destinations = self.trace.destinations(is_one)?;
         let outputs = match destinations.take_standard_output() {
@@ -99,10 +100,17 @@ impl Check {
             .unwrap_or(Conclusion::Holds);
         outputs.write(&runs, conclusion, &options, self.verbose)?;
         destinations.write(&runs, conclusion, &options.invocation)?;
+        // The limits are shared, so the first search that was cut off has used them up.
+        if let Some(run) = runs.iter().find(|run| run.outcome.cut_off.is_some())
+            && let Some(file) = files.iter().find(|file| file.origin == run.job.origin)
+            && let Some(note) = super::shrink::note(file, run)
+        {
+            emit_stderr(&note);
+        }
         search.finish(conclusion.exit_code())
     }
 
-    fn jobs(&self) -> Result<Vec<Job>, CliError> {
+    fn jobs(&self) -> Result<(Vec<ModelFile>, Vec<Job>), CliError> {
         let overrides = self.model_args.overrides()?;
         let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
         let models = if self.models.is_empty() {
@@ -110,14 +118,15 @@ impl Check {
         } else {
             &self.models
         };
-        let mut jobs = Vec::new();
+        let (mut files, mut jobs) = (Vec::new(), Vec::new());
         for argument in models {
             for file in fencepost::resolve(argument).map_err(spec_errors)? {
                 let variant = self.model_args.variant.as_deref();
                 let planned = Request::new(&file, &overrides, &self.property).jobs(variant);
                 jobs.extend(planned.map_err(plan_error)?);
+                files.push(file);
             }
         }
-        Ok(jobs)
+        Ok((files, jobs))
     }
 }

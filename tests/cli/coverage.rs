@@ -77,7 +77,13 @@ fn check(model: &str, arguments: &[&str]) -> String {
     let home = home(model);
     let mut command = command(&[&["check", "shut.toml"], arguments].concat());
     let output = command.current_dir(home.path()).output().unwrap();
-    assert_eq!(stderr(&output), "");
+    let is_cut_off = arguments.contains(&"--max-states");
+    assert_eq!(
+        stderr(&output).is_empty(),
+        !is_cut_off,
+        "{}",
+        stderr(&output)
+    );
     stdout(&output)
 }
 
@@ -93,7 +99,7 @@ fn with_expectations() -> String {
         "{SHUT}\n[[variant]]\nname = \"shut\"\n[variant.expect]\ngrant-overlap = \"proved\"\n\
          double-grant = \"proved\"\nbelief-overlap = \"violated\"\nstale-overwrite = \"proved\"\n\
          lost-update = \"proved\"\nfalse-rejection = \"violated\"\nunlocked-write = \"proved\"\n\
-         belief-without-end = \"proved\"\n"
+         belief-without-end = \"proved\"\nstuck-lock = \"proved\"\nwork-done = \"violated\"\n"
     )
 }
 
@@ -211,7 +217,7 @@ fn a_proof_that_rests_on_no_write_says_so_among_what_is_expected() {
     let text = check(&model, &["--verbose"]);
     assert!(text.contains("shut: as expected"), "{text}");
     assert!(
-        text.contains("    proved: grant-overlap, double-grant, belief-without-end\n"),
+        text.contains("    proved: grant-overlap, double-grant, belief-without-end, stuck-lock\n"),
         "{text}"
     );
     let hollow =

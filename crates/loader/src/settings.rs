@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use fencepost_language::document::Override;
 use fencepost_language::document::node::{Node, Value};
 
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
@@ -59,6 +60,25 @@ impl Settings {
                 self.0.insert(dotted_key(&path), value.written());
             }
         }
+    }
+
+    /// Overrides that each make the model smaller: half of a number, one client or server less, or no pauses. The
+    /// model may reject some of them.
+    #[must_use]
+    pub fn smaller(&self) -> Vec<Override> {
+        let smaller = |(key, value): (&str, &str)| {
+            let value = match (key.rsplit('.').next()?, value.parse::<u32>()) {
+                ("copies", Ok(count @ 3..)) | ("servers", Ok(count @ 2..)) => {
+                    (count - 1).to_string()
+                }
+                ("copies" | "format", _) => return None,
+                (_, Ok(number @ 2..)) => (number / 2).to_string(),
+                ("pauses", _) if value != "\"none\"" => "none".to_string(),
+                _ => return None,
+            };
+            Some(Override::new(key, &value))
+        };
+        self.iter().filter_map(smaller).collect()
     }
 
     /// Every key with its value as TOML.

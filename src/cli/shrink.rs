@@ -1,0 +1,92 @@
+//! The note after a search was cut off: which variables take the most values, and which settings shrink them.
+
+use std::time::{Duration, Instant};
+
+use fencepost::check::Run;
+use fencepost_language::document::Override;
+use fencepost_language::document::wording::listed;
+use fencepost_loader::ModelFile;
+use fencepost_search::size::Size;
+use fencepost_search::{Limit, Limits, Task};
+
+/// The most states that are sampled.
+const SAMPLE: usize = 20_000;
+
+/// The most variables, and the most settings, that are named.
+const SHOWN: usize = 4;
+
+/// How long the estimate may take after a timeout or Ctrl-C.
+const GRACE: Duration = Duration::from_millis(500);
+
+/// `None` if the search was complete, or nothing is known within the time left.
+pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
+    let limits = match run.outcome.cut_off? {
+        Limit::States(_) => Limits::default(),
+        _ => Limits {
+            time: Some(GRACE),
+            ..Limits::default()
+        },
+    };
+    let (job, limits) = (&run.job, limits.begun());
+    let variant = job.variant.as_deref();
+    let settings = file.settings(variant, &job.overrides).ok()?.smaller();
+    let candidates = settings
+        .into_iter()
+        .take_while(|_| limits.is_over(Instant::now()).is_none())
+        .filter_map(|setting| {
+            let overrides = [&job.overrides[..], std::slice::from_ref(&setting)].concat();
+            Some((file.program(variant, &overrides).ok()?, setting))
+        });
+    if job.model.program.timing.is_some() {
+        let is_count = |it: &Override| {
+            [".copies=", ".servers=", ".pauses"]
+                .iter()
+                .any(|key| it.argument().contains(key))
+        };
+        let settings = candidates.map(|it| it.1).filter(is_count);
+        let cause = "note: zones multiply with clients, servers and faults, not with durations";
+        return Some(cause.to_owned() + &advice(settings));
+    }
+    let task = Task {
+        program: job.model.program.clone(),
+        asked: job.asked.iter().copied().collect(),
+    };
+    // The walks leave half of the time for the settings.
+    let half = Limits {
+        time: limits.time.map(|it| it / 2),
+        ..limits.clone()
+    };
+    let size = Size::estimate(
+        &task,
+        SAMPLE.min(run.outcome.states.saturating_mul(4)),
+        &half,
+    )?;
+    let largest = size.variables.iter().take(SHOWN);
+    let largest: Vec<_> = largest
+        .map(|(name, values)| format!("`{name}` ({values})"))
+        .collect();
+    let mut savings: Vec<_> = candidates
+        .filter_map(|(program, setting)| Some((size.saving(&program, &limits)?, setting)))
+        .filter(|it| it.0 > 0.0)
+        .collect();
+    savings.sort_by(|one, other| other.0.total_cmp(&one.0));
+    (!largest.is_empty()).then(|| {
+        let advice = advice(savings.into_iter().map(|it| it.1));
+        format!(
+            "note: in a sample, the most values are taken by {}{advice}",
+            largest.join(", ")
+        )
+    })
+}
+
+fn advice(settings: impl Iterator<Item = Override>) -> String {
+    let option = |it: Override| format!("--set {}", it.argument());
+    let options: Vec<_> = settings.take(SHOWN).map(option).collect();
+    match options.is_empty() {
+        true => String::new(),
+        false => format!(
+            "\n  to shrink the search, try {}\n  that changes the model: verdicts can differ, and a shorter timeout can even add states",
+            listed(&options, "or")
+        ),
+    }
+}
