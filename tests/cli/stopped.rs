@@ -27,7 +27,7 @@ impl Large {
     fn with(fencing: Fencing, more: &str) -> Large {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("large.toml");
-        let lock = "servers = 5\nttl = 10";
+        let lock = "servers = 5\nttl = 1000";
         let text = short_form(lock, &workers(4, ""), fencing, r#""any""#);
         std::fs::write(&path, text + more).unwrap();
         Large {
@@ -68,7 +68,7 @@ fn a_timeout_is_that_of_the_command_and_not_of_each_world() {
         .map(|ttl| {
             format!(
                 "[[variant]]\nname = \"v{ttl}\"\nset = {{ \"lock.ttl\" = {} }}\n",
-                9 + ttl
+                1000 + ttl
             )
         })
         .collect();
