@@ -151,6 +151,10 @@ fn oversized_declarations_are_rejected() {
             numbered(5, "for any 0..9 x#, ") + "when b\n  b = no",
             "combinations",
         ),
+        (
+            "for any 0..256 x, when b\n  b = no".into(),
+            "one `for any` variable",
+        ),
     ] {
         exceeds(&model(&declarations, "", ""), limit);
     }

@@ -143,6 +143,13 @@ pub(super) const BINDINGS: Limit = Limit {
     help: "use fewer or smaller ranges",
 };
 
+/// Events hold each value's position in one byte.
+pub(super) const BINDER_VALUES: Limit = Limit {
+    max: 256,
+    what: "values of one `for any` variable",
+    help: "use a smaller range, or two variables",
+};
+
 pub(super) const QUANTIFIED: Limit = Limit {
     max: 5_000,
     what: "values of quantifiers in one condition or routine",

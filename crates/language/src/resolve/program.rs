@@ -332,8 +332,13 @@ impl ProgramBuilder<'_, '_, '_> {
 
     fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
         let sizes = domains.iter().map(|domain| env::members(self.env, domain));
-        self.report
-            .within(limits::BINDINGS, sizes.fold(1, usize::saturating_mul), span);
+        let (widest, all) = (
+            sizes.clone().max().unwrap_or(0),
+            sizes.fold(1, usize::saturating_mul),
+        );
+        if self.report.within(limits::BINDINGS, all, span) {
+            self.report.within(limits::BINDER_VALUES, widest, span);
+        }
     }
 
     fn fault(

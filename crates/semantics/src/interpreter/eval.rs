@@ -12,16 +12,14 @@ use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::state::{Value, from_value, unset};
 
 pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
-    let position = |at: usize| u8::try_from(at).unwrap_or(u8::MAX);
-    (0..size(program, domain))
-        .map(|at| match domain {
-            Domain::Client => Value::Client(position(at)),
-            Domain::Server(_) => Value::Server(position(at)),
-            Domain::Number(low, _) => Value::Number(low + i32::from(position(at))),
-            Domain::Choice(_) => Value::Choice(position(at)),
-            Domain::YesNo => Value::YesNo(at == 1),
-        })
-        .collect()
+    let ids = (0..=u8::MAX).take(size(program, domain));
+    match *domain {
+        Domain::Client => ids.map(Value::Client).collect(),
+        Domain::Server(_) => ids.map(Value::Server).collect(),
+        Domain::Choice(_) => ids.map(Value::Choice).collect(),
+        Domain::Number(low, high) => (low..=high).map(Value::Number).collect(),
+        Domain::YesNo => [false, true].map(Value::YesNo).into(),
+    }
 }
 
 fn position(domain: &Domain, value: &Value) -> Option<usize> {

@@ -47,8 +47,7 @@ fn instances<'a>(
     let first = (!is_empty).then(|| Choices::from_elem(0, binders.len()));
     // The last binder changes fastest.
     let next = move |bound: &Choices| {
-        let has_more =
-            |at: &usize| usize::from(bound[*at]) + 1 < size(program, &binders[*at]).min(255);
+        let has_more = |at: &usize| usize::from(bound[*at]) + 1 < size(program, &binders[*at]);
         let at = (0..bound.len()).rfind(has_more)?;
         let mut next = bound.clone();
         next[at] += 1;
