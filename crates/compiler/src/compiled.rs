@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use fencepost_language::program::{Program, ThreadId};
+use fencepost_language::program::{Domain, Program, ThreadId};
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::interpreter::signal::Activity;
@@ -74,11 +74,13 @@ impl Compiled {
         let first = system.monitor_slots.start;
         Ok(Compiled {
             findings: Findings::new(&system.program),
-            symmetric_clients: match system.monitors.names_clients() {
+            symmetric_clients: match system.monitors.names_clients()
+                || system.unpermuted.contains(&Domain::Client)
+            {
                 true => Vec::new(),
                 false => symmetry::clients(&system.program),
             },
-            symmetric_services: symmetry::services(&system.program),
+            symmetric_services: symmetry::services(&system.program, &system.unpermuted),
             derived: system.derived.iter().map(|it| it.slot).collect(),
             lists: system
                 .monitors

@@ -92,7 +92,8 @@ pub(crate) fn has_type(program: &Program, test: impl Fn(&Type) -> bool) -> bool 
     variables(program).any(|it| contains(&it.ty, &test))
 }
 
-pub(crate) fn has_literal(program: &Program, test: fn(&Literal) -> bool) -> bool {
+/// The number of initial values and constant expressions of which some part passes a test.
+pub(crate) fn count_literals(program: &Program, test: fn(&Literal) -> bool) -> usize {
     fn within(value: &Literal, test: fn(&Literal) -> bool) -> bool {
         match value {
             Literal::Record(fields) => fields.iter().any(|it| within(it, test)),
@@ -100,11 +101,13 @@ pub(crate) fn has_literal(program: &Program, test: fn(&Literal) -> bool) -> bool
             _ => test(value),
         }
     }
-    variables(program).any(|it| within(&it.initial, test))
-        || has_expr(
-            program,
-            |it| matches!(it, Expr::Value(value) if within(value, test)),
-        )
+    let mut count = variables(program)
+        .filter(|it| within(&it.initial, test))
+        .count();
+    program.each_expression(&mut |_, it| {
+        count += usize::from(matches!(it, Expr::Value(value) if within(value, test)));
+    });
+    count
 }
 
 /// Whether a table, a parameter or a choice ranges over a domain.

@@ -5,13 +5,13 @@
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
-    Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget, Program, Service,
-    ServiceId, Type,
+    CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
+    Program, Service, ServiceId, Type,
 };
 use fencepost_language::resolve::visit::each_part;
 
 use crate::inspect::{
-    affects_others, code_has_expr, contains, has_expr, has_literal, has_type, lines,
+    affects_others, code_has_expr, contains, count_literals, has_expr, has_type, lines,
 };
 
 /// The sets of two or more interchangeable clients. Each is alone on its node.
@@ -69,8 +69,12 @@ fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {
 
 /// Whether a client is named, or a sorted set exposes their order. An id identifies its creator.
 fn distinguishes_clients(program: &Program) -> bool {
-    let has_client = |ty: &Type| contains(ty, &|it| matches!(it, Type::Client | Type::Id));
-    has_literal(program, |it| matches!(it, Literal::Client(_)))
+    let has_client = |ty: &Type| {
+        contains(ty, &|it| {
+            matches!(it, Type::Client | Type::Id | Type::Table(Domain::Client, _))
+        })
+    };
+    count_literals(program, |it| matches!(it, Literal::Client(_))) > 0
         || indexes_monitors(program, &Domain::Client)
         || has_type(
             program,
@@ -83,9 +87,10 @@ fn distinguishes_clients(program: &Program) -> bool {
 }
 
 /// The services with interchangeable servers. A call visits them in order, so they must not interact.
-pub(crate) fn services(program: &Program) -> Vec<ServiceId> {
+pub(crate) fn services(program: &Program, unpermuted: &[Domain]) -> Vec<ServiceId> {
     let is_symmetric = |(id, service): &(ServiceId, &Service)| {
         service.servers > 1
+            && !unpermuted.contains(&Domain::Server(*id))
             && program
                 .selected_property()
                 .is_none_or(|it| !it.named_servers.contains(id))
@@ -93,7 +98,8 @@ pub(crate) fn services(program: &Program) -> Vec<ServiceId> {
                 .operations
                 .iter()
                 .any(|it| lines(program, it.code).any(affects_others))
-            && !distinguishes_servers(program, *id, service)
+            && !distinguishes_servers(program, *id)
+            && !orders_servers(program, *id, service)
             && !indexes_monitors(program, &Domain::Server(*id))
             && !quorums_depend_on_order(program, *id)
             && has_symmetric_clocks(program, *id, service)
@@ -114,40 +120,70 @@ fn indexes_monitors(program: &Program, domain: &Domain) -> bool {
     })
 }
 
-/// Whether the order in which one call visits the servers decides which quorums form, or which forms first.
+/// Whether the order in which one instant call visits the servers can matter to the monitors. It cannot if all that
+/// they observe of the call is grants to the caller, or releases, or revocations, or no change of a lock.
 fn quorums_depend_on_order(program: &Program, id: ServiceId) -> bool {
-    let servers = program.services[usize::from(id)].servers;
-    let has_disjoint_quorums = program
-        .locks
-        .iter()
-        .any(|it| it.service == id && it.quorum <= servers / 2);
-    program.instant_broadcasts().filter(|it| it.service == id).any(|call| {
-        let code = || lines(program, program.callee(call).code);
-        let clears = code().any(|it| matches!(it, Instruction::Clear(_) | Instruction::Revoke(_)));
-        code().any(|it| matches!(it, Instruction::Grant { to, .. } if clears || has_disjoint_quorums && *to != Expr::Caller))
+    let mut all = program.codes.iter().flat_map(|it| &it.lines);
+    let has_copies = all.any(|it| matches!(it, Instruction::Grant { joins: true, .. }));
+    let mut calls = program.instant_broadcasts().filter(|it| it.service == id);
+    calls.any(|call| {
+        let has =
+            |test: fn(&Instruction) -> bool| lines(program, program.callee(call).code).any(test);
+        let changes = [
+            has(|it| matches!(it, Instruction::Grant { .. })),
+            has(|it| matches!(it, Instruction::Clear(_))),
+            has(|it| matches!(it, Instruction::Revoke(_))),
+        ];
+        match changes.into_iter().filter(|it| *it).count() {
+            0 => false,
+            1 => {
+                has_copies
+                    || has(|it| match it {
+                        Instruction::Grant { to, .. } => *to != Expr::Caller,
+                        _ => matches!(it, Instruction::Read(_) | Instruction::Effect(..)),
+                    })
+            }
+            _ => true,
+        }
     })
 }
 
-fn distinguishes_servers(program: &Program, id: ServiceId, service: &Service) -> bool {
-    let is_server = |ty: &Type| *ty == Type::Server(id);
-    let is_per_server = |ty: &Type| matches!(ty, Type::Table(Domain::Server(it), _) if *it == id);
-    service
-        .state
+fn distinguishes_servers(program: &Program, id: ServiceId) -> bool {
+    let is_server = |ty: &Type| matches!(ty, Type::Server(it) | Type::Table(Domain::Server(it), _) if *it == id);
+    program
+        .data
         .iter()
-        .any(|it| contains(&it.ty, &is_per_server))
-        || program
-            .data
-            .iter()
-            .any(|it| it.service == id && it.server.is_some())
+        .any(|it| it.service == id && it.server.is_some())
         || has_type(
             program,
-            |ty| matches!(ty, Type::Set(member, _) if is_server(member)),
+            |ty| matches!(ty, Type::Set(member, _) if contains(member, &is_server)),
         )
-        || has_literal(program, |it| matches!(it, Literal::Server(_)))
+        || names_server(program)
         || has_expr(
             program,
             |expr| matches!(expr, Expr::First(it, _) if contains(&it.ty, &is_server)),
         )
+}
+
+/// Whether the program names a server of any service. A call to the only server of a service does not count.
+fn names_server(program: &Program) -> bool {
+    let is_implicit = |line: &&Instruction| {
+        matches!(line, Instruction::Call(call) | Instruction::Send(call)
+            if program.services[usize::from(call.service)].servers == 1
+                && matches!(call.to, CallTarget::One(Expr::Value(Literal::Server(_)))))
+    };
+    let all = program.codes.iter().flat_map(|it| &it.lines);
+    count_literals(program, |it| matches!(it, Literal::Server(_))) > all.filter(is_implicit).count()
+}
+
+/// Whether a state can record an order of the servers: in the replies to an instant call that waits, in the numbers of
+/// the ids that one call creates, or in the sequence numbers of the messages that they send.
+fn orders_servers(program: &Program, id: ServiceId, service: &Service) -> bool {
+    let mut operations = service.operations.iter();
+    let is_ordered =
+        operations.any(|it| it.waits || code_has_expr(program, it.code, |it| *it == Expr::FreshId));
+    let mut senders = program.network.links.iter().filter_map(|it| it.from.server);
+    is_ordered && program.network.delay(id).is_none() || senders.any(|it| it.0 == id)
 }
 
 /// Code of the service as a whole must not read an inexact clock, because it would get the first server's.

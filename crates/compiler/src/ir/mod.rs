@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use fencepost_language::acquisitions::CallSite;
 use fencepost_language::program::{
-    ClassId, ClientId, CodeId, DataId, LockId, Pc, Program, ServerId, ThreadId,
+    ClassId, ClientId, CodeId, DataId, Domain, LockId, Pc, Program, ServerId, ThreadId,
 };
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
@@ -48,6 +48,8 @@ pub struct System {
     pub program: Arc<Program>,
     /// The state vector. A rank may exceed its slot's maximum until it is normalised.
     pub slots: Vec<Slot>,
+    /// The clients or servers that index a slot without being part of its owner, which rules out their symmetry.
+    pub(crate) unpermuted: Vec<Domain>,
     /// The initial state.
     pub initial: Vec<u16>,
     /// The number, within its pool, of the first id that a transition creates. Fewer ids must be live.

@@ -14,29 +14,7 @@ use super::slots::{Layout, Storage};
 use super::types::{MAX_RAISES, Shapes};
 use crate::ir::{Timer, TimerDecl, TimerKind};
 
-/// The clients and servers by which a slot is indexed; `None` if [`Owner`] cannot express them.
-pub(super) type Ownership = Option<Owner>;
-
-pub(super) const GLOBAL: Ownership = Some(Owner::World);
-
-/// The ownership of one element of a table.
-pub(super) fn indexed(owner: Ownership, domain: &Domain, index: u8) -> Ownership {
-    Some(match (owner?, domain) {
-        (Owner::World, Domain::Client) => Owner::Client(index),
-        (Owner::World, Domain::Server(service)) => Owner::Server(*service, index),
-        (Owner::Client(client), Domain::Client) => Owner::Clients(client, index),
-        (Owner::Client(client), Domain::Server(service)) => {
-            Owner::ServerOfClient(*service, index, client)
-        }
-        (Owner::Server(service, server), Domain::Client) => {
-            Owner::ServerOfClient(service, server, index)
-        }
-        (_, Domain::Client | Domain::Server(_)) => return None,
-        (owner, _) => owner,
-    })
-}
-
-pub(super) fn member_name(program: &Program, domain: &Domain, index: u8) -> String {
+pub(super) fn member_name(program: &Program, domain: &Domain, index: u16) -> String {
     match domain {
         Domain::Client => program.clients[usize::from(index)].name.clone(),
         Domain::Server(_) => (index + 1).to_string(),
@@ -64,15 +42,15 @@ impl Allocator<'_> {
     }
 
     /// A slot for `0..=max`, initially 0.
-    pub(super) fn slot(&mut self, name: String, max: u16, owner: Ownership) -> u16 {
+    pub(super) fn slot(&mut self, name: String, max: u16, owner: Owner) -> u16 {
         self.typed_slot(name, max, owner, SlotType::Plain)
     }
 
-    fn typed_slot(&mut self, name: String, max: u16, owner: Ownership, meaning: SlotType) -> u16 {
+    fn typed_slot(&mut self, name: String, max: u16, owner: Owner, meaning: SlotType) -> u16 {
         self.layout.slots.push(Slot {
             name,
             most: max,
-            owner: owner.unwrap_or(Owner::World),
+            owner,
             meaning,
         });
         self.layout.initial.push(0);
@@ -97,7 +75,7 @@ impl Allocator<'_> {
         name: String,
         kind: TimerKind,
         max: u16,
-        owner: Ownership,
+        owner: Owner,
         mut clears: Vec<u16>,
     ) -> u16 {
         let (base, clock) = match kind {
@@ -124,7 +102,7 @@ impl Allocator<'_> {
     }
 
     /// The timer of code that waits for up to `max` ticks, if it waits at all.
-    pub(super) fn wait_timer(&mut self, name: String, max: u16, owner: Ownership) -> Option<u16> {
+    pub(super) fn wait_timer(&mut self, name: String, max: u16, owner: Owner) -> Option<u16> {
         (max > 0).then(|| {
             self.timer(
                 name,
@@ -136,13 +114,37 @@ impl Allocator<'_> {
         })
     }
 
+    /// The owner of one element of a table. If [`Owner`] cannot express a further client or server, the element stays
+    /// with the table's owner, and the members of the domain must keep their names.
+    pub(super) fn indexed(&mut self, owner: Owner, domain: &Domain, index: u16) -> Owner {
+        let member = || u8::try_from(index).expect("clients and servers have 8-bit ids");
+        match (owner, domain) {
+            (Owner::World, Domain::Client) => Owner::Client(member()),
+            (Owner::World, Domain::Server(service)) => Owner::Server(*service, member()),
+            (Owner::Client(client), Domain::Client) => Owner::Clients(client, member()),
+            (Owner::Client(client), Domain::Server(service)) => {
+                Owner::ServerOfClient(*service, member(), client)
+            }
+            (Owner::Server(service, server), Domain::Client) => {
+                Owner::ServerOfClient(service, server, member())
+            }
+            (_, Domain::Client | Domain::Server(_)) => {
+                if !self.layout.unpermuted.contains(domain) {
+                    self.layout.unpermuted.push(domain.clone());
+                }
+                owner
+            }
+            _ => owner,
+        }
+    }
+
     /// A node belongs to its client if it has only one.
-    pub(super) fn owner_of(&self, machine: Machine) -> Ownership {
+    pub(super) fn owner_of(&self, machine: Machine) -> Owner {
         match machine {
-            Machine::Server(service, server) => Some(Owner::Server(service, server)),
+            Machine::Server(service, server) => Owner::Server(service, server),
             Machine::Node(node) => match self.program.inhabitants(node).collect::<Vec<_>>()[..] {
-                [client] => Some(Owner::Client(client)),
-                _ => GLOBAL,
+                [client] => Owner::Client(client),
+                _ => Owner::World,
             },
         }
     }
@@ -151,7 +153,7 @@ impl Allocator<'_> {
         &mut self,
         prefix: &str,
         variables: &[Variable],
-        owner: Ownership,
+        owner: Owner,
         local: bool,
     ) -> Result<Vec<Storage>, String> {
         variables
@@ -164,7 +166,7 @@ impl Allocator<'_> {
         &mut self,
         prefix: &str,
         variable: &Variable,
-        owner: Ownership,
+        owner: Owner,
         local: bool,
     ) -> Result<Storage, String> {
         let storage = self.storage(
@@ -187,7 +189,7 @@ impl Allocator<'_> {
     }
 
     /// Space for a value that may be absent.
-    pub(super) fn optional(&mut self, name: &str, ty: &Type, owner: Ownership) -> Storage {
+    pub(super) fn optional(&mut self, name: &str, ty: &Type, owner: Owner) -> Storage {
         let mut ty = ty.clone();
         if let Type::Number { optional, .. } | Type::Choice { optional, .. } = &mut ty {
             *optional = true;
@@ -195,7 +197,7 @@ impl Allocator<'_> {
         self.storage(name, &ty, owner, true)
     }
 
-    fn storage(&mut self, name: &str, ty: &Type, owner: Ownership, local: bool) -> Storage {
+    fn storage(&mut self, name: &str, ty: &Type, owner: Owner, local: bool) -> Storage {
         let (first, shape) = (self.next_slot(), self.shapes.of(ty, local));
         self.flatten(name, ty, &shape, owner);
         Storage {
@@ -205,7 +207,7 @@ impl Allocator<'_> {
         }
     }
 
-    fn flatten(&mut self, name: &str, ty: &Type, shape: &Shape, owner: Ownership) {
+    fn flatten(&mut self, name: &str, ty: &Type, shape: &Shape, owner: Owner) {
         match (ty, shape) {
             (_, Shape::Scalar(scalar)) => {
                 self.scalar(name.into(), scalar, owner);
@@ -248,16 +250,16 @@ impl Allocator<'_> {
             }
             (Type::Table(domain, ty), Shape::Table(count, element)) => {
                 for index in 0..*count {
-                    let index = u8::try_from(index).expect("a domain has at most 256 values");
                     let name = format!("{name}[{}]", member_name(self.program, domain, index));
-                    self.flatten(&name, ty, element, indexed(owner, domain, index));
+                    let owner = self.indexed(owner, domain, index);
+                    self.flatten(&name, ty, element, owner);
                 }
             }
             _ => {}
         }
     }
 
-    fn scalar(&mut self, name: String, scalar: &Scalar, owner: Ownership) -> u16 {
+    fn scalar(&mut self, name: String, scalar: &Scalar, owner: Owner) -> u16 {
         let slot = match (scalar.sort, scalar.meaning) {
             (Sort::Timer, _) => {
                 self.timer(name, TimerKind::Variable, scalar.max(), owner, Vec::new())
@@ -300,7 +302,7 @@ impl Allocator<'_> {
         }
         self.layout.initial.extend(monitors.initial());
         self.layout.monitors = first..self.next_slot();
-        self.layout.violated =
-            (safety > 0).then(|| self.slot("violated".into(), to_u16((1 << safety) - 1), GLOBAL));
+        self.layout.violated = (safety > 0)
+            .then(|| self.slot("violated".into(), to_u16((1 << safety) - 1), Owner::World));
     }
 }

@@ -11,7 +11,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::next_state::Owner;
 
-use super::allocator::{Allocator, Ownership, indexed, to_u16};
+use super::allocator::{Allocator, to_u16};
 use super::durations::max_wait;
 use super::services::server_name;
 use super::shape::Shape;
@@ -35,7 +35,7 @@ impl Allocator<'_> {
         for (client, declared) in (0..).zip(&self.program.clients) {
             let (kind, owner) = (
                 &self.program.kinds[usize::from(declared.kind)],
-                Some(Owner::Client(client)),
+                Owner::Client(client),
             );
             self.use_clock(ClockOwner::Node(declared.node));
             let state = self.variables(&declared.name, &kind.state, owner, false)?;
@@ -56,7 +56,7 @@ impl Allocator<'_> {
         &mut self,
         thread: ThreadId,
         starts_stopped: bool,
-        owner: Ownership,
+        owner: Owner,
     ) -> Result<(), String> {
         let program = self.program;
         let (code, name, node) = (
@@ -112,7 +112,7 @@ impl Allocator<'_> {
         &mut self,
         thread: &str,
         code: &Code,
-        owner: Ownership,
+        owner: Owner,
     ) -> Result<BTreeMap<Pc, Vec<Continuation>>, String> {
         let mut calls = BTreeMap::<_, Vec<_>>::new();
         for (pc, line) in (0..).zip(&code.lines) {
@@ -137,7 +137,7 @@ impl Allocator<'_> {
                     "{thread}: {}",
                     server_name(&service.name, service.servers, server, &operation.name)
                 );
-                let owner = indexed(owner, &Domain::Server(call.service), server);
+                let owner = self.indexed(owner, &Domain::Server(call.service), server.into());
                 self.use_clock(ClockOwner::Server(call.service, server));
                 calls.entry(pc).or_default().push(Continuation {
                     code: operation.code,
@@ -160,7 +160,7 @@ impl Allocator<'_> {
         &mut self,
         name: &str,
         operation: &Operation,
-        owner: Ownership,
+        owner: Owner,
     ) -> Vec<Storage> {
         (1..)
             .zip(&operation.answers)
@@ -168,7 +168,7 @@ impl Allocator<'_> {
             .collect()
     }
 
-    fn mailbox(&mut self, client: ClientId, notice: u8, owner: Ownership) -> Option<Mailbox> {
+    fn mailbox(&mut self, client: ClientId, notice: u8, owner: Owner) -> Option<Mailbox> {
         let (delay, declared) = (
             self.program.notice_delay(client, notice)?,
             &self.program.notices[usize::from(notice)],
@@ -197,7 +197,7 @@ impl Allocator<'_> {
         })
     }
 
-    fn beliefs(&mut self, client: ClientId, owner: Ownership) -> Result<(), String> {
+    fn beliefs(&mut self, client: ClientId, owner: Owner) -> Result<(), String> {
         let program = self.program;
         let mut by_lock = BTreeMap::<_, Vec<u16>>::new();
         for (thread, line) in client_lines(program, client) {

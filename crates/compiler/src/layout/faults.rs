@@ -8,7 +8,7 @@ use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{Bound, Machine, PauseTarget, Program};
 use fencepost_semantics::next_state::Owner;
 
-use super::allocator::{Allocator, GLOBAL, to_u16};
+use super::allocator::{Allocator, to_u16};
 use super::slots::{ClockSlots, PartitionSlots, PauseSlots};
 use crate::ir::TimerKind;
 
@@ -35,7 +35,7 @@ impl Allocator<'_> {
                     "partition".into(),
                     TimerKind::Outage,
                     rule.length.unwrap_or(0),
-                    GLOBAL,
+                    Owner::World,
                     sides.clone(),
                 ),
                 budget: self.budget("partitions left", rule.count),
@@ -88,7 +88,7 @@ impl Allocator<'_> {
 
     fn budget(&mut self, name: &str, bound: Bound) -> Option<u16> {
         let max = bound.filter(|it| *it > 0)?;
-        let slot = Some(self.slot(name.into(), max, GLOBAL));
+        let slot = Some(self.slot(name.into(), max, Owner::World));
         self.initialise(slot, max);
         slot
     }
@@ -107,7 +107,7 @@ impl Allocator<'_> {
                 .unwrap_or(0);
             let owner = match target {
                 PauseTarget::Node(node) => self.owner_of(Machine::Node(node)),
-                PauseTarget::Thread(thread) => Some(Owner::Client(self.program.client_of(thread))),
+                PauseTarget::Thread(thread) => Owner::Client(self.program.client_of(thread)),
             };
             let name = format!("{} is paused", pause_name(self.program, target));
             let state = self.timer(name, TimerKind::Outage, longest, owner, Vec::new());
@@ -125,7 +125,7 @@ impl Allocator<'_> {
                     self.owner_of(Machine::Server(service, server))
                 }
                 ClockOwner::Node(node) => self.owner_of(Machine::Node(node)),
-                ClockOwner::Shared(_) => GLOBAL,
+                ClockOwner::Shared(_) => Owner::World,
             };
             let (low, high) = clocks.range(index);
             let encode = |offset: i32| to_u16((low..offset).len());

@@ -8,7 +8,7 @@ use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{Instruction, Link, Machine, Program, ThreadId};
 use fencepost_semantics::next_state::Owner;
 
-use super::allocator::{Allocator, Ownership, to_u16};
+use super::allocator::{Allocator, to_u16};
 use super::durations::max_wait;
 use super::slots::{Continuation, LinkSlots, MessageSlots, role, stage};
 use crate::ir::TimerKind;
@@ -17,11 +17,11 @@ impl Allocator<'_> {
     pub(super) fn links(&mut self) -> Result<(), String> {
         let (program, links) = (self.program, &self.program.network.links);
         for (index, link) in links.iter().enumerate() {
-            let owner = Some(Owner::ServerOfClient(
+            let owner = Owner::ServerOfClient(
                 link.service,
                 link.server,
                 program.client_of(link.from.thread),
-            ));
+            );
             let receiver = program.machine_name(Machine::Server(link.service, link.server));
             let name = format!("{} to {receiver}", program.sender_name(link.from));
             let first = self.layout.messages.len();
@@ -51,7 +51,7 @@ impl Allocator<'_> {
         name: &str,
         id: ThreadId,
         index: usize,
-        owner: Ownership,
+        owner: Owner,
     ) -> Result<(), String> {
         let (program, network) = (self.program, &self.program.network);
         let link = &network.links[index];

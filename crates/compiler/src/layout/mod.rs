@@ -15,10 +15,10 @@ mod slots;
 mod types;
 
 use fencepost_language::program::Program;
-use fencepost_semantics::next_state::SlotType;
+use fencepost_semantics::next_state::{Owner, SlotType};
 use fencepost_semantics::property::Monitors;
 
-use self::allocator::{Allocator, GLOBAL};
+use self::allocator::Allocator;
 pub(crate) use self::clients::location_at;
 pub(crate) use self::faults::pause_name;
 pub(crate) use self::services::{instances, server_name};
@@ -50,7 +50,7 @@ impl Layout {
             allocator.actions();
             let uninitialised = program
                 .is_open()
-                .then(|| allocator.slot("uninitialised".into(), 1, GLOBAL));
+                .then(|| allocator.slot("uninitialised".into(), 1, Owner::World));
             allocator.initialise(uninitialised, 1);
             allocator.clocks();
             allocator.user_property();

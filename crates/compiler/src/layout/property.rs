@@ -17,7 +17,7 @@ impl Allocator<'_> {
                 Ghost::Holds(client, _) => *client,
                 Ghost::At(thread, _) => program.client_of(*thread),
             };
-            let slot = self.slot(ghost.name(program), 1, Some(Owner::Client(client)));
+            let slot = self.slot(ghost.name(program), 1, Owner::Client(client));
             self.layout.ghosts.insert(ghost.clone(), slot);
         }
         for instance in &property.instances {
@@ -25,7 +25,7 @@ impl Allocator<'_> {
                 Some((_, value)) => format!("status of {} for {value}", property.name),
                 None => format!("status of {}", property.name),
             };
-            let owner = Some(instance.client.map_or(Owner::World, Owner::Client));
+            let owner = instance.client.map_or(Owner::World, Owner::Client);
             let slot = match property.kind {
                 // A timer with a maximum of 0 would not be declared.
                 PropertyKind::Response(Some(ticks)) => {

@@ -4,8 +4,9 @@
 
 use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{Domain, Machine, Program, ServerId, ServiceId, Type, Variable};
+use fencepost_semantics::next_state::Owner;
 
-use super::allocator::{Allocator, GLOBAL, indexed, member_name};
+use super::allocator::{Allocator, member_name};
 use super::slots::{ActionSlots, GrantField, Instance, Storage};
 use super::types::Shapes;
 use crate::ir::TimerKind;
@@ -15,7 +16,7 @@ impl Allocator<'_> {
         let program = self.program;
         for (service, declared) in (0..).zip(&program.services) {
             self.use_clock(program.clock_of_shared(service));
-            let shared = self.variables(&declared.name, &declared.shared, GLOBAL, false)?;
+            let shared = self.variables(&declared.name, &declared.shared, Owner::World, false)?;
             self.grant_fields(&declared.shared, &shared, 0, false);
             self.layout.shared.push(shared);
             let mut servers = Vec::new();
@@ -90,13 +91,12 @@ impl Allocator<'_> {
                                 ClockOwner::Server(service, instance.server),
                                 self.owner_of(Machine::Server(service, instance.server)),
                             ),
-                            false => (self.program.clock_of_shared(service), GLOBAL),
+                            false => (self.program.clock_of_shared(service), Owner::World),
                         };
                         self.use_clock(clock);
-                        let owner = instance
-                            .binding
-                            .iter()
-                            .fold(owner, |owner, (domain, it)| indexed(owner, domain, *it));
+                        let owner = instance.binding.iter().fold(owner, |owner, (domain, it)| {
+                            self.indexed(owner, domain, *it)
+                        });
                         let name = format!(
                             "{}: {}{}",
                             declared.name,
@@ -144,7 +144,7 @@ pub(crate) fn instances(
         .collect();
     for domain in parameters {
         for instance in std::mem::take(&mut all) {
-            for (index, _) in (0..=u8::MAX).zip(shapes.members(domain)) {
+            for (index, _) in (0..).zip(shapes.members(domain)) {
                 let mut extended = instance.clone();
                 extended.binding.push((domain.clone(), index));
                 all.push(extended);

@@ -22,6 +22,8 @@ use crate::ir::TimerDecl;
 pub(crate) struct Layout {
     pub(crate) slots: Vec<Slot>,
     pub(crate) initial: Vec<u16>,
+    /// Clients or servers that index a slot without being part of its owner. Symmetry reduction could not move it.
+    pub(crate) unpermuted: Vec<Domain>,
     /// Variables, by service and server.
     pub(crate) servers: Vec<Vec<Vec<Storage>>>,
     /// Shared variables, by service.
@@ -148,7 +150,7 @@ pub(crate) struct Instance {
     /// False if the service acts as a whole. The server is then 0.
     pub(crate) per_server: bool,
     /// The position of each parameter's value in its domain.
-    pub(crate) binding: Vec<(Domain, u8)>,
+    pub(crate) binding: Vec<(Domain, u16)>,
 }
 
 pub(crate) struct ActionSlots {

@@ -174,6 +174,6 @@ impl<'a> Builder<'a> {
 }
 
 fn arguments(instance: &Instance) -> Vec<Value> {
-    let value = |(domain, index): &(Domain, u8)| Value::int(lowest(domain) + i32::from(*index));
+    let value = |(domain, index): &(Domain, u16)| Value::int(lowest(domain) + i32::from(*index));
     instance.binding.iter().map(value).collect()
 }

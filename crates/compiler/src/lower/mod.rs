@@ -85,6 +85,7 @@ pub fn lower(
         groups: builder.out.groups,
         urgent: builder.out.urgent,
         slots: layout.slots,
+        unpermuted: layout.unpermuted,
         initial: layout.initial,
         timers: layout.timers.into_values().collect(),
         monitor_slots: layout.monitors,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_compiler::{Compiled, Options};
-use fencepost_language::program::{CallTarget, Expr, Instruction, Program};
+use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
@@ -18,15 +18,6 @@ pub(super) fn interchangeable(program: &Arc<Program>) -> Interchangeable {
     };
     let mut in_ticks = Program::clone(program);
     in_ticks.timing = None;
-    // A call to the only server of a service names that server, which would count against all services.
-    for line in in_ticks.codes.iter_mut().flat_map(|it| &mut it.lines) {
-        if let Instruction::Call(call) | Instruction::Send(call) = line
-            && program.services[usize::from(call.service)].servers == 1
-            && matches!(call.to, CallTarget::One(Expr::Value(_)))
-        {
-            call.to = CallTarget::AnyOne;
-        }
-    }
     let compiled = Compiled::new(&Arc::new(in_ticks), PropertySet::EMPTY, options);
     compiled.map_or_else(
         |_| Interchangeable::default(),

@@ -2,7 +2,7 @@
 //!
 //! Renaming moves the timers with their ages, so the caller can see where each one went.
 
-use fencepost_language::program::{ClientId, Domain, Expr, Program, ServiceId, ThreadId};
+use fencepost_language::program::{ClientId, Domain, ServiceId, ThreadId};
 use smallvec::SmallVec;
 
 use super::signature::{Signatures, signatures};
@@ -53,11 +53,7 @@ impl Symmetry {
             return None;
         }
         let clients = alike.clients.iter().map(|it| (Domain::Client, it.clone()));
-        let services = alike
-            .services
-            .iter()
-            .filter(|it| !orders_servers(program, **it));
-        let servers = services.map(|it| {
+        let servers = alike.services.iter().map(|it| {
             let servers = program.services[usize::from(*it)].servers;
             (Domain::Server(*it), (0..servers).collect())
         });
@@ -160,16 +156,4 @@ impl Class {
         }
         transpositions
     }
-}
-
-/// Whether a state can record an order of a service's servers: in the replies to an instant call that waits, in the
-/// numbers of the ids that one call creates, or in the turns of the messages that they send.
-fn orders_servers(program: &Program, service: ServiceId) -> bool {
-    let operations = &program.services[usize::from(service)].operations;
-    let mut is_ordered = operations.iter().any(|it| it.waits);
-    program.each_expression(&mut |code, it| {
-        is_ordered |= *it == Expr::FreshId && operations.iter().any(|it| it.code == code);
-    });
-    let mut senders = program.network.links.iter().filter_map(|it| it.from.server);
-    is_ordered && program.network.delay(service).is_none() || senders.any(|it| it.0 == service)
 }
