@@ -9,6 +9,8 @@
 //! count (8 bits) │ tags (8 remainder bits each) │ the rest of each entry
 //! ```
 
+use prefetch_index::prefetch_index;
+
 use super::huge_pages::Pages;
 use crate::Limit;
 
@@ -71,8 +73,11 @@ struct Shape {
     rest: u32,
 }
 
-/// Log2 of the shard count. Shards grow at different times.
-const SHARD_BITS: u32 = 4;
+/// Log2 of the usual shard count. Shards grow at different times. They are few, so that they soon fill huge pages.
+const MIN_SHARD_BITS: u32 = 2;
+
+/// The bits of a hash within its shard. They are multiplied by [`Shape::eighths`], which is below 16.
+const MAX_SUB_BITS: u32 = 60;
 
 const MIN_KEY_BITS: u32 = 16;
 
@@ -121,10 +126,9 @@ impl CompactSet {
         let mix = Mix {
             bits: bits.max(MIN_KEY_BITS),
         };
-        let shards = (0..1_u64 << SHARD_BITS).map(|shard| {
-            let eighths = 8 + shard * 8 / (1 << SHARD_BITS);
-            Shard::small(Shape::smallest(eighths, mix.bits - SHARD_BITS))
-        });
+        let count = 1_u64 << (mix.bits - mix.sub_bits());
+        let shards = (0..count)
+            .map(|shard| Shard::small(Shape::smallest(8 + shard * 8 / count, mix.sub_bits())));
         CompactSet {
             mix,
             shards: shards.collect(),
@@ -148,11 +152,10 @@ impl CompactSet {
         (shard.len >= shard.max).then(|| shard.shape.larger().bytes() - shard.shape.bytes())
     }
 
-    /// The returned value only forces the load.
     #[inline]
-    pub(super) fn prefetch(&self, home: Home) -> u8 {
+    pub(super) fn prefetch(&self, home: Home) {
         let shard = &self.shards[home.shard];
-        shard.bucket(shard.shape.home(home.sub))[0]
+        prefetch_index(&*shard.pages, BUCKET * shard.shape.home(home.sub));
     }
 
     /// Inserts a key, or settles it unless `is_pending`.
@@ -214,9 +217,10 @@ impl CompactSet {
         change: impl Fn(u64) -> u64,
     ) -> Result<CompactSet, Limit> {
         let mut set = CompactSet::new(bits);
-        for (new, old) in set.shards.iter_mut().zip(&self.shards) {
+        let len = self.shards.iter().map(|it| it.len).sum::<usize>() / set.shards.len();
+        for new in &mut set.shards {
             let mut shape = new.shape;
-            while shape.max() < old.len {
+            while shape.max() < len {
                 shape = shape.larger();
             }
             *new = Shard::new(shape)?;
@@ -231,6 +235,11 @@ impl CompactSet {
 }
 
 impl Mix {
+    #[inline]
+    fn sub_bits(self) -> u32 {
+        MAX_SUB_BITS.min(self.bits - MIN_SHARD_BITS)
+    }
+
     fn mask(self) -> u64 {
         u64::MAX >> (u64::BITS - self.bits)
     }
@@ -238,13 +247,13 @@ impl Mix {
     #[inline]
     fn split(self, key: u64) -> (usize, u64) {
         let mixed = self.mix(key);
-        let shift = self.bits - SHARD_BITS;
+        let shift = self.sub_bits();
         let shard = usize::try_from(mixed >> shift).unwrap_or(0);
         (shard, mixed & ((1 << shift) - 1))
     }
 
     fn join(self, shard: usize, sub: u64) -> u64 {
-        self.unmix((shard as u64) << (self.bits - SHARD_BITS) | sub)
+        self.unmix((shard as u64) << self.sub_bits() | sub)
     }
 
     #[inline]
@@ -552,7 +561,7 @@ mod tests {
 
     #[test]
     fn behaves_like_a_btree_map() {
-        for bits in [16, 23, 40, 46, 57, 64] {
+        for bits in [16, 23, 40, 46, 57, 62, 63, 64] {
             let mut set = CompactSet::new(bits);
             let mut all = BTreeMap::new();
             for (at, key) in keys(bits).enumerate() {

@@ -3,6 +3,8 @@
 //! This is Pearce's variant of Tarjan's algorithm, which needs one integer per state. Only unexplored edges of the DFS
 //! stack are stored.
 
+use prefetch_index::prefetch_index;
+
 use super::budget::Claim;
 use super::space::Space;
 use crate::Limit;
@@ -12,6 +14,8 @@ pub(super) trait Subgraph {
     fn facts(&mut self, state: u32) -> Option<u64>;
     /// Appends the edges of a state. Their targets need not belong to the subgraph.
     fn edges(&mut self, state: u32, edges: &mut Vec<Edge>);
+    /// Announces that [`Subgraph::edges`] may soon be asked for a state.
+    fn prefetch(&self, _: u32) {}
     /// Whether a component with a cycle is accepting.
     fn accepts(&self, seen: Seen) -> bool;
 }
@@ -36,6 +40,11 @@ impl StateSet {
     #[inline]
     pub(super) fn contains(&self, state: u32) -> bool {
         self.0[state as usize / 64] >> (state % 64) & 1 == 1
+    }
+
+    #[inline]
+    fn insert(&mut self, state: u32) {
+        self.0[state as usize / 64] |= 1 << (state % 64);
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -79,6 +88,8 @@ struct Dfs<G> {
     /// Unexplored edges of all frames, in stack order.
     edges: Vec<Edge>,
     open: Vec<u32>,
+    /// The states of completed components. Most edges lead to them, and this set fits the processor's cache.
+    completed: StateSet,
 }
 
 /// Steps between limit checks.
@@ -93,7 +104,7 @@ impl Components {
     ) -> Result<Components, Limit> {
         let (states, budget) = (space.end() as usize, &space.job.budget);
         let (mut claim, mut stacks) = (Claim::new(budget), Claim::new(budget));
-        claim.add(states * size_of::<u32>() + states / 8)?;
+        claim.add(states * size_of::<u32>() + states / 4)?;
         let mut dfs = Dfs {
             graph,
             found: Components {
@@ -106,6 +117,7 @@ impl Components {
             path: Vec::new(),
             edges: Vec::new(),
             open: Vec::new(),
+            completed: StateSet(vec![0; states.div_ceil(64)]),
         };
         let mut steps = 0_usize;
         for root in roots {
@@ -151,7 +163,18 @@ impl<G: Subgraph> Dfs<G> {
             marks: 0,
             seen: Seen { marks: 0, facts },
         });
+        let first = self.edges.len();
         self.graph.edges(state, &mut self.edges);
+        let mut end = first;
+        for at in first..self.edges.len() {
+            self.edges[end] = self.edges[at];
+            end += usize::from(!self.completed.contains(self.edges[at].to));
+        }
+        self.edges.truncate(end);
+        for edge in &self.edges[first..] {
+            prefetch_index(&self.found.component, edge.to as usize);
+            self.graph.prefetch(edge.to);
+        }
     }
 
     /// Descends to the next unvisited successor of a frame, or backtracks.
@@ -160,6 +183,9 @@ impl<G: Subgraph> Dfs<G> {
             && let Some(Edge { to, marks }) = self.edges.pop()
         {
             frame.marks = marks;
+            if self.completed.contains(to) {
+                continue;
+            }
             if self.found.component[to as usize] != 0 {
                 self.reach_back(&mut frame, to);
             } else if let Some(facts) = self.graph.facts(to) {
@@ -214,6 +240,9 @@ impl<G: Subgraph> Dfs<G> {
     fn complete(&mut self, state: u32, is_accepting: bool) {
         self.rank -= 1;
         self.found.component[state as usize] = self.next_component;
-        self.found.accepting.0[state as usize / 64] |= u64::from(is_accepting) << (state % 64);
+        self.completed.insert(state);
+        if is_accepting {
+            self.found.accepting.insert(state);
+        }
     }
 }

@@ -20,7 +20,7 @@ use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Borrowed;
 use super::paths::{Goal, Path, to_goals};
-use super::space::{Cursor, Space};
+use super::space::{Finder, Space};
 use super::stored_successors::StoredSuccessors;
 use crate::Limit;
 use crate::result::{Choices, Property};
@@ -151,12 +151,11 @@ impl Subgraph for Allowed<'_> {
     }
 
     fn edges(&mut self, state: u32, edges: &mut Vec<Edge>) {
-        let allows = |_, kind| counts(self.condition, kind);
-        self.stored
-            .steps_where([state], false, allows, |_, kind, to| {
-                let marks = kind.marks;
-                edges.push(Edge { to, marks });
-            });
+        let allows = |kind| counts(self.condition, kind);
+        self.stored.steps_where([state], &allows, |_, kind, to| {
+            let marks = kind.marks;
+            edges.push(Edge { to, marks });
+        });
     }
 
     fn accepts(&self, seen: Seen) -> bool {
@@ -282,7 +281,7 @@ impl<'a> Cycles<'a> {
 struct ConcreteSteps<'a> {
     cycles: &'a Cycles<'a>,
     expander: Borrowed<'a>,
-    cursor: Cursor,
+    finder: Finder,
 }
 
 impl ConcreteSteps<'_> {
@@ -290,14 +289,14 @@ impl ConcreteSteps<'_> {
         ConcreteSteps {
             cycles,
             expander: cycles.space.job.borrow_expander(),
-            cursor: cycles.space.cursor(),
+            finder: cycles.space.finder(),
         }
     }
 
     fn component_of(&mut self, state: &[u64]) -> Option<u32> {
         let mut representative = state.to_vec();
         self.expander.canonicalise(&mut representative);
-        let number = self.cycles.space.find(&mut self.cursor, &representative)?;
+        let number = self.cycles.space.find(&mut self.finder, &representative)?;
         Some(self.cycles.found.component[number as usize]).filter(|component| *component != 0)
     }
 
@@ -314,10 +313,10 @@ impl ConcreteSteps<'_> {
     }
 
     fn inside(&mut self, state: &[u64]) -> Vec<(usize, TransitionLabel, Vec<u64>)> {
-        if self.expander.open_concrete(state).is_err() {
+        let Ok(transitions) = self.expander.concrete(state) else {
             return Vec::new();
-        }
-        let steps = self.expander.steps().enumerate();
+        };
+        let steps = transitions.steps().enumerate();
         let mut inside: Vec<_> = steps
             .filter(|(_, (kind, _))| counts(self.cycles.condition, *kind))
             .map(|(choice, (kind, next))| (choice, kind, next.to_vec()))

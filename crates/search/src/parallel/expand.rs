@@ -2,30 +2,34 @@
 //! preserved.
 
 use std::ops::{Deref, DerefMut};
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::Job;
+use super::columns::{BATCH, Columns};
 use super::pack::ExpandError;
-use super::plan::Plan;
 use super::successors::Successors;
 use super::symmetry::Symmetry;
+use super::transitions::Transitions;
 use crate::sequential::Cost;
 
 #[derive(Debug)]
 pub(super) struct Expander {
-    plan: Arc<Plan>,
-    successors: Successors,
+    pub(super) successors: Successors,
     symmetry: Symmetry,
+    transitions: Transitions,
+    /// A batch for single states.
+    single: Columns,
 }
 
 impl Expander {
     pub(super) fn new(job: &Job) -> Expander {
         Expander {
-            plan: Arc::clone(&job.plan),
             successors: Successors::new(job),
             symmetry: Symmetry::new(&*job.rules, &job.packing, job.reductions),
+            transitions: Transitions::new(job.packing.words()),
+            single: Columns::new(job.packing.words()),
         }
     }
 
@@ -34,56 +38,75 @@ impl Expander {
         self.symmetry.canonicalise(state);
     }
 
-    /// Computes the representatives of the successors of a state.
+    /// Visits the transitions of the selected states that `keeps` accepts, in one or more parts. Their targets are
+    /// representatives. Returns the states that have an error instead.
     #[inline]
-    pub(super) fn open(&mut self, state: &[u64]) -> Result<(), ExpandError> {
-        self.open_concrete(state)?;
-        self.reduce(state.len());
-        Ok(())
-    }
-
-    /// As [`Expander::open`], for the transitions that `keeps` accepts.
-    #[inline]
-    pub(super) fn open_where(
+    pub(super) fn expand(
         &mut self,
-        state: &[u64],
-        keeps: impl Fn(TransitionLabel) -> bool,
-    ) -> Result<(), ExpandError> {
-        self.open_concrete(state)?;
-        self.successors.retain(keeps);
-        self.reduce(state.len());
-        Ok(())
-    }
-
-    /// Computes the successors of a state, without symmetry reduction.
-    #[inline]
-    pub(super) fn open_concrete(&mut self, state: &[u64]) -> Result<(), ExpandError> {
-        self.successors.open(&self.plan, state)
-    }
-
-    #[inline]
-    fn reduce(&mut self, words: usize) {
-        if !self.symmetry.is_trivial() {
-            for next in self.successors.next().chunks_exact_mut(words) {
-                self.symmetry.canonicalise(next);
+        states: &Columns,
+        selection: &[u8],
+        keeps: impl Fn(u8, TransitionLabel) -> bool,
+        mut visit: impl FnMut(&Transitions),
+    ) -> Vec<(u8, ExpandError)> {
+        let Expander {
+            successors,
+            symmetry,
+            transitions,
+            ..
+        } = self;
+        let mut reduce_and_visit = |transitions: &mut Transitions| {
+            symmetry.canonicalise(&mut transitions.targets);
+            visit(transitions);
+        };
+        let exceptions = successors.expand(states, selection, &keeps, transitions);
+        reduce_and_visit(transitions);
+        let mut errors = Vec::new();
+        for (index, error) in exceptions {
+            match error.map_or_else(
+                || successors.expand_uncached(states, index, &keeps, transitions),
+                Err,
+            ) {
+                Ok(()) => reduce_and_visit(transitions),
+                Err(error) => errors.push((index, error)),
             }
         }
+        errors
     }
 
-    /// The liveness facts of a state.
-    #[inline]
+    /// The transitions of one state, without symmetry reduction.
+    pub(super) fn concrete(&mut self, state: &[u64]) -> Result<&Transitions, ExpandError> {
+        let Expander {
+            successors,
+            transitions,
+            single,
+            ..
+        } = self;
+        single.load([state]);
+        match successors
+            .expand(single, &[0], &|_, _| true, transitions)
+            .pop()
+        {
+            None => {}
+            Some((_, None)) => successors.expand_uncached(single, 0, &|_, _| true, transitions)?,
+            Some((_, Some(error))) => return Err(error),
+        }
+        Ok(transitions)
+    }
+
+    /// The liveness facts of one state.
     pub(super) fn facts(&mut self, state: &[u64]) -> u64 {
-        self.successors.facts(&self.plan, state)
+        let mut facts = [0; BATCH];
+        self.single.load([state]);
+        self.successors.facts(&self.single, &mut facts);
+        facts[0]
     }
 
-    /// Whether the transition cache is too large for the processor's caches.
-    pub(super) fn is_large(&self) -> bool {
-        self.successors.is_large()
-    }
-
-    #[inline]
-    pub(super) fn steps(&self) -> impl ExactSizeIterator<Item = (TransitionLabel, &[u64])> {
-        self.successors.steps()
+    /// Whether any of these urgency conditions holds in one state.
+    pub(super) fn is_any_due(&mut self, dues: &[usize], state: &[u64]) -> bool {
+        self.single.load([state]);
+        let mut due = self.single.all();
+        self.successors.retain_due(dues, &self.single, &mut due);
+        !due.is_empty()
     }
 }
 

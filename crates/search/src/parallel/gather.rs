@@ -64,10 +64,8 @@ pub(super) fn gather(
     let batches = (0..roots.len()).step_by(BATCH_STATES).map(move |first| {
         let roots = &roots[first..roots.len().min(first + BATCH_STATES)];
         let mut states = Vec::with_capacity(roots.len() * words);
-        let mut unfolded = sent.store.tree().empty_base();
         for root in roots {
-            sent.store.tree().unfold(*root, &mut unfolded);
-            states.extend(unfolded.state());
+            sent.store.tree().append(*root, &mut states);
         }
         StateBatch {
             to: 0,
@@ -81,7 +79,7 @@ pub(super) fn gather(
     for batch in received {
         let store = foreign.entry(batch.from).or_insert_with(|| job.store());
         if limit.is_none() {
-            limit = store.add(batch.states.chunks_exact(words), false).err();
+            limit = store.add(&batch.states, |_| false).err();
         }
     }
     let output = Rc::into_inner(output)?;
@@ -134,6 +132,6 @@ fn exchange<D: ExchangeData>(
             },
         );
     });
-    run(worker, job)?;
+    run(worker, job, || false)?;
     Rc::into_inner(received).map(RefCell::into_inner)
 }

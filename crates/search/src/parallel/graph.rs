@@ -8,11 +8,12 @@
 use std::sync::Mutex;
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
+use prefetch_index::prefetch_index;
 
 use super::budget::Claim;
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::space::Space;
-use super::stored_successors::StoredSuccessors;
+use super::stored_successors::{Filter, StoredSuccessors};
 use crate::{Limit, threads};
 
 /// State numbers per block. Small in debug builds, so that tests have several blocks.
@@ -108,6 +109,14 @@ impl Subgraph for Graph<'_> {
         }
     }
 
+    #[inline]
+    fn prefetch(&self, state: u32) {
+        if let Some(block) = &self.blocks[(state / BLOCK) as usize] {
+            let at = (state % BLOCK) as usize;
+            prefetch_index(&block.first, at);
+        }
+    }
+
     fn accepts(&self, _: Seen) -> bool {
         true
     }
@@ -119,15 +128,22 @@ impl Block {
         let begin = number * BLOCK;
         let states = begin..space.end().min(begin.saturating_add(BLOCK));
         let mut first = vec![0_u32; states.len() + 1];
-        let mut targets = Vec::new();
+        let mut edges = Vec::new();
         repeatable(space, states, stored, |from, to| {
-            let count = &mut first[(from - begin) as usize + 1];
-            *count = count.wrapping_add(1);
-            targets.push(to);
+            edges.push((from - begin, to));
         });
-        u32::try_from(targets.len()).ok()?;
+        u32::try_from(edges.len()).ok()?;
+        // A counting sort by source.
+        edges
+            .iter()
+            .for_each(|(from, _)| first[*from as usize] += 1);
         for at in 1..first.len() {
             first[at] += first[at - 1];
+        }
+        let mut targets = vec![0; edges.len()];
+        for (from, to) in edges {
+            first[from as usize] -= 1;
+            targets[first[from as usize] as usize] = to;
         }
         Some(Block {
             first: first.into(),
@@ -143,13 +159,35 @@ fn repeatable(
     stored: &mut StoredSuccessors<'_>,
     mut visit: impl FnMut(u32, u32),
 ) {
-    let loops = space.job.rules.loops();
-    let allows = |facts: u64, kind: TransitionLabel| {
+    let filter = Repeatable(space.job.rules.loops());
+    stored.steps_where(states, &filter, |from, _, to| visit(from, to));
+}
+
+struct Repeatable<'a>(&'a [AcceptanceCondition]);
+
+impl Repeatable<'_> {
+    /// Whether a condition allows a state with these facts and a transition with these marks.
+    #[inline]
+    fn any(&self, facts: u64, marks: u32) -> bool {
         let allows = |it: &AcceptanceCondition| {
-            facts & it.with == it.with && facts & it.without == 0 && kind.marks & it.never == 0
+            (facts & (it.with | it.without) == it.with) & (marks & it.never == 0)
         };
-        kind.faults == 0 && loops.iter().any(allows)
-    };
-    let needs_facts = loops.iter().any(|it| it.with | it.without != 0);
-    stored.steps_where(states, needs_facts, allows, |from, _, to| visit(from, to));
+        self.0.iter().fold(false, |any, it| any | allows(it))
+    }
+}
+
+impl Filter for Repeatable<'_> {
+    fn needs_facts(&self) -> bool {
+        self.0.iter().any(|it| it.with | it.without != 0)
+    }
+
+    #[inline]
+    fn allows_state(&self, facts: u64) -> bool {
+        self.any(facts, 0)
+    }
+
+    #[inline]
+    fn allows(&self, facts: u64, kind: TransitionLabel) -> bool {
+        kind.faults == 0 && self.any(facts, kind.marks)
+    }
 }

@@ -1,7 +1,7 @@
 //! Zeroed memory for hash tables, in huge pages where available. With 4 KiB pages, TLB misses
 //! dominate random access to a large table.
 
-use std::ops::{Deref, DerefMut};
+use std::ops::{Deref, DerefMut, Range};
 
 use memmap2::MmapMut;
 
@@ -10,8 +10,8 @@ use crate::Limit;
 #[derive(Debug)]
 pub(super) enum Pages {
     Heap(Box<[u8]>),
-    /// An anonymous mapping, committed on first use.
-    Mapped(MmapMut),
+    /// An anonymous mapping, committed on first use, and the part of it that is used.
+    Mapped(MmapMut, Range<usize>),
 }
 
 impl Default for Pages {
@@ -24,16 +24,22 @@ impl Default for Pages {
 /// reuse.
 const MMAP_THRESHOLD: usize = 1 << 16;
 
+const HUGE_PAGE: usize = 2 << 20;
+
 impl Pages {
     pub(super) fn zeroed(bytes: usize) -> Result<Pages, Limit> {
         if bytes < MMAP_THRESHOLD {
             return Ok(Pages::Heap(vec![0; bytes].into_boxed_slice()));
         }
-        let map = MmapMut::map_anon(bytes).map_err(|_| Limit::NoMemory)?;
+        // Huge pages must be aligned. The rest after the last whole one gets small pages.
+        let huge = bytes / HUGE_PAGE * HUGE_PAGE;
+        let padding = huge.min(HUGE_PAGE);
+        let map = MmapMut::map_anon(bytes.saturating_add(padding)).map_err(|_| Limit::NoMemory)?;
+        let first = map.as_ptr().addr().wrapping_neg() % padding.max(1);
         // Only an optimisation, so failure is harmless.
         #[cfg(target_os = "linux")]
-        let _ = map.advise(memmap2::Advice::HugePage);
-        Ok(Pages::Mapped(map))
+        let _ = map.advise_range(memmap2::Advice::HugePage, first, huge);
+        Ok(Pages::Mapped(map, first..first + bytes))
     }
 }
 
@@ -44,7 +50,7 @@ impl Deref for Pages {
     fn deref(&self) -> &[u8] {
         match self {
             Pages::Heap(bytes) => bytes,
-            Pages::Mapped(map) => map,
+            Pages::Mapped(map, used) => &map[used.clone()],
         }
     }
 }
@@ -54,7 +60,21 @@ impl DerefMut for Pages {
     fn deref_mut(&mut self) -> &mut [u8] {
         match self {
             Pages::Heap(bytes) => bytes,
-            Pages::Mapped(map) => map,
+            Pages::Mapped(map, used) => &mut map[used.clone()],
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_are_zeroed_and_large_ones_are_aligned() {
+        for bytes in [0, 100, MMAP_THRESHOLD, HUGE_PAGE, 2 * HUGE_PAGE + 64] {
+            let pages = Pages::zeroed(bytes).unwrap();
+            assert!(*pages == vec![0; bytes]);
+            assert!(bytes < HUGE_PAGE || pages.as_ptr().addr().is_multiple_of(HUGE_PAGE));
         }
     }
 }

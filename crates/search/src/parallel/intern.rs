@@ -1,148 +1,190 @@
 //! Interning of 64-bit words by linear probing, for tree compression. Indices are dense and stable.
 
+use prefetch_index::prefetch_index;
+
 use super::huge_pages::Pages;
 use super::store::mix;
 use crate::Limit;
 
+/// The index of a word that is not interned.
+pub(super) const ABSENT: u32 = u32::MAX;
+
 #[derive(Debug, Default)]
 pub(super) struct Interner {
-    words: Vec<u64>,
-    /// Entries are index + 1; zero is empty.
+    words: Pages,
+    len: usize,
+    /// An entry is 0 if empty. Otherwise the bits of `mask` hold an index plus one, and the others are from the hash.
     table: Pages,
-    /// Table size: zero or a power of two.
-    capacity: usize,
+    /// The table's size minus one. The size is a power of two.
+    mask: u32,
+}
+
+/// An interner's memory, borrowed for a loop.
+#[derive(Clone, Copy)]
+struct View<'a> {
+    words: &'a [[u8; 8]],
+    table: &'a [[u8; 4]],
+    mask: u32,
 }
 
 const MIN_CAPACITY: usize = 1 << 8;
 
-/// Tables up to this size are kept sparse, so that most lookups need one probe.
-const MAX_SPARSE_CAPACITY: usize = 1 << 18;
-
-/// How many words a table of this size holds.
+/// How many words a table of this size holds. Small tables are sparse, so that most lookups need one probe.
 fn max_len(capacity: usize) -> usize {
-    match capacity <= MAX_SPARSE_CAPACITY {
-        true => capacity / 4,
-        false => capacity / 4 * 3,
+    match capacity.ilog2() {
+        ..=15 => capacity / 8,
+        16..=18 => capacity / 4,
+        _ => capacity / 4 * 3,
     }
 }
 
+/// Smaller tables stay in the processor's caches.
+const MIN_PREFETCHED_CAPACITY: usize = 1 << 15;
+
 impl Interner {
     pub(super) fn len(&self) -> usize {
-        self.words.len()
+        self.len
+    }
+
+    #[inline]
+    fn view(&self) -> View<'_> {
+        View {
+            words: self.words.as_chunks().0,
+            table: self.table.as_chunks().0,
+            mask: self.mask,
+        }
     }
 
     #[inline]
     pub(super) fn get(&self, number: u32) -> u64 {
-        self.words[number as usize]
+        self.view().get(number)
     }
 
     #[inline]
-    pub(super) fn find(&self, word: u64) -> Option<u32> {
-        self.probe(word).ok()
-    }
-
-    /// The word's index, or the empty position where it belongs.
-    #[inline]
-    fn probe(&self, word: u64) -> Result<u32, usize> {
-        if self.capacity == 0 {
-            return Err(0);
+    pub(super) fn get_all(&self, numbers: &[u32], words: &mut [u64]) {
+        let view = self.view();
+        for (word, number) in words.iter_mut().zip(numbers) {
+            *word = view.get(*number);
         }
-        let mut at = hash(word) & (self.capacity - 1);
-        loop {
-            match self.at(at) {
-                0 => return Err(at),
-                number if self.words[number as usize - 1] == word => return Ok(number - 1),
-                _ => at = (at + 1) & (self.capacity - 1),
+    }
+
+    /// Writes the index of each word, or [`ABSENT`].
+    pub(super) fn find_all(&self, words: &[u64], numbers: &mut [u32]) {
+        let view = self.view();
+        if view.table.is_empty() {
+            return numbers.fill(ABSENT);
+        }
+        if view.table.len() < MIN_PREFETCHED_CAPACITY {
+            for (number, word) in numbers.iter_mut().zip(words) {
+                *number = view.find(*word).0;
+            }
+            return;
+        }
+        // Each pass loads what the next one needs.
+        for word in words {
+            prefetch_index(view.table, (hash(*word).0 & view.mask) as usize);
+        }
+        for (number, word) in numbers.iter_mut().zip(words) {
+            *number = view.probe(*word, |_| true).0;
+            prefetch_index(view.words, (*number as usize).min(self.len - 1));
+        }
+        for (number, word) in numbers.iter_mut().zip(words) {
+            let known = view.words[(*number as usize).min(self.len - 1)];
+            if (*number != ABSENT) & (u64::from_le_bytes(known) != *word) {
+                *number = view.find(*word).0;
             }
         }
     }
 
-    /// Loads the entries of these words into the processor's cache, unless the table is small.
-    #[inline]
-    pub(super) fn prefetch(&self, words: impl Iterator<Item = u64> + Clone) {
-        if self.capacity <= MAX_SPARSE_CAPACITY / 8 {
-            return;
-        }
-        let numbers = words.map(|word| self.at(hash(word) & (self.capacity - 1)));
-        std::hint::black_box(numbers.clone().fold(0, |seen, number| seen ^ number));
-        let words = numbers.map(|number| self.words[number.saturating_sub(1) as usize]);
-        std::hint::black_box(words.fold(0, |seen, word| seen ^ word));
-    }
-
-    #[inline]
-    fn at(&self, place: usize) -> u32 {
-        let bytes = self.table.get(4 * place..);
-        bytes
-            .and_then(<[u8]>::first_chunk)
-            .map_or(0, |bytes| u32::from_le_bytes(*bytes))
-    }
-
-    /// Interns a word. `claim` is called before allocating.
-    #[inline]
-    pub(super) fn number(
+    /// Writes the index of each word, and adds those that are new. `claim` is called before allocating.
+    pub(super) fn intern_all(
         &mut self,
-        word: u64,
-        claim: impl FnOnce(usize) -> Result<(), Limit>,
-    ) -> Result<u32, Limit> {
-        match self.probe(word) {
-            Ok(number) => Ok(number),
-            Err(place) => self.add(word, place, claim),
-        }
-    }
-
-    #[cold]
-    fn add(
-        &mut self,
-        word: u64,
-        place: usize,
-        claim: impl FnOnce(usize) -> Result<(), Limit>,
-    ) -> Result<u32, Limit> {
-        let mut place = place;
-        if self.words.len() >= max_len(self.capacity) {
-            self.grow(claim)?;
-            place = self.probe(word).err().unwrap_or(place);
-        }
-        let number = u32::try_from(self.words.len())
-            .ok()
-            .filter(|number| *number < u32::MAX)
-            .ok_or(Limit::States(self.words.len()))?;
-        self.words.push(word);
-        self.write(place, number + 1);
-        Ok(number)
-    }
-
-    fn grow(&mut self, claim: impl FnOnce(usize) -> Result<(), Limit>) -> Result<(), Limit> {
-        let capacity = (2 * self.capacity).max(MIN_CAPACITY);
-        let additional = max_len(capacity) - self.words.len();
-        claim(size_of::<u32>() * (capacity - self.capacity) + size_of::<u64>() * additional)?;
-        self.table = Pages::zeroed(4 * capacity)?;
-        self.capacity = capacity;
-        let reserved = self.words.try_reserve_exact(additional);
-        reserved.map_err(|_| Limit::NoMemory)?;
-        for (number, word) in (1..).zip(0..self.words.len()) {
-            let place = self.find_vacant(self.words[word]);
-            self.write(place, number);
+        words: &[u64],
+        numbers: &mut [u32],
+        claim: &mut impl FnMut(usize) -> Result<(), Limit>,
+    ) -> Result<(), Limit> {
+        self.find_all(words, numbers);
+        for (number, word) in numbers.iter_mut().zip(words).filter(|it| *it.0 == ABSENT) {
+            if self.len == self.words.len() / size_of::<u64>() {
+                self.grow(&mut *claim)?;
+            }
+            *number = self.intern(*word);
         }
         Ok(())
     }
 
-    fn find_vacant(&self, word: u64) -> usize {
-        let mut at = hash(word) & (self.capacity - 1);
-        while self.at(at) != 0 {
-            at = (at + 1) & (self.capacity - 1);
+    /// There must be room for one more word.
+    #[inline]
+    fn intern(&mut self, word: u64) -> u32 {
+        let (number, place) = self.view().find(word);
+        if number != ABSENT {
+            return number;
         }
-        at
+        self.words.as_chunks_mut().0[self.len] = word.to_le_bytes();
+        self.len += 1;
+        let entry = u32::try_from(self.len).expect("the table has at most 2^32 entries");
+        self.table.as_chunks_mut().0[place] = (hash(word).1 & !self.mask | entry).to_le_bytes();
+        entry - 1
     }
 
-    fn write(&mut self, place: usize, number: u32) {
-        self.table[4 * place..][..4].copy_from_slice(&number.to_le_bytes());
+    #[cold]
+    fn grow(&mut self, claim: impl FnOnce(usize) -> Result<(), Limit>) -> Result<(), Limit> {
+        let before = self.view().table.len();
+        let capacity = (2 * before).max(MIN_CAPACITY);
+        let mask = u32::try_from(capacity - 1).map_err(|_| Limit::States(self.len))?;
+        claim(4 * (capacity - before) + 8 * (max_len(capacity) - self.len))?;
+        let (table, mut words) = (
+            Pages::zeroed(4 * capacity)?,
+            Pages::zeroed(8 * max_len(capacity))?,
+        );
+        // New pages take no memory until they are written, so this order keeps the peak low.
+        (self.table, self.mask) = (table, mask);
+        words[..self.words.len()].copy_from_slice(&self.words);
+        self.words = words;
+        let (words, table) = (self.words.as_chunks().0, self.table.as_chunks_mut().0);
+        for (entry, word) in (1..).zip(&words[..self.len]) {
+            let (mut at, tag) = hash(u64::from_le_bytes(*word));
+            while table[(at & mask) as usize] != [0; 4] {
+                at = at.wrapping_add(1);
+            }
+            table[(at & mask) as usize] = (tag & !mask | entry).to_le_bytes();
+        }
+        Ok(())
     }
 }
 
+impl View<'_> {
+    #[inline]
+    fn get(self, number: u32) -> u64 {
+        u64::from_le_bytes(self.words[number as usize])
+    }
+
+    /// The word's index, or [`ABSENT`], and the position where it is or belongs.
+    #[inline]
+    fn find(self, word: u64) -> (u32, usize) {
+        self.probe(word, |number| self.get(number) == word)
+    }
+
+    /// As [`View::find`], for the first index with the word's hash that passes a test.
+    #[inline]
+    fn probe(self, word: u64, is_it: impl Fn(u32) -> bool) -> (u32, usize) {
+        let (mut at, tag) = hash(word);
+        loop {
+            let place = (at & self.mask) as usize;
+            let entry = u32::from_le_bytes(self.table[place]);
+            let number = (entry & self.mask).wrapping_sub(1);
+            if entry == 0 || (entry ^ tag) & !self.mask == 0 && is_it(number) {
+                return (number, place);
+            }
+            at = at.wrapping_add(1);
+        }
+    }
+}
+
+/// The first position to probe, and the bits that an entry keeps.
 #[inline]
-#[allow(clippy::cast_possible_truncation, reason = "any bits will do")]
-fn hash(word: u64) -> usize {
-    mix(word) as usize
+fn hash(word: u64) -> (u32, u32) {
+    super::tree::split(mix(word))
 }
 
 #[cfg(test)]
@@ -151,14 +193,27 @@ mod tests {
 
     #[test]
     fn every_word_has_one_number() {
-        let mut words = Interner::default();
-        for turn in 0..2 {
-            for word in 0..3_000_u64 {
-                let number = words.number(word << 40 | word, |_| Ok(())).unwrap();
-                assert_eq!((number, turn < 2), (u32::try_from(word).unwrap(), true));
-                assert_eq!(words.get(number), word << 40 | word);
-            }
+        let mut interner = Interner::default();
+        // Enough for every kind of table. Each word comes twice in its batch.
+        let words: Vec<u64> = (0..400_000).map(|it| ((it / 2) << 40) | (it / 2)).collect();
+        let expected: Vec<u32> = (0..400_000).map(|it| it / 2).collect();
+        let mut numbers = vec![0; words.len()];
+        for (words, numbers) in words.chunks(1000).zip(numbers.chunks_mut(1000)) {
+            interner
+                .intern_all(words, numbers, &mut |_| Ok(()))
+                .unwrap();
         }
-        assert_eq!((words.len(), words.find(1)), (3_000, None));
+        assert!(numbers == expected);
+        interner.find_all(&words, &mut numbers);
+        assert!(numbers == expected);
+        assert!(
+            words
+                .iter()
+                .zip(&numbers)
+                .all(|it| interner.get(*it.1) == *it.0)
+        );
+        let others: Vec<u64> = words.iter().map(|it| !it).collect();
+        interner.find_all(&others, &mut numbers);
+        assert!(numbers.iter().all(|it| *it == ABSENT));
     }
 }

@@ -1,17 +1,16 @@
 //! Locality-preserving partitioning of states among workers.
 //!
-//! A state's locality key hashes the slots read by groups of several owners. States with equal keys
-//! share transition-cache entries, and most transitions keep the key. Expanding them together on
-//! one worker (a few, if balance requires it) saves cache misses and messages.
+//! A state's owner is a hash of the slots that groups of several clients or servers read, and that rarely change. Most
+//! transitions then stay with one worker, and each worker's transition cache needs only a part of the keys.
 
 use fencepost_semantics::next_state::{NextState, Owner};
 
 use super::pack::Packing;
 use super::store::hash;
+use super::transitions::Transitions;
 
 #[derive(Debug)]
 pub(super) struct Locality {
-    key_mask: Vec<u64>,
     partition_mask: Vec<u64>,
 }
 
@@ -54,16 +53,16 @@ impl Locality {
         if count(&partition_mask) < MIN_PARTITION_BITS {
             partition_mask = packing.mask(packing.fields().iter().map(|field| &field.slot));
         }
-        Locality {
-            key_mask,
-            partition_mask,
-        }
+        Locality { partition_mask }
     }
 
-    /// The locality key.
+    /// Lists the transitions whose targets each worker owns.
     #[inline]
-    pub(super) fn of(&self, state: &[u64]) -> u64 {
-        masked(state, &self.key_mask)
+    pub(super) fn partition(&self, transitions: &Transitions, parts: &mut [Vec<usize>]) {
+        parts.iter_mut().for_each(Vec::clear);
+        for (number, (_, target)) in transitions.steps().enumerate() {
+            parts[self.owner_of(target, parts.len())].push(number);
+        }
     }
 
     /// Gives the same result in every process.

@@ -2,13 +2,15 @@
 //!
 //! - Exploration: `dataflow` expands states in cost order, partitioned by `locality`.
 //! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a `store`, without loss.
-//! - Successors: `plan`, `successors` and `transition_cache`, then `normalise` and `symmetry`.
+//! - Successors: `successors` expands batches of states (`columns`) through the `transition_cache`, following a `plan`.
+//!   `normalise` and `symmetry` then choose representatives.
 //! - Counterexamples: `paths` (safety), `graph` and `cycles` (liveness) run after exploration.
 //!
 //! The counts and counterexamples of a complete search do not depend on the number of workers.
 
 mod budget;
 pub mod cluster;
+mod columns;
 mod compact_set;
 mod components;
 mod cross_check;
@@ -20,14 +22,16 @@ mod graph;
 mod huge_pages;
 mod intern;
 mod job;
+mod key;
+mod key_table;
 mod locality;
 mod normalise;
-mod order;
 mod pack;
 mod paged_table;
 mod paths;
 mod plan;
 mod queue;
+mod renaming;
 mod sample;
 mod space;
 mod store;
@@ -38,6 +42,7 @@ mod symmetry;
 mod tests;
 mod timestamp;
 mod transition_cache;
+mod transitions;
 mod tree;
 mod unpacked;
 mod zeno;

@@ -19,7 +19,7 @@ pub(super) struct RankedSlot {
 }
 
 /// How a slot encodes a counter or id.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Coding {
     /// For ids, the class of the first pool.
     class: u16,
@@ -44,18 +44,6 @@ pub(super) struct Normaliser {
     /// Slot ranges that are kept sorted.
     pub(super) lists: Vec<Range<u16>>,
 }
-
-/// A renaming of one class: four bits per value, and a bit set of the live ones.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Renaming {
-    to: u64,
-    live: u16,
-}
-
-/// Values per class that a [`Renaming`] can hold.
-pub(super) const MAX_RANKS: u16 = 16;
-
-const IDENTITY: u64 = 0xFEDC_BA98_7654_3210;
 
 /// The sorted live values of each class before renaming.
 pub(super) type Ranks = Vec<Vec<u16>>;
@@ -117,10 +105,6 @@ impl Normaliser {
         }
     }
 
-    pub(super) fn lowest(&self, class: usize) -> u16 {
-        u16::from(class >= self.counters)
-    }
-
     /// Normalises a state, leaving its former values in `ranks`.
     pub(super) fn rename(&self, state: &mut Slots, ranks: &mut Ranks) {
         ranks.resize(self.classes, Vec::new());
@@ -136,21 +120,25 @@ impl Normaliser {
         }
         for named in &self.named {
             let value = &mut state[usize::from(named.slot)];
-            if let Some(Number { class, number }) = named.coding.number(*value) {
-                let rank = ranks[usize::from(class)].binary_search(&number);
-                *value = rank.map_or(0, |rank| {
-                    let number = narrow(rank) + self.lowest(class.into());
-                    named.coding.value(Number { class, number })
-                });
-            }
+            *value = self.renamed(named.coding, *value, ranks);
         }
-        self.sort_lists(state);
-    }
-
-    pub(super) fn sort_lists(&self, state: &mut Slots) {
         for list in &self.lists {
             state[usize::from(list.start)..usize::from(list.end)].sort_unstable();
         }
+    }
+
+    /// What a slot's value becomes when the live values are `ranks`.
+    #[inline]
+    pub(super) fn renamed(&self, coding: Coding, value: u16, ranks: &Ranks) -> u16 {
+        let Some(Number { class, number }) = coding.number(value) else {
+            return value;
+        };
+        let rank = ranks[usize::from(class)].binary_search(&number);
+        rank.map_or(0, |rank| {
+            // Ids start at 1.
+            let number = narrow(rank) + u16::from(usize::from(class) >= self.counters);
+            coding.value(Number { class, number })
+        })
     }
 }
 
@@ -175,31 +163,5 @@ impl Coding {
             false => self.offset + number.number,
             true => self.offset + (number.class - self.class) * IDS_PER_POOL + number.number,
         }
-    }
-}
-
-impl Renaming {
-    /// Maps the sorted `numbers` to consecutive ranks from `lowest`.
-    pub(super) fn among(numbers: &[u16], lowest: u16) -> Renaming {
-        let mut names = Renaming {
-            to: IDENTITY,
-            live: 0,
-        };
-        for (rank, number) in (u64::from(lowest)..).zip(numbers) {
-            if *number >= MAX_RANKS || rank >= MAX_RANKS.into() {
-                break; // Cached source states hold no larger value.
-            }
-            let shift = 4 * u32::from(*number);
-            names.to = names.to & !(0xF << shift) | rank << shift;
-            names.live |= 1 << number;
-        }
-        names
-    }
-
-    /// The new rank, or `None` if the value is dead.
-    #[inline]
-    pub(super) fn get(self, number: u16) -> Option<u16> {
-        let is_live = self.live >> number & 1 == 1;
-        is_live.then(|| u16::try_from(self.to >> (4 * number) & 0xF).unwrap_or(0))
     }
 }

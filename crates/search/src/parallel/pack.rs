@@ -42,6 +42,8 @@ pub(super) enum ExpandError {
     Derived(String),
     /// A run-time error of the model.
     Model(String),
+    /// The rules panicked.
+    Panic(String),
 }
 
 impl fmt::Display for ExpandError {
@@ -57,7 +59,7 @@ impl fmt::Display for ExpandError {
             ExpandError::Derived(slot) => {
                 write!(f, "derived slot `{slot}` is inconsistent with its state")
             }
-            ExpandError::Model(message) => f.write_str(message),
+            ExpandError::Model(message) | ExpandError::Panic(message) => f.write_str(message),
         }
     }
 }
@@ -137,6 +139,17 @@ impl Packing {
         mask
     }
 
+    /// The fields of each sorted list in which some slot passes a test.
+    pub(super) fn lists(&self, has: impl Fn(u16) -> bool) -> Vec<Vec<Field>> {
+        let lists = self.rules.lists().iter().cloned();
+        let fields =
+            |list: std::ops::Range<u16>| list.filter_map(|slot| self.field(slot)).collect();
+        lists
+            .filter(|list| list.clone().any(&has))
+            .map(fields)
+            .collect()
+    }
+
     pub(super) fn unpack(&self, packed: &[u64], state: &mut Vec<u16>) {
         state.clear();
         state.resize(self.by_slot.len(), 0);
@@ -182,9 +195,13 @@ impl Field {
         clippy::cast_possible_truncation,
         reason = "no slot has more than sixteen bits"
     )]
+    pub(super) fn in_word(self, word: u64) -> u16 {
+        (word >> self.shift & ((1 << self.bits) - 1)) as u16
+    }
+
+    #[inline]
     pub(super) fn of(self, packed: &[u64]) -> u16 {
-        let mask = u64::MAX >> (u64::BITS - u32::from(self.bits));
-        (packed[usize::from(self.word)] >> self.shift & mask) as u16
+        self.in_word(packed[usize::from(self.word)])
     }
 
     #[inline]

@@ -7,7 +7,6 @@
 //! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
 //! symmetry reduction does not change it.
 
-use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::dataflow::{FailedState, Summary};
@@ -16,7 +15,7 @@ use super::paged_table::PagedTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use crate::result::{Choices, Property};
-use crate::sequential::{Cost, guarded};
+use crate::sequential::Cost;
 use crate::{Cause, Failure, cancel, threads};
 
 /// Bit set of the goals that a state leads to.
@@ -43,8 +42,10 @@ pub(super) fn to_violations(
     first: &BTreeMap<usize, Cost>,
     threads: usize,
 ) -> BTreeMap<Property, Choices> {
-    let stored = RefCell::new(StoredSuccessors::new(space));
-    let violated = |number| stored.borrow_mut().violated(number);
+    let violated = |number| {
+        let state = space.job.violated.zip(space.state(number));
+        state.map_or(0, |(field, state)| field.of(&state))
+    };
     let goals: Vec<_> = first
         .iter()
         .map(|(bit, cost)| Goal {
@@ -67,10 +68,10 @@ pub(super) fn to_violations(
 pub(super) fn to_error(space: &Space, summaries: &[Summary], threads: usize) -> Option<Failure> {
     let failed_states = || summaries.iter().flat_map(|summary| &summary.failed_states);
     let first = failed_states().min_by_key(|failed| failed.cost)?;
-    let mut cursor = space.cursor();
+    let mut finder = space.finder();
     let states: BTreeSet<u32> = failed_states()
         .filter(|failed| failed.cost == first.cost)
-        .filter_map(|failed| space.find(&mut cursor, &failed.state))
+        .filter_map(|failed| space.find(&mut finder, &failed.state))
         .collect();
     let goal = Goal {
         cost: Some(first.cost),
@@ -99,10 +100,7 @@ fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
 /// The error message of the concrete state, which may differ from its representative's.
 fn error_message(space: &Space, state: &[u64]) -> Option<String> {
     let mut expander = space.job.borrow_expander();
-    match guarded(|| expander.open_concrete(state), Vec::new) {
-        Ok(opened) => opened.err().map(|error| error.to_string()),
-        Err(panicked) => Some(panicked.message),
-    }
+    expander.concrete(state).err().map(|it| it.to_string())
 }
 
 pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec<Option<Path>> {
@@ -178,7 +176,7 @@ impl<'a> Marked<'a> {
         let mut levels = BTreeMap::new();
         let mut waiting = BTreeMap::new();
         let initial = self.space.job.initial.clone();
-        let initial = self.space.find(&mut self.space.cursor(), &initial);
+        let initial = self.space.find(&mut self.space.finder(), &initial);
         let initial = initial.into_iter().collect();
         self.arrive(Cost::default(), initial, &mut waiting);
         while let Some((cost, mut level)) = waiting.pop_first() {
@@ -325,7 +323,7 @@ impl<'a> Marked<'a> {
         let to = self.goals[goal]?;
         let job = &self.space.job;
         let (mut steps, mut reducer) = (job.borrow_expander(), job.borrow_expander());
-        let mut cursor = self.space.cursor();
+        let mut finder = self.space.finder();
         let mut path = Path {
             choices: Vec::new(),
             cost: Cost::default(),
@@ -333,15 +331,16 @@ impl<'a> Marked<'a> {
         };
         while path.cost != to {
             cancel::checkpoint();
-            steps.open_concrete(&path.end).ok()?;
             let step = steps
+                .concrete(&path.end)
+                .ok()?
                 .steps()
                 .enumerate()
                 .find_map(|(choice, (kind, next))| {
                     let after = after(path.cost, kind);
                     let mut representative = next.to_vec();
                     reducer.canonicalise(&mut representative);
-                    let number = self.space.find(&mut cursor, &representative)?;
+                    let number = self.space.find(&mut finder, &representative)?;
                     let leads_on = self.marks_at(number, after) >> goal & 1 == 1;
                     leads_on.then(|| (choice, after, next.to_vec()))
                 });

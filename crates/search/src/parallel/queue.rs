@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use super::budget::Budget;
+use super::columns::BATCH;
 use super::tree::Root;
 use crate::Limit;
 
@@ -12,9 +13,7 @@ pub(super) struct Queue {
     last: Vec<Root>,
 }
 
-const CHUNK: usize = 1 << 12;
-
-/// [`CHUNK`] roots, each half packed to the width of its largest value.
+/// [`BATCH`] roots, each half packed to the width of its largest value.
 #[derive(Debug)]
 struct Chunk {
     bits: (u32, u32),
@@ -23,12 +22,12 @@ struct Chunk {
 
 impl Queue {
     pub(super) fn len(&self) -> usize {
-        self.full.len() * CHUNK + self.last.len()
+        self.full.len() * BATCH + self.last.len()
     }
 
     #[inline]
     pub(super) fn push(&mut self, root: Root, budget: &Budget) -> Result<(), Limit> {
-        if self.last.len() == CHUNK {
+        if self.last.len() == BATCH {
             let chunk = Chunk::of(&self.last);
             budget.claim(chunk.bytes())?;
             self.full.push_back(chunk);
@@ -38,16 +37,15 @@ impl Queue {
         Ok(())
     }
 
-    /// Dequeues whole chunks until `taken` has at least `max` roots or the queue is empty.
-    pub(super) fn take(&mut self, max: usize, taken: &mut Vec<Root>, budget: &Budget) {
+    /// Replaces the contents of `taken` by the next [`BATCH`] roots, or by all that are left.
+    pub(super) fn take(&mut self, taken: &mut Vec<Root>, budget: &Budget) {
         taken.clear();
-        while taken.len() < max {
-            let Some(chunk) = self.full.pop_front() else {
-                taken.append(&mut self.last);
-                return;
-            };
-            budget.release(chunk.bytes());
-            taken.extend(chunk.roots());
+        match self.full.pop_front() {
+            Some(chunk) => {
+                budget.release(chunk.bytes());
+                taken.extend(chunk.roots());
+            }
+            None => taken.append(&mut self.last),
         }
     }
 
@@ -70,7 +68,7 @@ impl Chunk {
         let length = |bits: u64| u64::BITS - bits.leading_zeros();
         let bits = (length(low), length(high));
         let total = (bits.0 + bits.1) as usize;
-        let mut words = vec![0; (CHUNK * total).div_ceil(64)];
+        let mut words = vec![0; (BATCH * total).div_ceil(64)];
         for (number, root) in roots.iter().enumerate() {
             let short = root & LOW | (root >> u32::BITS) << bits.0;
             let (word, shift) = (number * total / 64, number * total % 64);
@@ -91,7 +89,7 @@ impl Chunk {
         let total = (self.bits.0 + self.bits.1) as usize;
         let mask = u64::MAX.checked_shr(64 - self.bits.0 - self.bits.1);
         let mask = mask.unwrap_or(0);
-        (0..CHUNK).map(move |number| {
+        (0..BATCH).map(move |number| {
             let (word, shift) = (number * total / 64, number * total % 64);
             let first = self.words.get(word).map_or(0, |first| first >> shift);
             let rest = match shift + total > 64 {
@@ -132,7 +130,7 @@ mod tests {
             assert!(queue.iter().eq((0..10_000).map(root)));
             let (mut all, mut taken) = (Vec::new(), Vec::new());
             while queue.len() > 0 {
-                queue.take(5_000, &mut taken, &budget);
+                queue.take(&mut taken, &budget);
                 all.extend_from_slice(&taken);
             }
             assert!(all.into_iter().eq((0..10_000).map(root)));

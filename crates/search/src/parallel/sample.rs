@@ -21,11 +21,15 @@ pub(crate) fn slot_values(rules: &Arc<dyn NextState>, steps: usize, limits: &Lim
         let _ = job.budget.deadline().run(|| {
             for step in 1..=steps {
                 cancel::checkpoint();
-                let is_over = step % WALK_LENGTH == 0 || expander.open_concrete(&state).is_err();
-                let count = expander.steps().len() as u64;
-                let choice = mix(step as u64).checked_rem(count).filter(|_| !is_over);
-                let next = choice.and_then(|it| expander.steps().nth(it.try_into().ok()?));
-                state.copy_from_slice(next.map_or(&job.initial, |it| it.1));
+                let all = expander
+                    .concrete(&state)
+                    .ok()
+                    .filter(|_| step % WALK_LENGTH != 0);
+                let next = all.and_then(|all| {
+                    let choice = mix(step as u64).checked_rem(all.len() as u64)?;
+                    Some(all.target(choice.try_into().ok()?))
+                });
+                state.copy_from_slice(next.unwrap_or(&job.initial));
                 for field in job.packing.fields() {
                     seen[usize::from(field.slot)].insert(field.of(&state));
                 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::Job;
 use super::store::Store;
-use super::tree::{Batch, Unfolded};
+use super::transitions::Transitions;
+use super::tree::{Input, Root, Scratch, Tree, Unfolded};
 
 #[derive(Debug)]
 pub(super) struct Space {
@@ -15,24 +16,13 @@ pub(super) struct Space {
     bases: Vec<u32>,
 }
 
-/// A current state, and a batch of similar states to look up.
+/// Buffers for [`Space::targets`].
 #[derive(Debug)]
-pub(super) struct Cursor {
-    /// Owner of the current state.
-    worker: usize,
-    /// The state last visited in each store.
-    near: Vec<Unfolded>,
-    /// For each store, its states of the batch and their indices in `found`.
-    batches: Vec<(Batch, Vec<usize>)>,
-    len: usize,
-    found: Vec<Option<u32>>,
-}
-
-impl Cursor {
-    #[inline]
-    pub(super) fn state(&self) -> &[u64] {
-        self.near[self.worker].state()
-    }
+pub(super) struct Finder {
+    scratch: Scratch,
+    /// For each store, the transitions that lead to it.
+    parts: Vec<Vec<usize>>,
+    part: Transitions,
 }
 
 impl Space {
@@ -56,57 +46,73 @@ impl Space {
         self.bases.last().copied().unwrap_or(0)
     }
 
-    pub(super) fn cursor(&self) -> Cursor {
-        let stores = self.stores.iter();
-        Cursor {
-            worker: 0,
-            near: stores.clone().map(|it| it.tree().empty_base()).collect(),
-            batches: stores.map(|_| Default::default()).collect(),
-            len: 0,
-            found: Vec::new(),
+    pub(super) fn trees(&self) -> impl Iterator<Item = &Tree> {
+        self.stores.iter().map(Store::tree)
+    }
+
+    pub(super) fn tree(&self, store: usize) -> &Tree {
+        self.stores[store].tree()
+    }
+
+    pub(super) fn finder(&self) -> Finder {
+        Finder {
+            scratch: Scratch::default(),
+            parts: vec![Vec::new(); self.stores.len()],
+            part: Transitions::new(self.job.packing.words()),
         }
     }
 
-    /// Moves the cursor and returns whether the state exists.
+    /// The store and root of a state, if one has this number.
     #[inline]
-    pub(super) fn go_to(&self, number: u32, cursor: &mut Cursor) -> bool {
+    pub(super) fn root(&self, number: u32) -> Option<(usize, Root)> {
         // An empty store shares its base with the next, so take the last match.
-        let worker = self.bases.partition_point(|base| *base <= number) - 1;
-        cursor.worker = worker;
-        self.stores[worker].unfold_at(number - self.bases[worker], &mut cursor.near[worker])
+        let store = self.bases.partition_point(|base| *base <= number) - 1;
+        Some((
+            store,
+            self.stores[store].root_at(number - self.bases[store])?,
+        ))
     }
 
-    /// Adds a packed representative to the cursor's batch.
+    /// The packed state with this number, if there is one.
+    pub(super) fn state(&self, number: u32) -> Option<Vec<u64>> {
+        let ((store, root), mut state) = (self.root(number)?, Vec::new());
+        self.tree(store).append(root, &mut state);
+        Some(state)
+    }
+
+    /// Visits the index of each transition whose target is stored, with the target's number. The sources are a batch
+    /// from the store `home`.
     #[inline]
-    pub(super) fn enqueue(&self, cursor: &mut Cursor, state: &[u64]) {
-        let worker = self.job.locality.owner_of(state, self.stores.len());
-        let (batch, indices) = &mut cursor.batches[worker];
-        batch.push(state, &cursor.near[worker]);
-        indices.push(cursor.len);
-        cursor.len += 1;
-    }
-
-    /// Empties the cursor's batch and returns the numbers of its states, in order.
-    pub(super) fn numbers<'a>(&self, cursor: &'a mut Cursor) -> &'a [Option<u32>] {
-        cursor.found.resize(std::mem::take(&mut cursor.len), None);
-        let stores = self.stores.iter().zip(&self.bases);
-        for ((store, base), (batch, indices)) in stores.zip(&mut cursor.batches) {
-            if indices.is_empty() {
-                continue;
-            }
-            let mut indices = indices.drain(..);
-            store.find(batch, |position| {
-                if let Some(index) = indices.next() {
-                    cursor.found[index] = position.map(|it| base + it);
-                }
+    pub(super) fn targets(
+        &self,
+        (home, sources): (usize, &Unfolded),
+        transitions: &Transitions,
+        Finder {
+            scratch,
+            parts,
+            part,
+        }: &mut Finder,
+        mut visit: impl FnMut(usize, u32),
+    ) {
+        if let [store] = &self.stores[..] {
+            return store.find(Input::of(transitions, Some(sources)), scratch, visit);
+        }
+        self.job.locality.partition(transitions, parts);
+        for (owner, numbers) in parts.iter().enumerate().filter(|it| !it.1.is_empty()) {
+            part.select(transitions, numbers);
+            let input = Input::of(part, (owner == home).then_some(sources));
+            self.stores[owner].find(input, scratch, |index, position| {
+                visit(numbers[index], self.bases[owner] + position);
             });
         }
-        &cursor.found
     }
 
-    /// The number of a packed representative. The cursor's batch must be empty.
-    pub(super) fn find(&self, cursor: &mut Cursor, state: &[u64]) -> Option<u32> {
-        self.enqueue(cursor, state);
-        self.numbers(cursor)[0]
+    /// The number of a packed representative.
+    pub(super) fn find(&self, finder: &mut Finder, state: &[u64]) -> Option<u32> {
+        let (owner, mut found) = (self.job.locality.owner_of(state, self.stores.len()), None);
+        self.stores[owner].find(state.into(), &mut finder.scratch, |_, position| {
+            found = Some(self.bases[owner] + position);
+        });
+        found
     }
 }

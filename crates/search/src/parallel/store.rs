@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::budget::{Budget, Claim};
 use super::compact_set::{CompactSet, Home, Insertion, Position};
 use super::pack::Packing;
-use super::tree::{Batch, Root, Tree, Unfolded, split};
+use super::tree::{Input, Root, Scratch, Tree, split};
 use crate::Limit;
 
 #[derive(Debug)]
@@ -20,8 +20,8 @@ pub(super) struct Store {
     claim: Claim,
 }
 
-/// States whose cache misses overlap.
-pub(super) const BATCH: usize = 64;
+/// How many keys ahead the set is prefetched.
+const LOOKAHEAD: usize = 16;
 
 const INITIAL_INDEX_BITS: u32 = 12;
 
@@ -70,23 +70,27 @@ impl Store {
         self.len
     }
 
-    /// Compresses a batch and empties it.
-    pub(super) fn compress<'a>(&mut self, batch: &'a mut Batch) -> Result<&'a [Root], Limit> {
-        let roots = self.tree.intern(batch, |bytes| self.claim.add(bytes))?;
+    pub(super) fn compress<'a>(
+        &mut self,
+        input: Input<'_>,
+        scratch: &'a mut Scratch,
+    ) -> Result<&'a [Root], Limit> {
+        let roots = self
+            .tree
+            .intern(input, scratch, |bytes| self.claim.add(bytes))?;
         self.widen()?;
         Ok(roots)
     }
 
-    /// Compresses states that have no base, and inserts them as pending or settled.
-    pub(super) fn add<'a>(
+    /// Compresses concatenated states, and inserts them as pending or settled.
+    pub(super) fn add(
         &mut self,
-        states: impl Iterator<Item = &'a [u64]>,
-        is_pending: bool,
+        states: &[u64],
+        is_pending: impl Fn(usize) -> bool,
     ) -> Result<(), Limit> {
-        let (mut batch, base) = (Batch::default(), self.tree.empty_base());
-        states.for_each(|state| batch.push(state, &base));
-        let roots = self.compress(&mut batch)?;
-        self.insert(roots, |_| is_pending, |_, _| Ok(()))
+        let mut scratch = Scratch::default();
+        let roots = self.compress(states.into(), &mut scratch)?;
+        self.insert(roots, is_pending, |_, _| Ok(()))
     }
 
     /// Inserts roots as pending or settled. The callbacks get a root's index.
@@ -97,42 +101,59 @@ impl Store {
         is_pending: impl Fn(usize) -> bool,
         mut visit: impl FnMut(usize, Insertion) -> Result<(), Limit>,
     ) -> Result<(), Limit> {
-        for (first, roots) in (0..).step_by(BATCH).zip(roots.chunks(BATCH)) {
-            for (index, home) in (first..).zip(&self.homes(roots)[..roots.len()]) {
-                if let Some(bytes) = self.roots.growth(*home) {
-                    self.claim.add(bytes)?;
-                }
-                let is_pending = is_pending(index);
-                let insertion = self.roots.put(*home, is_pending)?;
-                let is_new = insertion == Insertion::New;
-                self.len += u64::from((insertion == Insertion::Settled) | (is_new & !is_pending));
-                visit(index, insertion)?;
+        let mut homes = self.first_homes(roots);
+        for index in 0..roots.len() {
+            let home = self.next_home(&mut homes, roots, index);
+            if let Some(bytes) = self.roots.growth(home) {
+                self.claim.add(bytes)?;
             }
+            let is_pending = is_pending(index);
+            let insertion = self.roots.put(home, is_pending)?;
+            let is_new = insertion == Insertion::New;
+            self.len += u64::from((insertion == Insertion::Settled) | (is_new & !is_pending));
+            visit(index, insertion)?;
         }
         Ok(())
     }
 
-    /// Hashes at most [`BATCH`] roots, and prefetches their buckets.
+    /// A ring buffer of hashed roots, whose buckets are being prefetched.
     #[inline]
-    fn homes(&self, roots: &[Root]) -> [Home; BATCH] {
-        let mut homes = [Home::default(); BATCH];
-        let mut seen = 0;
-        for (home, root) in homes.iter_mut().zip(roots) {
-            *home = self.roots.home(self.to_key(*root));
-        }
-        for home in &homes[..roots.len()] {
-            seen ^= self.roots.prefetch(*home);
-        }
-        std::hint::black_box(seen); // Keeps the prefetch loads.
-        homes
+    fn first_homes(&self, roots: &[Root]) -> [Home; LOOKAHEAD] {
+        std::array::from_fn(|index| self.prefetched(roots.get(index)))
     }
 
-    /// Visits the position of each state of a batch, and empties it. Valid after [`Store::settle`].
-    pub(super) fn find(&self, batch: &mut Batch, mut visit: impl FnMut(Option<Position>)) {
-        for roots in self.tree.find(batch).chunks(BATCH) {
-            for (root, home) in roots.iter().zip(self.homes(roots)) {
-                let is_known = self.to_root(self.to_key(*root)) == *root;
-                visit(self.roots.find(home).filter(|_| is_known));
+    #[inline]
+    fn next_home(&self, homes: &mut [Home; LOOKAHEAD], roots: &[Root], index: usize) -> Home {
+        std::mem::replace(
+            &mut homes[index % LOOKAHEAD],
+            self.prefetched(roots.get(index + LOOKAHEAD)),
+        )
+    }
+
+    #[inline]
+    fn prefetched(&self, root: Option<&Root>) -> Home {
+        root.map_or_else(Home::default, |root| {
+            let home = self.roots.home(self.to_key(*root));
+            self.roots.prefetch(home);
+            home
+        })
+    }
+
+    /// Visits the index and position of each state that is stored. Valid after [`Store::settle`].
+    #[inline]
+    pub(super) fn find(
+        &self,
+        input: Input<'_>,
+        scratch: &mut Scratch,
+        mut visit: impl FnMut(usize, Position),
+    ) {
+        let roots = self.tree.find(input, scratch);
+        let mut homes = self.first_homes(roots);
+        for (index, root) in roots.iter().enumerate() {
+            let home = self.next_home(&mut homes, roots, index);
+            let is_known = self.to_root(self.to_key(*root)) == *root;
+            if let Some(position) = self.roots.find(home).filter(|_| is_known) {
+                visit(index, position);
             }
         }
     }
@@ -142,14 +163,11 @@ impl Store {
         self.roots.settle()
     }
 
-    /// Decompresses the settled state at a position. Returns whether there is one.
+    /// The settled state at a position.
     #[inline]
-    pub(super) fn unfold_at(&self, position: Position, to: &mut Unfolded) -> bool {
-        let Some((key, false)) = self.roots.key(position) else {
-            return false;
-        };
-        self.tree.unfold(self.to_root(key), to);
-        true
+    pub(super) fn root_at(&self, position: Position) -> Option<Root> {
+        let (key, is_pending) = self.roots.key(position)?;
+        (!is_pending).then(|| self.to_root(key))
     }
 
     /// All roots with their pending flags.

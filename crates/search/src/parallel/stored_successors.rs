@@ -2,18 +2,42 @@
 
 use fencepost_semantics::next_state::TransitionLabel;
 
+use super::columns::{BATCH, Column};
 use super::expand::Borrowed;
-use super::space::{Cursor, Space};
-use super::store::BATCH;
+use super::space::{Finder, Space};
+use super::tree::{Root, Unfolded};
 use crate::cancel;
-use crate::sequential::guarded;
 
 pub(super) struct StoredSuccessors<'a> {
     space: &'a Space,
     expander: Borrowed<'a>,
-    cursor: Cursor,
-    /// The source and label of each transition whose target is being looked up.
-    edges: Vec<(u32, TransitionLabel)>,
+    finder: Finder,
+    /// For each store, the numbers and roots of the states that wait for a full batch.
+    waiting: Vec<(Vec<u32>, Vec<Root>)>,
+    batch: Unfolded,
+    facts: Box<Column<u64>>,
+}
+
+/// Selects transitions by their label and the liveness facts of their source.
+pub(super) trait Filter {
+    /// Otherwise the facts are given as 0.
+    fn needs_facts(&self) -> bool {
+        false
+    }
+
+    /// False only if no transition of such a state is allowed.
+    fn allows_state(&self, _: u64) -> bool {
+        true
+    }
+
+    fn allows(&self, facts: u64, kind: TransitionLabel) -> bool;
+}
+
+impl<F: Fn(TransitionLabel) -> bool> Filter for F {
+    #[inline]
+    fn allows(&self, _: u64, kind: TransitionLabel) -> bool {
+        self(kind)
+    }
 }
 
 impl<'a> StoredSuccessors<'a> {
@@ -21,73 +45,82 @@ impl<'a> StoredSuccessors<'a> {
         StoredSuccessors {
             space,
             expander: space.job.borrow_expander(),
-            cursor: space.cursor(),
-            edges: Vec::new(),
+            finder: space.finder(),
+            waiting: space.trees().map(|_| Default::default()).collect(),
+            batch: space.tree(0).empty_batch(),
+            facts: Box::new([0; BATCH]),
         }
     }
 
     /// The liveness facts of a state; `None` if no state has this number.
     pub(super) fn facts(&mut self, number: u32) -> Option<u64> {
-        let exists = self.space.go_to(number, &mut self.cursor);
-        exists.then(|| self.expander.facts(self.cursor.state()))
+        Some(self.expander.facts(&self.space.state(number)?))
     }
 
-    /// The bit set of the properties that the transition into a state violated.
-    pub(super) fn violated(&mut self, number: u32) -> u16 {
-        let field = self.space.job.violated;
-        let field = field.filter(|_| self.space.go_to(number, &mut self.cursor));
-        field.map_or(0, |field| field.of(self.cursor.state()))
-    }
-
-    /// Visits the source, label and target of each transition of these states, in order.
+    /// Visits the source, label and target of each transition of these states, in no particular order.
     pub(super) fn steps(
         &mut self,
         numbers: impl IntoIterator<Item = u32>,
         visit: impl FnMut(u32, TransitionLabel, u32),
     ) {
-        self.steps_where(numbers, false, |_, _| true, visit);
+        self.steps_where(numbers, &|_| true, visit);
     }
 
-    /// As [`StoredSuccessors::steps`], for the transitions that `allows` accepts. With `needs_facts`, it gets the
-    /// facts of their source.
+    /// As [`StoredSuccessors::steps`], for the transitions that a filter allows.
     pub(super) fn steps_where(
         &mut self,
         numbers: impl IntoIterator<Item = u32>,
-        needs_facts: bool,
-        allows: impl Fn(u64, TransitionLabel) -> bool,
+        filter: &impl Filter,
         mut visit: impl FnMut(u32, TransitionLabel, u32),
     ) {
         for number in numbers {
-            if !self.space.go_to(number, &mut self.cursor) {
-                continue;
-            }
-            cancel::checkpoint();
-            let state = self.cursor.state();
-            let facts = match needs_facts {
-                true => self.expander.facts(state),
-                false => 0,
-            };
-            let open = || self.expander.open_where(state, |kind| allows(facts, kind));
-            if !matches!(guarded(open, Vec::new), Ok(Ok(()))) {
-                continue; // The exploration has recorded this error.
-            }
-            for (kind, next) in self.expander.steps() {
-                self.edges.push((number, kind));
-                self.space.enqueue(&mut self.cursor, next);
-            }
-            if self.edges.len() >= BATCH {
-                self.flush(&mut visit);
+            if let Some((store, root)) = self.space.root(number) {
+                let (numbers, roots) = &mut self.waiting[store];
+                numbers.push(number);
+                roots.push(root);
+                if roots.len() == BATCH {
+                    self.flush(store, filter, &mut visit);
+                }
             }
         }
-        self.flush(&mut visit);
+        (0..self.waiting.len()).for_each(|store| self.flush(store, filter, &mut visit));
     }
 
-    fn flush(&mut self, visit: &mut impl FnMut(u32, TransitionLabel, u32)) {
-        let targets = self.space.numbers(&mut self.cursor);
-        for ((from, kind), to) in self.edges.drain(..).zip(targets) {
-            if let Some(to) = to {
-                visit(from, kind, *to);
-            }
+    fn flush(
+        &mut self,
+        store: usize,
+        filter: &impl Filter,
+        visit: &mut impl FnMut(u32, TransitionLabel, u32),
+    ) {
+        let StoredSuccessors {
+            space,
+            expander,
+            finder,
+            waiting,
+            batch,
+            facts,
+        } = self;
+        let (numbers, roots) = &mut waiting[store];
+        if roots.is_empty() {
+            return;
         }
+        roots.iter().for_each(|_| cancel::checkpoint());
+        space.tree(store).unfold(roots, batch);
+        match filter.needs_facts() {
+            true => expander.successors.facts(&batch.states, facts),
+            false => facts[..roots.len()].fill(0),
+        }
+        let mut selection = batch.states.all();
+        selection.retain(|position, _| filter.allows_state(facts[position]));
+        let keeps = |source: u8, kind| filter.allows(facts[usize::from(source)], kind);
+        // The exploration has recorded the errors.
+        expander.expand(&batch.states, &selection, keeps, |transitions| {
+            space.targets((store, batch), transitions, finder, |index, to| {
+                let from = numbers[usize::from(transitions.sources[index])];
+                visit(from, transitions.kinds[index], to);
+            });
+        });
+        numbers.clear();
+        roots.clear();
     }
 }

@@ -3,100 +3,163 @@
 //! A state is split recursively, first at [`Packing::half`]. Every word and every pair of child indices is interned in
 //! the table of its *part*. The top pair, the *root*, identifies the state. A one-word state is its own root.
 
-use super::intern::Interner;
+use super::columns::{BATCH, Column, Columns};
+use super::intern::{ABSENT, Interner};
 use super::pack::Packing;
+use super::transitions::Transitions;
 use crate::Limit;
 
 /// A compressed state: the indices of its halves, or its only word.
 pub(super) type Root = u64;
 
-/// The index of a value that is not interned.
-const ABSENT: u32 = u32::MAX;
-
 #[derive(Debug)]
 pub(super) struct Tree {
-    words: usize,
+    shape: Shape,
     /// One table per word, then one per inner node. A one-word state needs none.
     tables: Vec<Interner>,
+}
+
+#[derive(Debug)]
+struct Shape {
+    words: usize,
     /// Children of the inner nodes, in post-order.
     nodes: Vec<(usize, usize)>,
     /// Children of the root.
     root: (usize, usize),
 }
 
-/// A decompressed state, with the value and index of each part.
+/// A batch of decompressed states, with the index of each of their parts.
 #[derive(Clone, Debug)]
 pub(super) struct Unfolded {
-    words: usize,
-    values: Vec<u64>,
-    numbers: Vec<u32>,
+    pub(super) states: Columns,
+    numbers: Vec<Column<u32>>,
 }
 
-impl Unfolded {
-    #[inline]
-    pub(super) fn state(&self) -> &[u64] {
-        &self.values[..self.words]
+/// Packed states to compress.
+#[derive(Clone, Copy)]
+pub(super) struct Input<'a> {
+    /// Concatenated.
+    pub(super) states: &'a [u64],
+    /// A batch from the same tree, and the index of a similar state in it for each. Only the parts that differ from
+    /// that *base* need a lookup.
+    pub(super) bases: Option<(&'a Unfolded, &'a [u8])>,
+}
+
+impl<'a> Input<'a> {
+    /// The targets of transitions. `sources` is their batch, if it is from the same tree.
+    pub(super) fn of(transitions: &'a Transitions, sources: Option<&'a Unfolded>) -> Input<'a> {
+        Input {
+            states: &transitions.targets,
+            bases: sources.map(|batch| (batch, &transitions.sources[..])),
+        }
     }
 }
 
-/// States to compress together, table by table, so that cache misses overlap. Each has a similar *base* state, and
-/// needs lookups only where it differs from that.
+impl<'a> From<&'a [u64]> for Input<'a> {
+    fn from(states: &'a [u64]) -> Input<'a> {
+        Input {
+            states,
+            bases: None,
+        }
+    }
+}
+
+/// Buffers for compressing states, which goes table by table.
 #[derive(Debug, Default)]
-pub(super) struct Batch {
-    /// The value and index of each part, state after state. Until a part is looked up, it has the base's.
-    parts: Vec<(u64, u32)>,
-    states: Vec<u64>,
-    /// The values to look up in one table, each with its position in `parts`.
-    open: Vec<(u64, usize)>,
+pub(super) struct Scratch {
+    /// For each part, its index in each state.
+    numbers: Vec<Vec<u32>>,
+    /// The values to look up in one table, and the states that have them.
+    values: Vec<u64>,
+    owners: Vec<usize>,
+    found: Vec<u32>,
     roots: Vec<Root>,
 }
 
-impl Batch {
+impl Scratch {
+    /// Returns the roots. `look_up` gets a part and values, and writes their indices.
     #[inline]
-    pub(super) fn push(&mut self, state: &[u64], base: &Unfolded) {
-        let parts = base
-            .values
-            .iter()
-            .copied()
-            .zip(base.numbers.iter().copied());
-        self.parts.extend(parts);
-        self.states.extend(state.iter().copied());
-    }
-
-    /// Lists the states whose value of a part is not that of their base.
-    #[inline]
-    fn open(&mut self, tree: &Tree, part: usize) {
-        let stride = tree.tables.len();
-        let children = part.checked_sub(tree.words).map(|node| tree.nodes[node]);
-        self.open.resize(self.states.len() / tree.words, (0, 0));
-        let mut count = 0;
-        let states = self.states.chunks_exact(tree.words);
-        for (at, (parts, state)) in self.parts.chunks_exact(stride).zip(states).enumerate() {
-            let value = match children {
-                Some((left, right)) => pair(parts[left].1, parts[right].1),
-                None => state[part],
-            };
-            // Whether a part differs is unpredictable, so this has no branch.
-            self.open[count] = (value, at * stride + part);
-            count += usize::from((value != parts[part].0) | (parts[part].1 == ABSENT));
-        }
-        self.open.truncate(count);
-        tree.tables[part].prefetch(self.open.iter().map(|it| it.0));
-    }
-
-    /// Empties the batch, and returns its roots in order.
-    fn finish(&mut self, tree: &Tree) -> &[Root] {
+    fn compress(
+        &mut self,
+        shape: &Shape,
+        input: Input<'_>,
+        mut look_up: impl FnMut(usize, &[u64], &mut [u32]) -> Result<(), Limit>,
+    ) -> Result<&[Root], Limit> {
         self.roots.clear();
-        match tree.tables.len() {
-            0 => self.roots.extend(&self.states),
-            stride => {
-                let root = |parts: &[(u64, u32)]| pair(parts[tree.root.0].1, parts[tree.root.1].1);
-                self.roots.extend(self.parts.chunks_exact(stride).map(root));
+        if shape.words == 1 {
+            self.roots.extend(input.states);
+            return Ok(&self.roots);
+        }
+        let (len, parts) = (
+            input.states.len() / shape.words,
+            shape.words + shape.nodes.len(),
+        );
+        self.numbers.resize(parts, Vec::new());
+        for part in 0..parts {
+            let count = self.list_changed(shape, part, input, len);
+            self.found.resize(self.found.len().max(count), 0);
+            look_up(part, &self.values[..count], &mut self.found[..count])?;
+            let numbers = &mut self.numbers[part][..];
+            for (owner, number) in self.owners[..count].iter().zip(&self.found) {
+                numbers[*owner] = *number;
             }
         }
-        self.parts.clear();
-        self.states.clear();
-        &self.roots
+        let halves = self.numbers[shape.root.0][..len]
+            .iter()
+            .zip(&self.numbers[shape.root.1]);
+        self.roots
+            .extend(halves.map(|(left, right)| pair(*left, *right)));
+        Ok(&self.roots)
+    }
+
+    /// Gives each state its base's index of a part. Lists the values that differ, and returns their count.
+    #[inline]
+    fn list_changed(&mut self, shape: &Shape, part: usize, input: Input<'_>, len: usize) -> usize {
+        let (done, numbers) = self.numbers.split_at_mut(part);
+        numbers[0].resize(numbers[0].len().max(len), 0);
+        self.values.resize(self.values.len().max(len), 0);
+        self.owners.resize(self.values.len(), 0);
+        let (values, owners, mut count) = (&mut self.values[..len], &mut self.owners[..len], 0);
+        // Whether a part differs is unpredictable, so this has no branch.
+        let mut list = |owner: usize, value: u64, differs: bool| {
+            (values[count], owners[count]) = (value, owner);
+            count += usize::from(differs);
+        };
+        let words = input.states.chunks_exact(shape.words).map(|it| it[part]);
+        let pairs = |(left, right): (usize, usize)| {
+            let children = done[left][..len].iter().zip(&done[right]);
+            children.map(|(left, right)| pair(*left, *right))
+        };
+        let children = part.checked_sub(shape.words).map(|node| shape.nodes[node]);
+        match (input.bases, children) {
+            (None, None) => words.enumerate().for_each(|(at, it)| list(at, it, true)),
+            (None, Some(children)) => pairs(children)
+                .enumerate()
+                .for_each(|(at, it)| list(at, it, true)),
+            (Some((bases, indices)), None) => {
+                let (own, known) = (&bases.numbers[part], &bases.states.words[part]);
+                for (at, ((value, number), base)) in
+                    words.zip(&mut numbers[0]).zip(indices).enumerate()
+                {
+                    *number = own[usize::from(*base)];
+                    list(at, value, value != known[usize::from(*base)]);
+                }
+            }
+            (Some((bases, indices)), Some(children)) => {
+                let [own, left, right] =
+                    [part, children.0, children.1].map(|it| &bases.numbers[it]);
+                for (at, ((value, number), base)) in pairs(children)
+                    .zip(&mut numbers[0])
+                    .zip(indices)
+                    .enumerate()
+                {
+                    let base = usize::from(*base);
+                    *number = own[base];
+                    list(at, value, value != pair(left[base], right[base]));
+                }
+            }
+        }
+        count
     }
 }
 
@@ -113,73 +176,92 @@ impl Tree {
             }
         };
         Tree {
-            words,
+            shape: Shape { words, nodes, root },
             tables: (0..tables).map(|_| Interner::default()).collect(),
-            nodes,
-            root,
         }
     }
 
     /// How many values each half of a root has. `None` for one-word states.
     #[inline]
     pub(super) fn halves(&self) -> Option<(usize, usize)> {
-        let left = self.tables.get(self.root.0)?;
-        Some((left.len(), self.tables[self.root.1].len()))
+        let left = self.tables.get(self.shape.root.0)?;
+        Some((left.len(), self.tables[self.shape.root.1].len()))
     }
 
-    /// A base that no state shares a part with.
-    pub(super) fn empty_base(&self) -> Unfolded {
+    pub(super) fn empty_batch(&self) -> Unfolded {
         Unfolded {
-            words: self.words,
-            values: vec![0; self.tables.len().max(1)],
-            numbers: vec![ABSENT; self.tables.len()],
+            states: Columns::new(self.shape.words),
+            numbers: vec![[ABSENT; BATCH]; self.tables.len()],
         }
     }
 
-    #[inline]
-    pub(super) fn unfold(&self, root: Root, to: &mut Unfolded) {
+    /// Decompresses at most [`BATCH`] states.
+    pub(super) fn unfold(&self, roots: &[Root], to: &mut Unfolded) {
+        let (Unfolded { states, numbers }, shape, len) = (to, &self.shape, roots.len());
+        states.len = len;
         if self.tables.is_empty() {
-            to.values[0] = root;
-            return;
+            return states.words[0][..len].copy_from_slice(roots);
         }
-        (to.numbers[self.root.0], to.numbers[self.root.1]) = split(root);
-        for (part, (left, right)) in (self.words..self.tables.len()).zip(&self.nodes).rev() {
-            to.values[part] = self.tables[part].get(to.numbers[part]);
-            (to.numbers[*left], to.numbers[*right]) = split(to.values[part]);
+        let distribute =
+            |pairs: &[u64], (left, right): (usize, usize), numbers: &mut [Column<u32>]| {
+                numbers[left]
+                    .iter_mut()
+                    .zip(pairs)
+                    .for_each(|(to, pair)| *to = split(*pair).0);
+                numbers[right]
+                    .iter_mut()
+                    .zip(pairs)
+                    .for_each(|(to, pair)| *to = split(*pair).1);
+            };
+        distribute(roots, shape.root, numbers);
+        for (part, children) in (shape.words..self.tables.len()).zip(&shape.nodes).rev() {
+            let pairs = &mut states.words[0][..len]; // A buffer until the words are written.
+            self.tables[part].get_all(&numbers[part], pairs);
+            distribute(pairs, *children, numbers);
         }
-        let leaves = to.values.iter_mut().zip(&to.numbers).zip(&self.tables);
-        for ((value, number), table) in leaves.take(self.words) {
-            *value = table.get(*number);
+        for ((column, numbers), table) in states.words.iter_mut().zip(numbers).zip(&self.tables) {
+            table.get_all(numbers, &mut column[..len]);
         }
     }
 
-    /// Compresses a batch and empties it. `claim` is called before allocating.
+    /// Decompresses one state and appends it.
+    pub(super) fn append(&self, root: Root, to: &mut Vec<u64>) {
+        match self.tables.is_empty() {
+            true => to.push(root),
+            false => self.append_pair(root, self.shape.root, to),
+        }
+    }
+
+    fn append_pair(&self, pair: u64, children: (usize, usize), to: &mut Vec<u64>) {
+        let (left, right) = split(pair);
+        for (part, number) in [(children.0, left), (children.1, right)] {
+            let value = self.tables[part].get(number);
+            match part.checked_sub(self.shape.words) {
+                None => to.push(value),
+                Some(node) => self.append_pair(value, self.shape.nodes[node], to),
+            }
+        }
+    }
+
+    /// Compresses states. `claim` is called before allocating.
     pub(super) fn intern<'a>(
         &mut self,
-        batch: &'a mut Batch,
+        input: Input<'_>,
+        scratch: &'a mut Scratch,
         mut claim: impl FnMut(usize) -> Result<(), Limit>,
     ) -> Result<&'a [Root], Limit> {
-        let interned = (0..self.tables.len()).try_for_each(|part| {
-            batch.open(self, part);
-            let table = &mut self.tables[part];
-            for (value, at) in &batch.open {
-                batch.parts[*at].1 = table.number(*value, &mut claim)?;
-            }
-            Ok(())
-        });
-        let roots = batch.finish(self);
-        interned.map(|()| roots)
+        scratch.compress(&self.shape, input, |part, values, numbers| {
+            self.tables[part].intern_all(values, numbers, &mut claim)
+        })
     }
 
-    /// Like [`Tree::intern`], but adds nothing. An unknown half gets the index `u32::MAX`, which no value has.
-    pub(super) fn find<'a>(&self, batch: &'a mut Batch) -> &'a [Root] {
-        for (part, table) in self.tables.iter().enumerate() {
-            batch.open(self, part);
-            for (value, at) in &batch.open {
-                batch.parts[*at].1 = table.find(*value).unwrap_or(ABSENT);
-            }
-        }
-        batch.finish(self)
+    /// Like [`Tree::intern`], but adds nothing. An unknown half gets the index [`ABSENT`].
+    pub(super) fn find<'a>(&self, input: Input<'_>, scratch: &'a mut Scratch) -> &'a [Root] {
+        let roots = scratch.compress(&self.shape, input, |part, values, numbers| {
+            self.tables[part].find_all(values, numbers);
+            Ok(())
+        });
+        roots.expect("looking up cannot fail")
     }
 }
 

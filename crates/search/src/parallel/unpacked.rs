@@ -44,14 +44,6 @@ impl Unpacked {
     /// Sets the source state.
     pub(super) fn open(&mut self, packed: &[u64]) {
         self.packing.unpack(packed, &mut self.state);
-        self.forget_violations();
-    }
-
-    /// Violations belong to the incoming transition and are not inherited.
-    fn forget_violations(&mut self) {
-        if let Some((slot, _)) = self.rules.violated() {
-            self.state[usize::from(slot)] = 0;
-        }
     }
 
     /// Fires a group and returns the number of transitions.
@@ -151,13 +143,12 @@ impl Unpacked {
         self.rules.derive(&mut self.state);
     }
 
+    /// Visits every transition of the source state. `next` is a buffer.
     pub(super) fn all(
         &mut self,
-        packed: &[u64],
         next: &mut [u64],
         mut visit: impl FnMut(TransitionLabel, &[u64]),
     ) -> Result<(), ExpandError> {
-        self.open(packed);
         for group in 0..self.rules.groups().len() {
             if !self.is_possible(group) {
                 continue;

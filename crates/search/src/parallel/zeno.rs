@@ -1,24 +1,25 @@
 //! Zeno check on packed states: reports a model error if time can never advance without a fault
 //! (see [`fencepost_semantics::trap`]).
 
-use fencepost_semantics::property::marks;
 use fencepost_semantics::trap::{MESSAGE, Traps};
 
+use super::columns::{Columns, Selection};
 use super::expand::Expander;
 use super::job::Job;
 use super::pack::ExpandError;
-use super::successors::Successors;
+use super::transitions::Transitions;
 
-/// How far the first transitions are followed before a full search for a trap.
+/// How far single transitions are followed before a full search for a trap.
 const GREEDY_STEPS: usize = 8;
 
-/// One worker's check for stopped time.
+/// One worker's check for stopped time. A state is *busy* if a recurring urgency condition holds in it.
 pub(super) struct TimeCheck {
     dues: Vec<usize>,
-    /// Without symmetry reduction.
-    successors: Successors,
+    expander: Expander,
     traps: Traps<Vec<u64>>,
-    current: Vec<u64>,
+    /// A descendant of each suspect, at the suspect's index.
+    descendants: Columns,
+    transitions: Transitions,
 }
 
 impl TimeCheck {
@@ -27,58 +28,70 @@ impl TimeCheck {
         let dues = job.rules.recurring_dues();
         (!dues.is_empty()).then(|| TimeCheck {
             dues,
-            successors: Successors::new(job),
+            expander: Expander::new(job),
             traps: Traps::default(),
-            current: Vec::new(),
+            descendants: Columns::new(job.packing.words()),
+            transitions: Transitions::new(job.packing.words()),
         })
     }
 
-    /// Fails if `state`, which `opened` has just expanded, is in a trap.
+    /// The expanded states that are in a trap, each with the error.
     pub(super) fn check(
         &mut self,
         job: &Job,
-        state: &[u64],
-        opened: &Expander,
-    ) -> Result<(), ExpandError> {
+        states: &Columns,
+        transitions: &Transitions,
+    ) -> Vec<(u8, ExpandError)> {
+        let mut trapped = self.suspects(states, transitions);
+        trapped.retain(|_, index| self.is_trapped(job, &states.state(index).collect()));
+        let error = |index: &u8| (*index, ExpandError::Model(MESSAGE.into()));
+        trapped.iter().map(error).collect()
+    }
+
+    /// The states that stay busy along one fault-free path. They are few.
+    fn suspects(&mut self, states: &Columns, first: &Transitions) -> Selection {
         let TimeCheck {
             dues,
-            successors,
-            traps,
-            current,
+            expander: Expander { successors, .. },
+            descendants,
+            transitions,
+            ..
         } = self;
-        let mut is_busy = |state| successors.is_any_due(&job.plan, dues, state);
-        // Nearly every state is settled here, by cached lookups.
-        if opened
-            .steps()
-            .any(|(kind, _)| kind.marks & marks::TICK != 0)
-            || !is_busy(state)
-            || opened
-                .steps()
-                .any(|(kind, next)| kind.faults == 0 && !is_busy(next))
-        {
-            return Ok(());
-        }
-        // Most others leave their urgent actions within a few steps.
-        current.clear();
-        current.extend(state);
-        for _ in 0..GREEDY_STEPS {
-            if successors.open(&job.plan, current).is_err() {
+        let mut suspects = first.expanded.clone();
+        successors.retain_due(dues, states, &mut suspects);
+        descendants.words.clone_from(&states.words);
+        for step in 0..GREEDY_STEPS {
+            if suspects.is_empty() {
                 break;
             }
-            let Some((_, next)) = successors.steps().find(|(kind, _)| kind.faults == 0) else {
-                break;
-            };
-            current.copy_from_slice(next);
-            if !successors.is_any_due(&job.plan, dues, current) {
-                return Ok(());
+            // A state that has an exception stays where it is.
+            if step > 0 {
+                successors.expand(
+                    descendants,
+                    &suspects,
+                    &|_, kind| kind.faults == 0,
+                    transitions,
+                );
             }
+            follow_first(if step > 0 { transitions } else { first }, descendants);
+            successors.retain_due(dues, descendants, &mut suspects);
         }
-        let trap = traps.find(&state.to_vec(), |state| {
-            if !successors.is_any_due(&job.plan, dues, state) {
+        suspects
+    }
+
+    fn is_trapped(&mut self, job: &Job, state: &Vec<u64>) -> bool {
+        let TimeCheck {
+            dues,
+            expander,
+            traps,
+            ..
+        } = self;
+        let trap = traps.find(state, |state| {
+            if !expander.is_any_due(dues, state) {
                 return None;
             }
-            successors.open(&job.plan, state).ok()?;
-            let fault_free = successors.steps().filter(|(kind, _)| kind.faults == 0);
+            let steps = expander.concrete(state).ok()?.steps();
+            let fault_free = steps.filter(|(kind, _)| kind.faults == 0);
             Some(fault_free.map(|(_, next)| next.to_vec()).collect())
         });
         let mut unpacked = Vec::new();
@@ -86,9 +99,20 @@ impl TimeCheck {
             job.packing.unpack(state, &mut unpacked);
             job.rules.is_cut(&unpacked)
         };
-        match trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.rules.doubts() == 0 {
-            true => Err(ExpandError::Model(MESSAGE.into())),
-            false => Ok(()),
+        trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.rules.doubts() == 0
+    }
+}
+
+/// Replaces each source by the target of its first fault-free transition, if it has one.
+fn follow_first(transitions: &Transitions, states: &mut Columns) {
+    let steps = transitions
+        .sources
+        .iter()
+        .zip(&transitions.kinds)
+        .enumerate();
+    for (number, (source, _)) in steps.rev().filter(|(_, (_, kind))| kind.faults == 0) {
+        for (column, word) in states.words.iter_mut().zip(transitions.target(number)) {
+            column[usize::from(*source)] = *word;
         }
     }
 }

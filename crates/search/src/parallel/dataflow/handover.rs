@@ -22,8 +22,8 @@ pub(in crate::parallel) enum Start {
     With(Arc<Handover>),
 }
 
-/// Level size that triggers the handover. Small in debug builds, so that tests exercise it.
-pub(super) const LARGE_LEVEL: usize = if cfg!(debug_assertions) { 16 } else { 1 << 12 };
+/// States of a level per thread that trigger the handover. Small in debug builds, so that tests exercise it.
+pub(super) const LARGE_LEVEL: usize = if cfg!(debug_assertions) { 8 } else { 128 };
 
 #[derive(Debug)]
 pub(in crate::parallel) struct Handover {

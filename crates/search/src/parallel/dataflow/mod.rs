@@ -39,6 +39,9 @@ use super::timestamp::{CostTime, Steps};
 /// Maximum sleep between checks for lost peers.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
+/// How long a worker polls for the next level. Waking a thread takes about as long as a small level.
+const BUSY_WAIT: Duration = Duration::from_millis(2);
+
 /// Runs one worker of the search. `None` if a peer was lost.
 pub(super) fn explore(worker: &mut Worker, job: &Arc<Job>, how: Start) -> Option<WorkerResult> {
     let searcher = SearchWorker::new(job, worker.index(), worker.peers());
@@ -72,13 +75,24 @@ pub(super) fn explore(worker: &mut Worker, job: &Arc<Job>, how: Start) -> Option
             })
             .connect_loop(handle);
     });
-    run(worker, job)?;
+    run(worker, job, || {
+        searcher.borrow().last_batch.elapsed() < BUSY_WAIT
+    })?;
     Rc::into_inner(searcher).map(|searcher| searcher.into_inner().finish())
 }
 
-/// Runs the worker's dataflows to completion. `None` if a peer was lost.
-pub(super) fn run(worker: &mut Worker, job: &Job) -> Option<()> {
-    while worker.step_or_park(Some(POLL_INTERVAL)) {
+/// Runs the worker's dataflows to completion. It polls instead of sleeping while `expects_work`. `None` if a peer was
+/// lost.
+pub(super) fn run(worker: &mut Worker, job: &Job, expects_work: impl Fn() -> bool) -> Option<()> {
+    let has_peers = worker.peers() > 1;
+    let sleep = || match has_peers && expects_work() {
+        true => {
+            std::thread::yield_now();
+            Duration::ZERO
+        }
+        false => POLL_INTERVAL,
+    };
+    while worker.step_or_park(Some(sleep())) {
         if job.is_aborted() {
             abort(worker);
             return None;

@@ -7,7 +7,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fencepost_semantics::next_state::TransitionLabel;
 use timely::dataflow::operators::Capability;
 
 use super::handover::{Frontier, Handover};
@@ -15,19 +14,19 @@ use super::level::Level;
 use super::message::{MESSAGE_BYTES, Message, Output, Stop};
 use crate::Limit;
 use crate::parallel::Job;
+use crate::parallel::columns::BATCH;
 use crate::parallel::compact_set::Insertion;
 use crate::parallel::queue::Queue;
-use crate::parallel::store::{BATCH, Store};
+use crate::parallel::store::Store;
 use crate::parallel::timestamp::CostTime;
-use crate::parallel::tree::{Batch, Root, Unfolded};
+use crate::parallel::transitions::Transitions;
+use crate::parallel::tree::{Input, Root, Scratch, Unfolded};
 use crate::sequential::Cost;
 
 pub(super) struct Sink {
     pub(super) worker: usize,
     pub(super) job: Arc<Job>,
     pub(super) store: Store,
-    /// The state being expanded.
-    base: Unfolded,
     /// The level of the open level's fault-free successors.
     next: CostTime,
     next_queue: Queue,
@@ -39,11 +38,12 @@ pub(super) struct Sink {
     /// Whether some transition costs several faults. A pending state may then be found again more
     /// cheaply.
     has_multi_faults: bool,
-    /// Local successors, inserted together so that their cache misses overlap.
-    batch: Batch,
-    /// The faults of each one's transition.
-    faults: Vec<u8>,
-    /// Those of them that became pending, each with its faults.
+    scratch: Scratch,
+    /// For each worker, the transitions of a batch that lead to it.
+    parts: Vec<Vec<usize>>,
+    /// Those that lead to this worker.
+    local: Option<Transitions>,
+    /// The states of a batch that became pending, each with the faults of its transition.
     deferred: Vec<(u8, Root)>,
     /// Outgoing states, by worker and by the faults of their transition.
     outbox: Vec<Vec<Vec<u8>>>,
@@ -54,7 +54,6 @@ pub(super) struct Sink {
     pub(super) waiting: usize,
     pub(super) depth: u32,
     pub(super) limit: Option<Limit>,
-    words: Vec<u64>,
 }
 
 /// Future levels with the same fault count.
@@ -73,12 +72,9 @@ struct Early {
 
 impl Sink {
     pub(super) fn new(job: &Arc<Job>, worker: usize, workers: usize) -> Sink {
-        let store = job.store();
         Sink {
             worker,
-            base: store.tree().empty_base(),
-            store,
-            words: vec![0; job.packing.words()],
+            store: job.store(),
             job: Arc::clone(job),
             next: CostTime::default(),
             next_queue: Queue::default(),
@@ -86,8 +82,9 @@ impl Sink {
             early: BTreeMap::new(),
             layers: BTreeMap::new(),
             has_multi_faults: false,
-            batch: Batch::default(),
-            faults: Vec::new(),
+            scratch: Scratch::default(),
+            parts: vec![Vec::new(); workers],
+            local: None,
             deferred: Vec::new(),
             outbox: vec![Vec::new(); workers],
             is_full: false,
@@ -102,8 +99,7 @@ impl Sink {
     pub(super) fn begin(&mut self, begin: Capability<CostTime>) {
         let initial = self.job.initial.clone();
         if self.job.locality.owner_of(&initial, self.outbox.len()) == self.worker {
-            self.add(0, &initial);
-            self.flush_batch(&begin, Cost::default());
+            self.store(&begin, Cost::default(), initial[..].into(), |_| 0);
         }
     }
 
@@ -129,18 +125,18 @@ impl Sink {
         begin: &Capability<CostTime>,
         handover: &Handover,
     ) -> Result<(), Limit> {
-        let workers = self.outbox.len();
-        let mut state = handover.store.tree().empty_base();
+        let (mut states, mut pending) = (Vec::new(), Vec::new());
         for (root, is_pending) in handover.store.entries() {
-            handover.store.tree().unfold(root, &mut state);
-            let owner = self.job.locality.owner_of(state.state(), workers);
+            let owner = self.append_if_own(&handover.store, root, &mut states);
             self.found[owner] += u64::from(!is_pending);
-            if owner == self.worker {
-                self.batch.push(state.state(), &self.base);
-                let roots = self.store.compress(&mut self.batch)?;
-                self.store.insert(roots, |_| is_pending, |_, _| Ok(()))?;
+            pending.extend((owner == self.worker).then_some(is_pending));
+            if pending.len() == BATCH {
+                self.store.add(&states, |index| pending[index])?;
+                states.clear();
+                pending.clear();
             }
         }
+        self.store.add(&states, |index| pending[index])?;
         let (timestamp, queue) = &handover.waiting.next;
         self.has_multi_faults = handover.waiting.has_multi_faults;
         self.next = *timestamp;
@@ -169,79 +165,102 @@ impl Sink {
 
     /// Translates the owned states of `queue` to local roots. They must be stored already.
     fn own(&mut self, queue: &Queue, store: &Store) -> Result<Queue, Limit> {
-        let mut own = Queue::default();
-        let mut state = store.tree().empty_base();
+        let (mut own, mut states) = (Queue::default(), Vec::new());
         for root in queue.iter() {
-            store.tree().unfold(root, &mut state);
-            if self.job.locality.owner_of(state.state(), self.outbox.len()) == self.worker {
-                self.batch.push(state.state(), &self.base);
-                own.push(self.store.compress(&mut self.batch)?[0], &self.job.budget)?;
-                self.waiting += 1;
-            }
+            self.append_if_own(store, root, &mut states);
+        }
+        for root in self.store.compress(states[..].into(), &mut self.scratch)? {
+            own.push(*root, &self.job.budget)?;
+            self.waiting += 1;
         }
         Ok(own)
     }
 
-    /// Makes a stored state the current one.
-    #[inline]
-    pub(super) fn load(&mut self, root: Root) {
-        self.store.tree().unfold(root, &mut self.base);
-    }
-
-    #[inline]
-    pub(super) fn state(&self) -> &[u64] {
-        self.base.state()
-    }
-
-    #[inline]
-    pub(super) fn locality(&mut self, root: Root) -> u64 {
-        self.load(root);
-        self.job.locality.of(self.state())
-    }
-
-    /// Routes a successor to the local batch or its owner's outbox.
-    #[inline]
-    pub(super) fn take(&mut self, kind: TransitionLabel, next: &[u64]) {
-        let owner = self.job.locality.owner_of(next, self.outbox.len());
-        if owner == self.worker {
-            return self.add(kind.faults, next);
+    /// Returns the owner of a state of another store. If it is this worker, appends the state.
+    fn append_if_own(&self, store: &Store, root: Root, states: &mut Vec<u64>) -> usize {
+        let first = states.len();
+        store.tree().append(root, states);
+        let owner = self
+            .job
+            .locality
+            .owner_of(&states[first..], self.outbox.len());
+        if owner != self.worker {
+            states.truncate(first);
         }
-        let states = of_faults(&mut self.outbox[owner], kind.faults);
-        for word in next {
-            states.extend_from_slice(&word.to_le_bytes());
+        owner
+    }
+
+    /// Stores the targets that this worker owns, and puts the others into their owners' outboxes.
+    pub(super) fn take(
+        &mut self,
+        level: &Capability<CostTime>,
+        sources: &Unfolded,
+        all: &Transitions,
+    ) {
+        let store = |sink: &mut Sink, own: &Transitions| {
+            let input = Input::of(own, Some(sources));
+            sink.store(level, level.time().cost(), input, |index| {
+                own.kinds[index].faults
+            });
+        };
+        if self.outbox.len() == 1 {
+            return store(self, all);
         }
-        self.is_full |= states.len() >= MESSAGE_BYTES;
+        self.job.locality.partition(all, &mut self.parts);
+        for (owner, numbers) in self
+            .parts
+            .iter()
+            .enumerate()
+            .filter(|it| it.0 != self.worker)
+        {
+            for number in numbers {
+                let states = of_faults(&mut self.outbox[owner], all.kinds[*number].faults);
+                for word in all.target(*number) {
+                    states.extend_from_slice(&word.to_le_bytes());
+                }
+                self.is_full |= states.len() >= MESSAGE_BYTES;
+            }
+        }
+        let mut local = self
+            .local
+            .take()
+            .unwrap_or_else(|| Transitions::new(all.words));
+        local.select(all, &self.parts[self.worker]);
+        store(self, &local);
+        self.local = Some(local);
     }
 
+    /// Stores and queues states. `cost` is that of their predecessors, or zero for the initial state. `faults` gives the
+    /// faults of each one's transition.
     #[inline]
-    fn add(&mut self, faults: u8, state: &[u64]) {
-        self.batch.push(state, &self.base);
-        self.faults.push(faults);
-    }
-
-    #[inline]
-    pub(super) fn is_batch_full(&self) -> bool {
-        self.faults.len() >= BATCH
-    }
-
-    /// Stores and queues the batch. `cost` is that of the predecessors, or zero for the initial
-    /// state.
-    pub(super) fn flush_batch(&mut self, from: &Capability<CostTime>, cost: Cost) {
-        if let Err(limit) = self.store_batch(from, cost) {
+    fn store(
+        &mut self,
+        from: &Capability<CostTime>,
+        cost: Cost,
+        input: Input<'_>,
+        faults: impl Fn(usize) -> u8,
+    ) {
+        if let Err(limit) = self.try_store(from, cost, input, faults) {
             self.limit = Some(limit);
         }
-        self.faults.clear();
         self.deferred.clear();
     }
 
-    fn store_batch(&mut self, from: &Capability<CostTime>, cost: Cost) -> Result<(), Limit> {
-        let (faults, budget) = (&self.faults, &self.job.budget);
-        self.has_multi_faults |= faults.iter().fold(0, |all, it| all | it) > 1;
-        let roots = self.store.compress(&mut self.batch)?;
+    #[inline]
+    fn try_store(
+        &mut self,
+        from: &Capability<CostTime>,
+        cost: Cost,
+        input: Input<'_>,
+        faults: impl Fn(usize) -> u8,
+    ) -> Result<(), Limit> {
+        let budget = &self.job.budget;
+        let roots = self.store.compress(input, &mut self.scratch)?;
+        self.has_multi_faults |= (0..roots.len()).fold(0, |all, it| all | faults(it)) > 1;
         let before = self.next_queue.len();
-        let is_pending = |index: usize| faults[index] > 0;
+        let is_pending = |index: usize| faults(index) > 0;
         let inserted = self.store.insert(roots, is_pending, |index, insertion| {
-            match (insertion, faults[index]) {
+            match (insertion, faults(index)) {
                 (Insertion::Known, _) => {}
                 (_, 0) => self.next_queue.push(roots[index], budget)?,
                 (Insertion::Pending, _) if !self.has_multi_faults => {}
@@ -289,26 +308,14 @@ impl Sink {
     }
 
     fn store_all(&mut self, at: &Capability<CostTime>, faults: u8, states: &[u8]) {
-        let width = size_of::<u64>() * self.words.len();
         let arrived = at.time().cost();
         let cost = Cost {
             steps: arrived.steps.saturating_sub(1),
             ..arrived
         };
-        let mut words = std::mem::take(&mut self.words);
-        for state in states.chunks_exact(width) {
-            for (word, bytes) in words.iter_mut().zip(state.chunks_exact(size_of::<u64>())) {
-                *word = bytes
-                    .first_chunk()
-                    .map_or(0, |bytes| u64::from_le_bytes(*bytes));
-            }
-            self.add(faults, &words);
-            if self.is_batch_full() {
-                self.flush_batch(at, cost);
-            }
-        }
-        self.words = words;
-        self.flush_batch(at, cost);
+        let words = states.as_chunks().0.iter();
+        let words: Vec<u64> = words.map(|bytes| u64::from_le_bytes(*bytes)).collect();
+        self.store(at, cost, words[..].into(), |_| faults);
     }
 
     /// The timestamp of the earliest queued level.
@@ -363,7 +370,7 @@ impl Sink {
             return None;
         }
         self.depth = self.depth.max(cost.steps);
-        Some(Level::new(capability?, queue))
+        capability.map(|capability| Level { capability, queue })
     }
 
     /// Removes a level's pending states, and sets `capability` if it is missing.
@@ -398,7 +405,7 @@ impl Sink {
         let mut roots = Vec::new();
         self.waiting -= pending.len();
         while pending.len() > 0 {
-            pending.take(BATCH, &mut roots, &job.budget);
+            pending.take(&mut roots, &job.budget);
             let queue_settled = |index: usize, insertion| {
                 if insertion != Insertion::Known {
                     queue.push(roots[index], &job.budget)?;

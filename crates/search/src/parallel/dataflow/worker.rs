@@ -2,6 +2,7 @@
 //! enforces limits.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use timely::dataflow::operators::Capability;
 
@@ -11,13 +12,13 @@ use super::message::{MESSAGE_BYTES, Message, Output, Stop};
 use super::sink::Sink;
 use super::worker_result::{FailedState, Summary, WorkerResult};
 use crate::parallel::Job;
+use crate::parallel::columns::BATCH;
 use crate::parallel::expand::Expander;
-use crate::parallel::order::{Order, PART};
 use crate::parallel::pack::ExpandError;
 use crate::parallel::timestamp::CostTime;
-use crate::parallel::tree::Root;
+use crate::parallel::tree::{Root, Unfolded};
 use crate::parallel::zeno::TimeCheck;
-use crate::sequential::{Cost, guarded};
+use crate::sequential::Cost;
 use crate::{Limit, Progress, cancel};
 
 pub(super) struct SearchWorker {
@@ -25,7 +26,10 @@ pub(super) struct SearchWorker {
     time_check: Option<TimeCheck>,
     sink: Sink,
     level: Option<Level>,
-    order: Order,
+    /// The states being expanded.
+    batch: Unfolded,
+    /// When the last batch was expanded.
+    pub(super) last_batch: Instant,
     transitions: u64,
     /// Cost of the cheapest violation of each safety property.
     first: Vec<Option<Cost>>,
@@ -44,18 +48,17 @@ pub(super) struct SearchWorker {
 /// States to expand before yielding to timely.
 const SLICE: usize = 1024;
 
-/// Smaller chunks are not worth sorting by locality.
-const MIN_SORTED: usize = 1024;
-
 impl SearchWorker {
     pub(super) fn new(job: &Arc<Job>, worker: usize, workers: usize) -> SearchWorker {
         let properties = job.violable.len();
+        let sink = Sink::new(job, worker, workers);
         SearchWorker {
             expander: job.take_expander(),
             time_check: TimeCheck::new(job),
-            sink: Sink::new(job, worker, workers),
+            batch: sink.store.tree().empty_batch(),
+            sink,
             level: None,
-            order: Order::default(),
+            last_batch: Instant::now(),
             transitions: 0,
             first: vec![None; properties],
             failed_states: Vec::new(),
@@ -129,7 +132,8 @@ impl SearchWorker {
                 return false;
             }
             self.level = self.sink.open();
-            let is_large = |level: &mut Level| level.left() >= LARGE_LEVEL;
+            let is_large =
+                |level: &mut Level| level.queue.len() >= LARGE_LEVEL * self.sink.job.threads;
             if self.is_first
                 && self.sink.limit.is_none()
                 && let Some(level) = self.level.take_if(is_large)
@@ -150,14 +154,16 @@ impl SearchWorker {
             return max;
         };
         let cost = level.capability.time().cost();
-        let mut left = max;
-        while left > 0 && level.left() > 0 {
-            let root = self.choose(&mut level);
-            left -= 1;
-            self.expand_one(root, cost);
-            if self.sink.is_batch_full() {
-                self.sink.flush_batch(&level.capability, cost);
+        let (mut left, mut roots) = (max, Vec::with_capacity(BATCH));
+        while left > 0 && level.queue.len() > 0 {
+            level.queue.take(&mut roots, &self.sink.job.budget);
+            left = left.saturating_sub(roots.len());
+            self.sink.waiting -= roots.len();
+            self.load(&roots, cost);
+            if let Err(limit) = cancel::catch(|| self.expand_batch(&level.capability)) {
+                self.sink.limit = Some(limit);
             }
+            self.last_batch = Instant::now();
             if self.sink.is_full {
                 self.sink
                     .send(&level.capability, MESSAGE_BYTES, None, output);
@@ -166,8 +172,7 @@ impl SearchWorker {
                 break;
             }
         }
-        self.sink.flush_batch(&level.capability, cost);
-        if level.left() == 0 {
+        if level.queue.len() == 0 {
             self.close(&level, output);
         } else {
             self.level = Some(level);
@@ -175,88 +180,43 @@ impl SearchWorker {
         left
     }
 
-    #[inline]
-    fn choose(&mut self, level: &mut Level) -> Root {
-        if level.cursor == level.part.len() {
-            self.prepare(level);
-        }
-        let at = level.cursor;
-        level.cursor += 1;
-        self.sink.waiting -= 1;
-        match self.order.next() {
-            Some(number) => level.part[number as usize],
-            None => level.part[at],
-        }
-    }
-
-    fn prepare(&mut self, level: &mut Level) {
-        let job = Arc::clone(&self.sink.job);
-        level
-            .queue
-            .take(PART as usize, &mut level.part, &job.budget);
-        level.cursor = 0;
-        if level.part.len() >= MIN_SORTED && self.expander.is_large() {
-            let count = u32::try_from(level.part.len()).unwrap_or(u32::MAX);
-            let locality = |number: u32| self.sink.locality(level.part[number as usize]);
-            self.order.prepare(0..count, locality);
-        } else {
-            self.order.clear();
-        }
-    }
-
-    #[inline]
-    fn expand_one(&mut self, root: Root, cost: Cost) {
-        self.sink.load(root);
-        self.record_violations(cost);
-        let opened = match cancel::catch(|| guarded(|| self.open_state(), Vec::new)) {
-            Ok(opened) => opened,
-            Err(limit) => {
-                self.sink.limit = Some(limit);
-                return;
-            }
-        };
-        let message = match opened {
-            Ok(Ok(())) => {
-                self.transitions += self.expander.steps().len() as u64;
-                for (kind, next) in self.expander.steps() {
-                    self.sink.take(kind, next);
-                }
-                return;
-            }
-            Ok(Err(error)) => (matches!(error, ExpandError::Model(_)), error.to_string()),
-            Err(panicked) => (false, panicked.message),
-        };
-        self.stop_after = Some(CostTime::of(cost));
-        self.failed_states.push(FailedState {
-            cost,
-            state: self.sink.state().to_vec(),
-            is_model_error: message.0,
-            message: message.1,
-        });
-    }
-
-    /// Computes the successors of the current state and checks it for stopped time.
-    #[inline]
-    fn open_state(&mut self) -> Result<(), ExpandError> {
-        self.expander.open(self.sink.state())?;
-        match &mut self.time_check {
-            Some(time) => time.check(&self.sink.job, self.sink.state(), &self.expander),
-            None => Ok(()),
-        }
-    }
-
-    #[inline]
-    fn record_violations(&mut self, cost: Cost) {
+    /// Decompresses a batch and records its violations.
+    fn load(&mut self, roots: &[Root], cost: Cost) {
+        self.sink.store.tree().unfold(roots, &mut self.batch);
         let Some(field) = self.sink.job.violated else {
             return;
         };
-        let violated = field.of(self.sink.state());
-        if violated != 0 {
-            for (bit, first) in self.first.iter_mut().enumerate() {
-                if violated >> bit & 1 == 1 && first.is_none_or(|first| cost < first) {
-                    *first = Some(cost);
-                }
+        let words = &self.batch.states.words[usize::from(field.word)][..roots.len()];
+        let violated = field.in_word(words.iter().fold(0, |all, it| all | it));
+        for (bit, first) in self.first.iter_mut().enumerate() {
+            if violated >> bit & 1 == 1 && first.is_none_or(|first| cost < first) {
+                *first = Some(cost);
             }
+        }
+    }
+
+    fn expand_batch(&mut self, level: &Capability<CostTime>) {
+        let (batch, states, mut trapped) = (&self.batch, &self.batch.states, Vec::new());
+        let errors = self.expander.expand(
+            states,
+            &states.all(),
+            |_, _| true,
+            |transitions| {
+                if let Some(time) = &mut self.time_check {
+                    trapped.extend(time.check(&self.sink.job, states, transitions));
+                }
+                self.transitions += transitions.len() as u64;
+                self.sink.take(level, batch, transitions);
+            },
+        );
+        for (index, error) in errors.into_iter().chain(trapped) {
+            self.stop_after = Some(*level.time());
+            self.failed_states.push(FailedState {
+                cost: level.time().cost(),
+                state: states.state(index).collect(),
+                is_model_error: matches!(error, ExpandError::Model(_)),
+                message: error.to_string(),
+            });
         }
     }
 
@@ -266,15 +226,11 @@ impl SearchWorker {
             return; // Ignore levels after an error.
         }
         let (next, roots) = self.sink.rest();
-        let roots: Vec<(Cost, Root)> = roots.map(|root| (next, root)).collect();
-        let level = self.level.take().map(|level| {
-            let cost = level.capability.time().cost();
-            let rest = level.part.iter().copied().chain(level.queue.iter());
-            rest.map(|root| (cost, root)).collect::<Vec<_>>()
-        });
-        for (cost, root) in roots.into_iter().chain(level.unwrap_or_default()) {
-            self.sink.load(root);
-            self.record_violations(cost);
+        let next = (next, roots.collect::<Vec<_>>());
+        let level = self.level.take();
+        let level = level.map(|it| (it.capability.time().cost(), it.queue.iter().collect()));
+        for (cost, roots) in level.into_iter().chain([next]) {
+            roots.chunks(BATCH).for_each(|roots| self.load(roots, cost));
         }
     }
 

@@ -1,69 +1,146 @@
-//! Handles a miss of the transition cache: fires a bundle's groups and encodes their effects as masks.
+//! Handles a miss of the transition cache: evaluates the rules in one unpacked state, and encodes the result.
 
-use super::Successors;
-use crate::parallel::normalise::{Normaliser, Number, Ranks, Renaming};
-use crate::parallel::pack::ExpandError;
-use crate::parallel::plan::{Bundle, Plan};
-use crate::parallel::transition_cache::{Moves, trailer};
+use std::sync::Arc;
+
+use fencepost_semantics::next_state::{NextState, TransitionLabel};
+
+use super::moves::trailer;
+use crate::parallel::Job;
+use crate::parallel::columns::Columns;
+use crate::parallel::normalise::{Normaliser, Ranks};
+use crate::parallel::pack::{ExpandError, Packing};
+use crate::parallel::plan::{Bundle, Plan, Tick};
+use crate::parallel::renaming::Renamings;
 use crate::parallel::unpacked::Unpacked;
+use crate::sequential::guarded;
 
-/// How many transitions of a bundle can be cached.
-const MAX_MOVES: usize = u16::MAX as usize;
+/// A state in which a bundle has more transitions is expanded alone, so that a batch's transitions fit into memory.
+const MAX_MOVES: usize = 1 << 10;
 
-impl Successors {
-    #[cold]
-    pub(super) fn learn(
-        &mut self,
-        plan: &Plan,
-        number: u16,
-        bundle: &Bundle,
-    ) -> Result<Option<Moves>, ExpandError> {
-        self.unpack();
-        let mut moves = std::mem::take(&mut self.moves);
-        moves.clear();
-        let mut count = 0;
-        for group in &bundle.groups {
-            let Some(more) = self.learn_group(plan, (*group).into(), bundle, &mut moves)? else {
-                return Ok(None);
-            };
-            count += more;
+#[derive(Debug)]
+pub(super) struct Learner {
+    rules: Arc<dyn NextState>,
+    packing: Arc<Packing>,
+    names: Arc<Normaliser>,
+    plan: Arc<Plan>,
+    unpacked: Unpacked,
+    /// The source state, without its violations.
+    before: Vec<u64>,
+    packed: Vec<u64>,
+    pub(super) renamings: Renamings,
+}
+
+impl Learner {
+    pub(super) fn new(job: &Job) -> Learner {
+        Learner {
+            rules: Arc::clone(&job.rules),
+            packing: Arc::clone(&job.packing),
+            names: Arc::clone(&job.names),
+            plan: Arc::clone(&job.plan),
+            unpacked: Unpacked::new(&job.rules, &job.packing, &job.names),
+            before: Vec::new(),
+            packed: vec![0; job.packing.words()],
+            renamings: Renamings::default(),
         }
-        if count > MAX_MOVES {
-            return Ok(None);
-        }
-        let found = self.cache.insert(number, &self.key, count, &moves);
-        self.moves = moves;
-        Ok(found)
     }
 
-    /// Appends a group's moves and returns their count; `None` if the cache has no room for their renamings.
-    fn learn_group(
+    /// Sets the source state and runs `evaluate`. A panic becomes an error.
+    pub(super) fn attempt<T>(
         &mut self,
-        plan: &Plan,
-        group: usize,
+        states: &Columns,
+        index: u8,
+        evaluate: impl FnOnce(&mut Learner) -> Result<T, ExpandError>,
+    ) -> Result<T, ExpandError> {
+        let state = states.state(index).zip(&self.plan.violated);
+        self.before.clear();
+        self.before
+            .extend(state.map(|(word, violated)| word & !violated));
+        let run = || {
+            self.unpacked.open(&self.before);
+            evaluate(self)
+        };
+        guarded(run, Vec::new).map_err(|panicked| ExpandError::Panic(panicked.message))?
+    }
+
+    pub(super) fn all(
+        &mut self,
+        visit: impl FnMut(TransitionLabel, &[u64]),
+    ) -> Result<(), ExpandError> {
+        self.unpacked.all(&mut self.packed, visit)
+    }
+
+    pub(super) fn facts(&self) -> u64 {
+        self.rules.facts(&self.unpacked.state)
+    }
+
+    pub(super) fn is_due(&self, due: usize) -> bool {
+        match self.rules.dues() {
+            [] => !self.unpacked.can_tick(),
+            _ => self.rules.is_due(due, &self.unpacked.state),
+        }
+    }
+
+    /// Writes the bits that the tick flips in each of [`Tick::words`].
+    pub(super) fn flips(&mut self, tick: &Tick, list: &mut Vec<u64>) -> Result<(), ExpandError> {
+        let next = self.unpacked.tick(&tick.parts);
+        self.packing.pack(next, &mut self.packed)?;
+        let flips = |word: usize| self.packed[word] ^ self.before[word];
+        if (0..tick.mask.len()).any(|word| flips(word) & !tick.mask[word] != 0) {
+            let part = &self.rules.parts()[usize::from(tick.parts[0])];
+            return Err(ExpandError::Group(part.label.clone()));
+        }
+        list.extend(tick.words.iter().copied().map(flips));
+        Ok(())
+    }
+
+    pub(super) fn normalise(&self, packed: &mut [u64]) -> Result<(), ExpandError> {
+        let mut state = Vec::new();
+        self.packing.unpack(packed, &mut state);
+        self.names.rename(&mut state, &mut Ranks::new());
+        self.packing.pack(&state, packed)
+    }
+
+    /// Writes a bundle's list of [moves](super::moves). Returns whether one of them changes a counter or id; `None` if
+    /// they cannot be cached.
+    pub(super) fn moves(
+        &mut self,
         bundle: &Bundle,
-        moves: &mut Vec<u64>,
-    ) -> Result<Option<usize>, ExpandError> {
-        if !self.unpacked.is_possible(group) {
-            return Ok(Some(0));
-        }
-        let count = self.unpacked.fire(group)?;
-        let words = self.before.len();
-        let first = moves.len();
-        for number in 0..count {
-            let kind = self.unpacked.kind(number);
-            let ranks = self.unpacked.take(number, &mut self.packed)?;
-            let names = renamings(ranks, &self.names, &self.before, plan);
-            let Some(names) = names.map_or(Some(0), |it| self.cache.number_of(it)) else {
+        list: &mut Vec<u64>,
+    ) -> Result<Option<bool>, ExpandError> {
+        let (words, mut total, mut renames) = (self.before.len(), 0, false);
+        list.push(0);
+        for group in bundle.groups.clone() {
+            if !self.unpacked.is_possible(group) {
+                continue;
+            }
+            let (first, count) = (list.len(), self.unpacked.fire(group)?);
+            total += count;
+            if total > MAX_MOVES {
                 return Ok(None);
-            };
-            let at = moves.len();
-            moves.resize(at + 2 * words, 0);
-            moves.push(trailer(kind, names));
-            self.record_change(group, bundle, number, &mut moves[at..at + 2 * words])?;
+            }
+            for number in 0..count {
+                let (before, after) = (&self.unpacked.state, self.unpacked.after(number));
+                let mut slots = self.names.named.iter().map(|it| usize::from(it.slot));
+                let changes = slots.any(|slot| before[slot] != after[slot]);
+                let kind = self.unpacked.kind(number);
+                let ranks = self.unpacked.take(number, &mut self.packed)?;
+                let renaming = changes.then(|| {
+                    self.renamings
+                        .number(ranks, &self.names, &self.plan.ranked, &self.before)
+                });
+                let Some(trailer) = trailer(kind, renaming.flatten()) else {
+                    return Ok(None);
+                };
+                let at = list.len();
+                list.resize(at + 2 * words, 0);
+                self.record_change(group, bundle, number, &mut list[at..])?;
+                list.push(trailer);
+                renames |= changes;
+            }
+            self.resolve_blind_writes(group, bundle, &mut list[first..])?;
         }
-        self.resolve_blind_writes(group, bundle, &mut moves[first..])?;
-        Ok(Some(count))
+        list[0] = total as u64;
+        Ok(Some(renames))
     }
 
     /// Computes a transition's keep and flip masks, except for slots written without being read.
@@ -74,25 +151,25 @@ impl Successors {
         number: usize,
         change: &mut [u64],
     ) -> Result<(), ExpandError> {
-        let words = self.before.len();
-        let (kept, flipped) = change.split_at_mut(words);
         let known = &self.rules.groups()[group];
-        let after = self.unpacked.after(number);
-        for field in self.packing.fields() {
-            let (word, mask) = (usize::from(field.word), field.mask());
-            let slot = usize::from(field.slot);
-            let is_seen = bundle.mask[word] & mask != 0;
-            let is_written = known.writes.contains(&field.slot);
-            let is_violated = self.violated[word] & mask != 0;
-            if !is_written && !is_violated && after[slot] != self.unpacked.state[slot] {
-                return Err(ExpandError::Group(known.label.clone()));
-            }
-            if is_seen || is_violated {
-                kept[word] |= mask;
-                flipped[word] |= (self.packed[word] ^ self.before[word]) & mask;
-            } else if !is_written {
-                kept[word] |= mask;
-            }
+        let is_undeclared = |(slot, (before, after)): (u16, (&u16, &u16))| {
+            before != after
+                && known.writes.binary_search(&slot).is_err()
+                && self
+                    .packing
+                    .field(slot)
+                    .is_some_and(|it| it.of(&self.plan.violated) == 0)
+        };
+        let slots = self.unpacked.state.iter().zip(self.unpacked.after(number));
+        if (0..).zip(slots).any(is_undeclared) {
+            return Err(ExpandError::Group(known.label.clone()));
+        }
+        for (word, masks) in change.as_chunks_mut().0.iter_mut().enumerate() {
+            let (read, violated) = (bundle.mask[word], self.plan.violated[word]);
+            *masks = [
+                (read | !self.plan.writes[group][word]) & !violated,
+                (self.packed[word] ^ self.before[word]) & (read | violated),
+            ];
         }
         Ok(())
     }
@@ -108,8 +185,8 @@ impl Successors {
         let known = &self.rules.groups()[group];
         let is_unseen = |slot: &&u16| {
             self.packing.field(**slot).is_some_and(|field| {
-                let bits =
-                    bundle.mask[usize::from(field.word)] | self.violated[usize::from(field.word)];
+                let bits = bundle.mask[usize::from(field.word)]
+                    | self.plan.violated[usize::from(field.word)];
                 bits & field.mask() == 0
             })
         };
@@ -138,44 +215,24 @@ impl Successors {
             return Err(undeclared_access());
         }
         for (number, step) in moves.chunks_exact_mut(stride).enumerate() {
-            let (kept, flipped) = step.split_at_mut(words);
+            let masks = step.as_chunks_mut().0;
             for (slot, once_after) in unseen.iter().zip(&first[number]) {
                 let at = usize::from(*slot);
                 let again_after = number_of(&self.unpacked, number, *slot);
                 let Some(field) = self.packing.field(*slot) else {
                     continue;
                 };
-                let word = usize::from(field.word);
+                let [kept, flipped] = &mut masks[usize::from(field.word)];
                 if *once_after == again_after {
-                    flipped[word] |= u64::from(again_after) << field.shift;
+                    *flipped |= u64::from(again_after) << field.shift;
                 } else if *once_after == once[at] && again_after == self.unpacked.state[at] {
-                    kept[word] |= field.mask();
+                    *kept |= field.mask();
                 } else {
                     return Err(undeclared_access());
                 }
             }
         }
-        self.is_unpacked = false;
-        self.unpack();
+        self.unpacked.open(&self.before);
         Ok(())
     }
-}
-
-/// The renaming of each class, or `None` if every live value is unchanged.
-fn renamings(
-    ranks: &Ranks,
-    known: &Normaliser,
-    before: &[u64],
-    plan: &Plan,
-) -> Option<Vec<Renaming>> {
-    let names: Vec<_> = ranks
-        .iter()
-        .enumerate()
-        .map(|(class, numbers)| Renaming::among(numbers, known.lowest(class)))
-        .collect();
-    let numbers = plan.strong_fields.iter();
-    let mut numbers = numbers.filter_map(|named| named.coding.number(named.field.of(before)));
-    let stays = numbers
-        .all(|Number { class, number }| names[usize::from(class)].get(number) == Some(number));
-    (!stays).then_some(names)
 }

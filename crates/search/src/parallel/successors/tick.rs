@@ -1,176 +1,117 @@
-//! The tick on packed states: whether it is enabled, and its effect, each from cached parts.
+//! The tick in a batch of states: whether it is enabled, and its effect, each from cached parts.
+
+use fencepost_semantics::next_state::TransitionLabel;
 
 use super::Successors;
-use crate::parallel::normalise::Ranks;
-use crate::parallel::pack::{ExpandError, narrow, sort_fields};
-use crate::parallel::plan::{Plan, Urgency};
+use crate::parallel::columns::{BATCH, Columns, Selection};
+use crate::parallel::pack::{Field, sort_fields};
+use crate::parallel::transitions::Transitions;
 
 impl Successors {
-    #[inline]
-    pub(super) fn can_tick<const N: usize>(&mut self, plan: &Plan) -> bool {
-        let last = self.last_due;
-        let mut numbers = (last..plan.dues.len()).chain(0..last);
-        let due = numbers.find(|number| self.is_due::<N>(plan, *number));
-        self.last_due = due.unwrap_or(last);
-        due.is_none()
-    }
-
-    /// Whether any of these [`Plan::dues`] is due in a packed state.
-    pub(in crate::parallel) fn is_any_due(
+    /// Keeps the selected states in which one of these urgency conditions holds.
+    pub(in crate::parallel) fn retain_due(
         &mut self,
-        plan: &Plan,
         dues: &[usize],
-        state: &[u64],
-    ) -> bool {
-        self.is_unpacked = false;
-        self.before.copy_from_slice(state);
-        dues.iter().any(|number| self.is_due::<0>(plan, *number))
+        states: &Columns,
+        selection: &mut Selection,
+    ) {
+        self.lookups.begin();
+        self.enabled.clone_from(selection);
+        self.remove_due(dues.iter().copied(), states);
+        let mut is_due = [true; BATCH];
+        self.enabled
+            .iter()
+            .for_each(|it| is_due[usize::from(*it)] = false);
+        selection.retain(|_, index| is_due[usize::from(index)]);
     }
 
+    fn remove_due(&mut self, dues: impl Iterator<Item = usize>, states: &Columns) {
+        let Successors {
+            plan,
+            lookups,
+            enabled,
+            starts,
+            ..
+        } = self;
+        for due in dues {
+            if enabled.is_empty() {
+                break;
+            }
+            lookups.find(
+                &plan.dues[due],
+                states,
+                enabled,
+                starts,
+                &|learner, list| {
+                    list.push(learner.is_due(due).into());
+                    Ok(true)
+                },
+            );
+            let lists = lookups.lists();
+            enabled.retain(|position, _| lists[starts[position] as usize] == 0);
+        }
+    }
+
+    /// Adds the ticks of the selected states.
     #[inline]
-    fn is_due<const N: usize>(&mut self, plan: &Plan, number: usize) -> bool {
-        let words = if N == 0 { self.before.len() } else { N };
-        let due = &plan.dues[number];
-        let Some(dense) = due.dense else {
-            return self.find_due::<N>(plan, number, due);
-        };
-        let place = dense.place(&self.before[..words]);
-        if self.due[number][place] == 0 {
-            self.due[number][place] = 1 + u8::from(self.ask_due(number));
-        }
-        self.due[number][place] == 2
-    }
-
-    fn find_due<const N: usize>(&mut self, plan: &Plan, number: usize, due: &Urgency) -> bool {
-        self.set_key::<N>(&due.mask);
-        let name = narrow(plan.bundles.len() + number);
-        if let Some(moves) = self.find::<N>(name) {
-            return moves.count != 0;
-        }
-        let is_due = self.ask_due(number);
-        // The move count encodes the result.
-        self.cache.insert(name, &self.key, is_due.into(), &[]);
-        is_due
-    }
-
-    #[cold]
-    fn ask_due(&mut self, due: usize) -> bool {
-        self.unpack();
-        match self.rules.dues() {
-            [] => !self.unpacked.can_tick(),
-            _ => self.rules.is_due(due, &self.unpacked.state),
+    pub(super) fn tick(
+        &mut self,
+        states: &Columns,
+        selection: &[u8],
+        keeps: &impl Fn(u8, TransitionLabel) -> bool,
+        out: &mut Transitions,
+    ) {
+        self.enabled
+            .select(selection, |it| keeps(it, self.tick_kind));
+        self.remove_due(0..self.plan.dues.len(), states);
+        if !self.enabled.is_empty() {
+            self.tick_enabled(states, out);
         }
     }
 
-    pub(super) fn tick<const N: usize>(&mut self, plan: &Plan) -> Result<(), ExpandError> {
-        let words = if N == 0 { self.before.len() } else { N };
-        let first = self.next.len();
-        for at in 0..words {
-            self.next.push(self.before[at] & !plan.timed[at]);
+    fn tick_enabled(&mut self, states: &Columns, out: &mut Transitions) {
+        let Successors {
+            plan,
+            lookups,
+            enabled,
+            starts,
+            ..
+        } = self;
+        let (first, words) = (out.targets.len(), out.words);
+        for source in enabled.iter().copied() {
+            let state = states.state(source).zip(&plan.violated);
+            out.push(
+                source,
+                self.tick_kind,
+                state.map(|(word, violated)| word & !violated),
+            );
         }
-        for number in 0..plan.ticks.len() {
-            match plan.ticks[number].dense {
-                Some(dense) => {
-                    let place = dense.place(&self.before[..words]);
-                    let mut after = self.dense[number][place];
-                    if after == 0 {
-                        after = self.learn_dense(plan, number, place)?;
-                    }
-                    self.next[first + dense.word] |= u64::from(after - 1) << dense.shift;
+        let targets = &mut out.targets[first..];
+        for tick in &plan.ticks {
+            lookups.find(&tick.lookup, states, enabled, starts, &|learner, list| {
+                learner.flips(tick, list).map(|()| true)
+            });
+            for (at, word) in tick.words.iter().enumerate() {
+                let flips = &lookups.lists()[at..];
+                for (target, start) in targets.chunks_exact_mut(words).zip(&*starts) {
+                    target[*word] ^= flips[*start as usize];
                 }
-                None => self.tick_some::<N>(plan, number, first)?,
             }
         }
-        self.kinds.push(self.tick_kind);
-        for list in &plan.timed_lists {
-            sort_fields(list, &mut self.next[first..]);
+        if plan.timed_lists.is_empty() && plan.timed_ranks.is_empty() {
+            return;
         }
-        if plan.tick_renames {
-            self.rename_after_tick(plan, first)?;
-        }
-        Ok(())
-    }
-
-    #[cold]
-    fn learn_dense(
-        &mut self,
-        plan: &Plan,
-        number: usize,
-        place: usize,
-    ) -> Result<u32, ExpandError> {
-        self.pack_tick(plan, number)?;
-        let tick = &plan.ticks[number];
-        let Some(dense) = tick.dense else {
-            return Ok(1);
-        };
-        // A dense index always fits.
-        let after = 1 + u32::try_from(dense.place(&self.packed)).unwrap_or(0);
-        self.dense[number][place] = after;
-        Ok(after)
-    }
-
-    /// Ticks parts that are too wide for a lookup table.
-    fn tick_some<const N: usize>(
-        &mut self,
-        plan: &Plan,
-        number: usize,
-        first: usize,
-    ) -> Result<(), ExpandError> {
-        let words = self.before.len();
-        let tick = &plan.ticks[number];
-        self.set_key::<N>(&tick.mask);
-        let name = narrow(plan.bundles.len() + plan.dues.len() + number);
-        let moves = match self.find::<N>(name) {
-            Some(moves) => moves,
-            None => {
-                self.pack_tick(plan, number)?;
-                let after = self.packed.iter().zip(&tick.mask);
-                let after: Vec<u64> = after.map(|(after, mask)| after & mask).collect();
-                let found = self.cache.insert(name, &self.key, 1, &after);
-                found.expect("a full cache is cleared, so one move always fits")
+        for (source, target) in enabled.iter().zip(targets.chunks_exact_mut(words)) {
+            plan.timed_lists
+                .iter()
+                .for_each(|list| sort_fields(list, target));
+            // The source is normalised, so the target is too unless a counter or id changed.
+            let changed = |it: &Field| it.of(target) != states.field(*it)(*source);
+            if plan.timed_ranks.iter().any(changed)
+                && let Err(error) = lookups.learner.normalise(target)
+            {
+                lookups.exceptions.entry(*source).or_insert(Some(error));
             }
-        };
-        let set = &self.cache.moves()[moves.range(words)];
-        for (next, set) in self.next[first..].iter_mut().zip(set) {
-            *next |= set;
         }
-        Ok(())
-    }
-
-    fn pack_tick(&mut self, plan: &Plan, number: usize) -> Result<(), ExpandError> {
-        self.unpack();
-        let tick = &plan.ticks[number];
-        let next = self.unpacked.tick(&tick.parts);
-        self.packing.pack(next, &mut self.packed)?;
-        let rest = self.packed.iter().zip(&self.before).zip(&tick.mask);
-        if rest
-            .into_iter()
-            .any(|((after, before), mask)| (after ^ before) & !mask != 0)
-        {
-            let part = &self.rules.parts()[usize::from(tick.parts[0])];
-            return Err(ExpandError::Group(part.label.clone()));
-        }
-        Ok(())
-    }
-
-    /// Normalises after the tick, in which values may have died.
-    fn rename_after_tick(&mut self, plan: &Plan, first: usize) -> Result<(), ExpandError> {
-        self.bits.fill((0, 0));
-        let mut fit = true;
-        let fields = plan.strong_fields.iter().zip(&plan.alive);
-        for ((named, by_value), before) in fields.zip(&self.alive) {
-            let after = by_value[usize::from(named.field.of(&self.next[first..]))];
-            self.bits[usize::from(before.word)].1 |= before.bit;
-            self.bits[usize::from(after.word)].0 |= after.bit;
-            fit &= !after.overflows;
-        }
-        // The source state was normalised, so nothing changes unless a value died.
-        if fit && self.bits.iter().all(|(after, before)| after == before) {
-            return Ok(());
-        }
-        let mut state = Vec::new();
-        self.packing.unpack(&self.next[first..], &mut state);
-        self.names.rename(&mut state, &mut Ranks::new());
-        self.packing.pack(&state, &mut self.next[first..])
     }
 }

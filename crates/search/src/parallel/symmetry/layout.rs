@@ -95,17 +95,13 @@ impl Layout {
             let cell = cells.or_default().entry(slot.owner).or_default();
             cell.push(number);
         }
-        let fields = |list: &std::ops::Range<u16>| {
-            let list = list.clone();
-            list.filter_map(|slot| packing.field(slot)).collect()
-        };
         let mut layout = Layout {
             classes: classes
                 .iter()
                 .map(|class| class.iter().copied().map(usize::from).collect())
                 .collect(),
             services: services.iter().map(|_| Service::default()).collect(),
-            lists: rules.lists().iter().map(fields).collect(),
+            lists: packing.lists(|_| true),
             ..Layout::default()
         };
         for client in classes.iter().flatten() {

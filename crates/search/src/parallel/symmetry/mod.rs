@@ -10,8 +10,10 @@
 //! alone.
 
 mod layout;
+#[cfg(test)]
+mod tests;
 
-use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, Owner};
+use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, Owner, SlotType};
 use smallvec::SmallVec;
 
 use self::layout::{Layout, Reference, Span};
@@ -27,7 +29,10 @@ type Order = SmallVec<[usize; 8]>;
 #[derive(Debug)]
 pub(super) struct Symmetry {
     layout: Layout,
+    /// For each state, a permutation-invariant hash of each client, then one word for references to nobody.
     keys: Vec<u64>,
+    /// The hash of one cell in each state.
+    hashes: Vec<u64>,
     /// Scratch states.
     sorted: Vec<u64>,
     other: Vec<u64>,
@@ -44,19 +49,18 @@ impl Symmetry {
             true => rules.like_clients(),
             false => &[],
         };
-        let services = match reductions.servers {
-            true => rules.like_servers(),
-            false => &[],
-        };
+        let mut services = rules.like_servers().to_vec();
+        services.retain(|it| reductions.servers && is_sortable(rules, *it));
         let layout = match classes.is_empty() && services.is_empty() {
             true => Some(Layout::default()),
-            false => Layout::new(rules, packing, classes, services),
+            false => Layout::new(rules, packing, classes, &services),
         };
         debug_assert!(layout.is_some(), "symmetric owners have different slots");
         let layout = layout.unwrap_or_default();
         let state = vec![0; packing.words()];
         Symmetry {
-            keys: vec![0; layout.rows.len()],
+            keys: Vec::new(),
+            hashes: Vec::new(),
             layout,
             sorted: state.clone(),
             other: state.clone(),
@@ -64,14 +68,86 @@ impl Symmetry {
         }
     }
 
-    /// Whether every state is its own representative.
-    pub(super) fn is_trivial(&self) -> bool {
-        self.layout.classes.is_empty() && self.layout.services.is_empty()
+    /// Replaces concatenated packed states by their representatives.
+    pub(super) fn canonicalise(&mut self, states: &mut [u64]) {
+        if self.layout.classes.is_empty() && self.layout.services.is_empty() {
+            return;
+        }
+        let words = self.spare.len();
+        if !self.layout.classes.is_empty() {
+            self.write_keys(states);
+        }
+        for (index, state) in states.chunks_exact_mut(words).enumerate() {
+            let key = |client: &usize| self.keys[index * (self.layout.rows.len() + 1) + client];
+            let is_ascending = |class: &Vec<usize>| {
+                let pairs = class.iter().zip(&class[1..]);
+                pairs.fold(true, |all, (one, next)| all & (key(one) < key(next)))
+            };
+            match self.layout.classes.iter().all(is_ascending) {
+                true => self.layout.sort_servers(state, &mut self.spare),
+                false => self.sort(state, index),
+            }
+        }
     }
 
-    /// Replaces a packed state by its symmetry representative.
-    pub(super) fn canonicalise(&mut self, state: &mut [u64]) {
-        let ties = self.sort_clients(state);
+    fn write_keys(&mut self, states: &[u64]) {
+        let Symmetry {
+            layout,
+            keys,
+            hashes,
+            spare,
+            ..
+        } = self;
+        let (states, clients) = (states.chunks_exact(spare.len()), layout.rows.len());
+        keys.clear();
+        keys.resize(states.len() * (clients + 1), 0);
+        let add = |keys: &mut [u64], client: u16, hash: u64| {
+            let key = &mut keys[clients.min(client.into())];
+            *key = key.wrapping_add(hash);
+        };
+        for cell in &layout.cells {
+            hashes.clear();
+            hashes.resize(states.len(), cell.salt);
+            for span in cell.spans.iter().copied().filter(|it| it.plain != 0) {
+                let width = u64::BITS - span.plain.leading_zeros();
+                for (hash, state) in hashes.iter_mut().zip(states.clone()) {
+                    *hash = hash.rotate_left(width) ^ span.of(state) & span.plain;
+                }
+            }
+            let owners = match cell.owner {
+                Owner::Client(client) | Owner::ServerOfClient(_, _, client) => [Some(client), None],
+                Owner::Clients(one, other) => [Some(one), Some(other)],
+                Owner::World | Owner::Server(..) => [None; 2],
+            };
+            for (role, client) in (0..).zip(owners.into_iter().flatten()) {
+                for (keys, hash) in keys.chunks_exact_mut(clients + 1).zip(&*hashes) {
+                    add(keys, client.into(), mix(*hash).rotate_left(role));
+                }
+            }
+        }
+        for (keys, state) in keys.chunks_exact_mut(clients + 1).zip(states) {
+            for it in &layout.clients_in {
+                add(keys, it.field.of(state).wrapping_sub(it.offset), it.salt);
+            }
+            for it in &layout.ids_in {
+                let id = it.field.of(state).saturating_sub(it.offset);
+                add(
+                    keys,
+                    id / IDS_PER_POOL,
+                    it.salt.wrapping_mul((id % IDS_PER_POOL).into()),
+                );
+            }
+            for it in &layout.sets_in {
+                let set = u64::from(it.field.of(state));
+                (0..narrow(clients))
+                    .for_each(|client| add(keys, client, it.salt * (set >> client & 1)));
+            }
+        }
+    }
+
+    /// Canonicalises the state whose keys are at `index`.
+    fn sort(&mut self, state: &mut [u64], index: usize) {
+        let ties = self.sort_clients(state, index);
         let Symmetry {
             layout,
             sorted,
@@ -94,17 +170,14 @@ impl Symmetry {
     }
 
     /// Sorts each class by key. Returns the groups of positions whose keys are equal but whose order matters.
-    fn sort_clients(&mut self, state: &mut [u64]) -> Vec<Order> {
+    fn sort_clients(&mut self, state: &mut [u64], index: usize) -> Vec<Order> {
         let Symmetry {
             layout,
             keys,
             other,
             ..
         } = self;
-        if layout.classes.is_empty() {
-            return Vec::new();
-        }
-        layout.write_keys(state, keys);
+        let keys = &keys[index * (layout.rows.len() + 1)..][..layout.rows.len()];
         let mut order: Order = (0..keys.len()).collect();
         let mut has_ties = false;
         for class in &layout.classes {
@@ -140,43 +213,6 @@ impl Symmetry {
 }
 
 impl Layout {
-    /// Computes each client's permutation-invariant hash.
-    fn write_keys(&self, state: &[u64], keys: &mut [u64]) {
-        keys.fill(0);
-        let clients = keys.len();
-        let mut add = |client: usize, hash: u64| {
-            if let Some(key) = keys.get_mut(client) {
-                *key = key.wrapping_add(hash);
-            }
-        };
-        for cell in &self.cells {
-            let spans = cell.spans.iter();
-            let hash = spans.fold(cell.salt, |hash, it| mix(hash ^ it.of(state) & it.plain));
-            match cell.owner {
-                Owner::Client(client) | Owner::ServerOfClient(_, _, client) => {
-                    add(client.into(), hash);
-                }
-                Owner::Clients(one, other) => {
-                    add(one.into(), hash);
-                    add(other.into(), mix(hash));
-                }
-                Owner::World | Owner::Server(..) => {}
-            }
-        }
-        for it in &self.clients_in {
-            add(it.field.of(state).wrapping_sub(it.offset).into(), it.salt);
-        }
-        for it in &self.ids_in {
-            let id = it.field.of(state).saturating_sub(it.offset);
-            let number = u64::from(id % IDS_PER_POOL);
-            add((id / IDS_PER_POOL).into(), it.salt.wrapping_mul(number));
-        }
-        for it in &self.sets_in {
-            let set = u64::from(it.field.of(state));
-            (0..clients).for_each(|client| add(client, it.salt * (set >> client & 1)));
-        }
-    }
-
     /// Moves client `order[i]` to position `i`.
     fn permute(&self, state: &[u64], order: &[usize], to: &mut [u64]) {
         to.copy_from_slice(state);
@@ -255,6 +291,15 @@ fn rename(references: &[Reference], renamed: &[u16], state: &mut [u64]) {
             it.field.put(it.offset + new, state);
         }
     }
+}
+
+/// Whether sorting a service's columns gives all states of an orbit the same representative, which rebuilding
+/// counterexamples relies on. It does not if a column refers to its servers, because that changes as they move.
+fn is_sortable(rules: &dyn NextState, service: u8) -> bool {
+    !rules.slots().iter().any(|slot| {
+        matches!(slot.meaning, SlotType::Server(it, _) if it == service)
+            && matches!(slot.owner, Owner::Server(it, _) | Owner::ServerOfClient(it, ..) if rules.like_servers().contains(&it))
+    })
 }
 
 /// Whether client symmetry applies. [`super::cycles`] explains what liveness checks need for it.

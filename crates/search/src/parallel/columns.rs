@@ -1,0 +1,135 @@
+//! Batches of packed states in column-major order, and selections from them.
+//!
+//! The search applies each operation to a whole batch before the next, as a vectorised query engine does (Boncz,
+//! Zukowski and Nes, "MonetDB/X100", 2005). The loops are short and have few branches, and their cache misses overlap.
+
+use super::pack::Field;
+
+/// States per batch. A `u8` indexes a column without a bounds check.
+pub(super) const BATCH: usize = 1 << u8::BITS;
+
+/// One value for each state of a batch.
+pub(super) type Column<T> = [T; BATCH];
+
+/// At most [`BATCH`] states, as one column per word.
+#[derive(Clone, Debug)]
+pub(super) struct Columns {
+    pub(super) words: Vec<Column<u64>>,
+    pub(super) len: usize,
+}
+
+impl Columns {
+    pub(super) fn new(words: usize) -> Columns {
+        Columns {
+            words: vec![[0; BATCH]; words],
+            len: 0,
+        }
+    }
+
+    /// Replaces the states by at most [`BATCH`] others.
+    pub(super) fn load<'a>(&mut self, states: impl IntoIterator<Item = &'a [u64]>) {
+        self.len = 0;
+        for state in states {
+            for (column, word) in self.words.iter_mut().zip(state) {
+                column[self.len] = *word;
+            }
+            self.len += 1;
+        }
+    }
+
+    #[inline]
+    pub(super) fn state(&self, index: u8) -> impl Iterator<Item = u64> {
+        self.words.iter().map(move |it| it[usize::from(index)])
+    }
+
+    /// The function from a state's index to its value of a field.
+    #[inline]
+    pub(super) fn field(&self, field: Field) -> impl Fn(u8) -> u16 {
+        let column = &self.words[usize::from(field.word)];
+        move |index| field.in_word(column[usize::from(index)])
+    }
+
+    pub(super) fn all(&self) -> Selection {
+        Selection::first(self.len)
+    }
+}
+
+/// Ascending indices into a batch.
+#[derive(Clone, Debug)]
+pub(super) struct Selection {
+    indices: Column<u8>,
+    len: usize,
+}
+
+const ASCENDING: Column<u8> = {
+    let (mut indices, mut index) = ([0; BATCH], u8::MAX);
+    while index > 0 {
+        indices[index as usize] = index;
+        index -= 1;
+    }
+    indices
+};
+
+impl Default for Selection {
+    fn default() -> Selection {
+        Selection::first(0)
+    }
+}
+
+impl Selection {
+    #[inline]
+    pub(super) fn first(len: usize) -> Selection {
+        Selection {
+            indices: ASCENDING,
+            len,
+        }
+    }
+
+    /// Sets this to the members of `from` that pass a test, without a branch on its result.
+    #[inline]
+    pub(super) fn select(&mut self, from: &[u8], mut keeps: impl FnMut(u8) -> bool) {
+        let mut len = 0;
+        for index in from {
+            self.indices[len % BATCH] = *index;
+            len += usize::from(keeps(*index));
+        }
+        self.len = len;
+    }
+
+    /// Keeps the members that pass a test. It gets each one's position in the selection, and its index.
+    #[inline]
+    pub(super) fn retain(&mut self, mut keeps: impl FnMut(usize, u8) -> bool) {
+        let mut len = 0;
+        for position in 0..self.len.min(BATCH) {
+            let index = self.indices[position];
+            self.indices[len % BATCH] = index;
+            len += usize::from(keeps(position, index));
+        }
+        self.len = len;
+    }
+}
+
+impl std::ops::Deref for Selection {
+    type Target = [u8];
+
+    #[inline]
+    fn deref(&self) -> &[u8] {
+        &self.indices[..self.len]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn selections_keep_their_order_up_to_a_full_batch() {
+        let mut selection = Selection::default();
+        selection.select(&Selection::first(BATCH), |_| true);
+        assert!(selection.iter().copied().eq(0..=u8::MAX));
+        selection.retain(|_, index| index % 85 == 0);
+        assert_eq!(*selection, [0, 85, 170, 255]);
+        selection.retain(|position, _| position != 1);
+        assert_eq!(*selection, [0, 170, 255]);
+    }
+}

@@ -1,0 +1,115 @@
+//! Looks up selected states in the transition cache, and fills it on a miss.
+
+use std::collections::BTreeMap;
+
+use super::learn::Learner;
+use crate::parallel::Job;
+use crate::parallel::columns::{BATCH, Column, Columns};
+use crate::parallel::pack::ExpandError;
+use crate::parallel::plan::{Bundle, Lookup, Plan};
+use crate::parallel::transition_cache::TransitionCache;
+
+/// Writes the list for the learner's state. Returns `false` if it cannot be cached.
+type Learn<'a> = dyn Fn(&mut Learner, &mut Vec<u64>) -> Result<bool, ExpandError> + 'a;
+
+#[derive(Debug)]
+pub(super) struct Lookups {
+    cache: TransitionCache,
+    keys: Vec<Column<u64>>,
+    pub(super) learner: Learner,
+    /// The first [`Exception`](super::Exception) of each state. Such a state gets a list of zeros.
+    pub(super) exceptions: BTreeMap<u8, Option<ExpandError>>,
+}
+
+impl Lookups {
+    pub(super) fn new(job: &Job) -> Lookups {
+        let words = job.packing.words();
+        Lookups {
+            cache: TransitionCache::new(job.plan.tables.clone(), words, &job.budget),
+            keys: vec![[0; BATCH]; words + job.plan.ranked.words],
+            learner: Learner::new(job),
+            exceptions: BTreeMap::new(),
+        }
+    }
+
+    /// Call before each batch.
+    pub(super) fn begin(&mut self) {
+        self.cache.trim();
+        self.exceptions.clear();
+    }
+
+    #[inline]
+    pub(super) fn lists(&self) -> &[u64] {
+        self.cache.lists()
+    }
+
+    /// Finds the start of each selected state's list, by its position in the selection.
+    pub(super) fn find(
+        &mut self,
+        lookup: &Lookup,
+        states: &Columns,
+        selection: &[u8],
+        starts: &mut Column<u32>,
+        learn: &Learn<'_>,
+    ) {
+        let keys = &mut self.keys[..lookup.key.words()];
+        lookup.key.write(states, selection, keys);
+        let mut learn = |position: usize, list: &mut Vec<u64>| {
+            let index = selection[position];
+            let learned = self.learner.attempt(states, index, |it| learn(it, list));
+            record(&mut self.exceptions, index, learned)
+        };
+        self.cache.find(
+            lookup.table,
+            keys,
+            &mut starts[..selection.len()],
+            &mut learn,
+        );
+    }
+
+    /// As [`Lookups::find`], in the table of a bundle's transitions that change a counter or id.
+    pub(super) fn find_renaming(
+        &mut self,
+        plan: &Plan,
+        bundle: &Bundle,
+        states: &Columns,
+        selection: &[u8],
+        starts: &mut Column<u32>,
+    ) {
+        let (key, ranked) = (&bundle.lookup.key, &plan.ranked);
+        let keys = &mut self.keys[..key.words() + ranked.words];
+        key.write(states, selection, keys);
+        ranked.add_alive(&bundle.outside, states, selection, &mut keys[key.words()..]);
+        let mut learn = |position: usize, list: &mut Vec<u64>| {
+            let (index, is_exact) = (
+                selection[position],
+                ranked.is_exact(&keys[key.words()..], position),
+            );
+            let learn = |it: &mut Learner| Ok(is_exact && it.moves(bundle, list)?.is_some());
+            record(
+                &mut self.exceptions,
+                index,
+                self.learner.attempt(states, index, learn),
+            )
+        };
+        self.cache.find(
+            bundle.renaming_table,
+            keys,
+            &mut starts[..selection.len()],
+            &mut learn,
+        );
+    }
+}
+
+/// Returns whether there is a list to cache.
+fn record(
+    exceptions: &mut BTreeMap<u8, Option<ExpandError>>,
+    index: u8,
+    learned: Result<bool, ExpandError>,
+) -> bool {
+    let is_cached = learned == Ok(true);
+    if !is_cached {
+        exceptions.entry(index).or_insert(learned.err());
+    }
+    is_cached
+}

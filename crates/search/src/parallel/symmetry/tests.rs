@@ -1,0 +1,240 @@
+//! Checks the compiler's claim that servers and clients are interchangeable, state by state.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use fencepost_compiler::lockstep::all;
+use fencepost_compiler::{Compiled, Options};
+use fencepost_language::program::Program;
+use fencepost_loader::{ModelFile, Override};
+use fencepost_semantics::next_state::{AcceptanceCondition, NextState};
+use fencepost_test_support::effort::scale;
+use fencepost_test_support::rng::{Rng, each_seed, seeds};
+use fencepost_test_support::{catalogue, random_model, random_program};
+
+use crate::Limits;
+use crate::parallel::{Job, Reductions};
+
+/// On a random walk, each state must have the same transitions as its representative, up to symmetry. Returns the
+/// number of states that differed from their representatives by a renaming of servers.
+fn compare(program: &Arc<Program>, seed: u64) -> Result<usize, String> {
+    walk(program, true, seed)?;
+    walk(program, false, seed)
+}
+
+/// Facts and marks can refer to one client, so they are compared only if `clients` keep their names.
+fn walk(program: &Arc<Program>, clients: bool, seed: u64) -> Result<usize, String> {
+    let options = Options {
+        merges_servers: false,
+        derives_promises: false,
+        ..Options::default()
+    };
+    let compiled = Compiled::new(program, all(), options).ok();
+    let Some(compiled) = compiled.filter(|it| {
+        if clients {
+            !it.like_clients().is_empty()
+        } else {
+            !it.like_servers().is_empty()
+        }
+    }) else {
+        return Ok(0);
+    };
+    let rules: Arc<dyn NextState> = Arc::new(compiled);
+    let reductions = Reductions {
+        clients,
+        ..Reductions::ALL
+    };
+    let job = Job::new(&rules, &Limits::default(), reductions, 1, Arc::default()).unwrap();
+    let (mut expander, mut reducer) = (job.borrow_expander(), job.borrow_expander());
+    let mut reduce = |state: &[u64]| {
+        let mut state = state.to_vec();
+        reducer.canonicalise(&mut state);
+        state
+    };
+    let (mut rng, mut state, mut renamed) = (Rng::new(seed), job.concrete_initial.clone(), 0);
+    for _ in 0..scale(200, 1000) {
+        let representative = reduce(&state);
+        renamed += usize::from(representative != state);
+        let [one, other] = [&state, &representative].map(|state| {
+            let facts = (!clients && !rules.loops().is_empty()).then(|| expander.facts(state));
+            let steps = expander.concrete(state).ok()?.steps();
+            let steps = steps.map(|(kind, next)| {
+                (
+                    kind.faults,
+                    (!clients).then(|| relevant(&*rules, kind.marks)),
+                    reduce(next),
+                )
+            });
+            Some((facts, steps.collect::<BTreeSet<_>>()))
+        });
+        // After a failed speculation the search discards everything.
+        if one != other && rules.doubts() == 0 {
+            let mut slots = Vec::new();
+            job.packing.unpack(&state, &mut slots);
+            let names = rules.slots().iter().map(|it| &it.name);
+            let slots: Vec<_> = names.zip(slots).filter(|it| it.1 != 0).collect();
+            return Err(format!("{slots:?}: {one:x?} and {other:x?}"));
+        }
+        state = match expander.concrete(&state) {
+            Ok(all) if all.len() > 0 => all.target(rng.below(all.len())).to_vec(),
+            _ => job.concrete_initial.clone(),
+        };
+    }
+    Ok(renamed)
+}
+
+/// For each acceptance condition that allows a transition, the requirements that it meets. The marks themselves can
+/// depend on the order in which a call visits the servers.
+fn relevant(rules: &dyn NextState, marks: u32) -> Vec<Option<Vec<bool>>> {
+    let met = |it: &AcceptanceCondition| {
+        let required = it.each.iter().chain(it.fair.iter().map(|it| &it.0));
+        (marks & it.never == 0).then(|| required.map(|it| marks & it != 0).collect())
+    };
+    rules.loops().iter().map(met).collect()
+}
+
+fn assert_some_are_symmetric(renamed: &[usize]) {
+    let count = renamed.iter().filter(|it| **it > 0).count();
+    println!("{count} of {} programs had states to rename", renamed.len());
+    assert!(count > 0);
+}
+
+#[test]
+fn renaming_preserves_the_transitions_of_random_programs() {
+    assert_some_are_symmetric(&random_program::each(seeds(60, 300), |program| {
+        compare(program, 1)
+    }));
+}
+
+#[test]
+fn renaming_preserves_the_transitions_of_random_texts() {
+    assert_some_are_symmetric(&each_seed(seeds(60, 300), |seed| {
+        let text = random_model::text(seed);
+        match ModelFile::parse("random", &text).and_then(|it| it.model(None, &[])) {
+            Ok(model) => compare(&model.program, seed).map_err(|why| format!("{why}\n{text}")),
+            Err(_) => Ok(0),
+        }
+    }));
+}
+
+/// Its clients also call a service with one server, which names no server of the lock.
+#[test]
+fn the_servers_of_redlock_are_interchangeable() {
+    let file = ModelFile::parse("redlock", catalogue::text("redlock")).unwrap();
+    for setting in [
+        "fenced=true",
+        "adversary.redis.restart=2",
+        "speed=5",
+        "network.redis.delay=[1,2]",
+    ] {
+        let model = file.model(Some("as-specified"), &[Override::parse(setting).unwrap()]);
+        assert_ne!(compare(&model.unwrap().program, 1).unwrap(), 0, "{setting}");
+    }
+}
+
+/// In each case, one call to all servers has a result that depends on their order.
+#[test]
+fn servers_keep_their_names_if_a_call_can_observe_their_order() {
+    let is_reduced = |body: &str| {
+        let text = format!(
+            r#"
+name = "order"
+[service.s]
+servers = 3
+quorum  = "majority"
+code = """
+state
+  owner: grant
+  last:  client
+  mark:  id
+
+operation take
+  owner = caller for 2
+  last = caller
+
+operation all
+  {body}
+"""
+[client.worker]
+copies = 2
+code = """
+loop
+  wait 1
+  s.take at any server
+  s.all from any
+"""
+"#
+        );
+        let model = ModelFile::parse("order", &text).unwrap().model(None, &[]);
+        let compiled = Compiled::new(&model.unwrap().program, all(), Options::default());
+        !compiled.unwrap().like_servers().is_empty()
+    };
+    assert!(is_reduced("owner = caller for 2") && is_reduced("owner = nobody"));
+    for body in [
+        "owner = caller for 2\n  owner = copy of caller for 1",
+        "owner = last for 2",
+        "revoke owner\n  owner = caller for 2",
+        "mark = fresh id\n  return mark",
+    ] {
+        assert!(!is_reduced(body), "{body}");
+    }
+}
+
+#[test]
+fn renaming_preserves_the_transitions_of_every_table() {
+    const DOMAINS: [&str; 3] = ["client", "server of lock", "server of store"];
+    let mut renamed = Vec::new();
+    for (home, outer, inner) in ["state", "shared", "client"].into_iter().flat_map(|home| {
+        DOMAINS
+            .into_iter()
+            .flat_map(move |outer| DOMAINS.map(|inner| (home, outer, inner)))
+    }) {
+        let table = format!("  t: yes/no per {outer} per {inner}");
+        let flip = "t[a][b] = not t[a][b]";
+        let (service, operation, client, step) = match home {
+            "client" => (String::new(), "return", format!("state\n{table}"), flip),
+            _ => (
+                format!("{home}\n{table}"),
+                flip,
+                String::new(),
+                "store.flip(a, b) at any server",
+            ),
+        };
+        let text = format!(
+            r#"
+name = "table"
+[service.lock]
+servers = 2
+code = """
+state
+  f: yes/no
+
+operation flip
+  f = not f
+"""
+[service.store]
+servers = 2
+code = """
+{service}
+
+operation flip(a: {outer}, b: {inner})
+  {operation}
+"""
+[client.worker]
+copies = 2
+code = """
+{client}
+
+loop
+  one: a = any {outer}
+       lock.flip at any server
+  two: b = any {inner}
+       {step}
+"""
+"#
+        );
+        let model = ModelFile::parse("table", &text).unwrap().model(None, &[]);
+        renamed.push(compare(&model.expect(&text).program, 1).expect(&text));
+    }
+    assert_some_are_symmetric(&renamed);
+}
