@@ -3,15 +3,16 @@
 //! The compiler speculates, for example that promises can be derived from grants. A result obtained
 //! under a failed assumption is never used for a verdict.
 
+mod strategy;
+
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
+use self::strategy::{Partial, Strategy};
 use super::cancel::Deadline;
 pub use super::reductions::Reductions;
 use super::result::{Choices, SearchResult};
-use super::sequential::guarded;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::ClassId;
 use fencepost_semantics::interpreter::Product;
@@ -21,22 +22,7 @@ use fencepost_semantics::property::PropertySet;
 
 use super::parallel::cluster::ClusterSession;
 use super::parallel::{LivenessMode, ParallelSearch};
-use super::{
-    Cause, Counterexample, Coverage, Engine, Failure, Limit, Limits, Outcome, Reference, Task,
-    symbolic,
-};
-
-/// States to explore explicitly before trying the symbolic search.
-const EXPLICIT_STATES: usize = 1 << 17;
-
-/// A larger search drops the monitor of each property once it has its counterexample. Smaller in the crate's tests.
-const MONITORED_STATES: usize = if cfg!(test) { 1 << 8 } else { 1 << 19 };
-
-/// An outcome, and the liveness properties that it leaves undecided.
-type Partial = (Outcome, PropertySet);
-
-/// An explicit search of a task, and whether it should stop at the first violation.
-type Search<'a> = dyn Fn(&Task, &Limits, bool) -> Result<Partial, Failure> + 'a;
+use super::{Cause, Counterexample, Coverage, Engine, Failure, Limits, Outcome, Reference, Task};
 
 /// The default engine, which searches the compiled model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +57,7 @@ impl Engine for Fast {
             Ok((outcome, PropertySet::EMPTY))
         };
         let (outcome, _) = cancellable(task, limits, || {
-            self.by_size(task, limits, PropertySet::EMPTY, &search)
+            Strategy::new(self.reductions, PropertySet::EMPTY, &search).run(task, limits)
         })?;
         Ok(outcome)
     }
@@ -97,7 +83,7 @@ impl Engine for Fast {
             Ok((outcome, open.get()))
         };
         let (outcome, open) = cancellable(&both, limits, || {
-            self.by_size(&both, limits, liveness, &search)
+            Strategy::new(self.reductions, liveness, &search).run(&both, limits)
         })?;
         let ruled_out = match outcome.is_whole() {
             true => liveness.iter().filter(|it| !open.contains(*it)).collect(),
@@ -113,78 +99,6 @@ impl Fast {
             threads: self.threads,
             reductions,
         }
-    }
-
-    /// Runs the explicit `search`. If the space is large, it restarts without the monitor of each violated property,
-    /// which multiplies the states. If messages go to several servers, it also tries a symbolic proof of the rest. The
-    /// undecided properties are a subset of `may_be_open`.
-    fn by_size(
-        &self,
-        task: &Task,
-        limits: &Limits,
-        may_be_open: PropertySet,
-        search: &Search<'_>,
-    ) -> Result<Partial, Failure> {
-        let (begin, limits) = (Instant::now(), &limits.begun());
-        let is_symbolic = task
-            .program
-            .network
-            .links
-            .iter()
-            .any(|link| link.server > 0);
-        let has_monitors = task.program.properties.selected.is_none()
-            && task.asked.iter().any(|it| !it.is_about_loops());
-        if self.reductions != Reductions::ALL
-            || limits.states.is_some()
-            || !(is_symbolic || has_monitors)
-        {
-            return search(task, limits, false);
-        }
-        let few = Limits {
-            states: Some(
-                limits.spent.states
-                    + if is_symbolic {
-                        EXPLICIT_STATES
-                    } else {
-                        MONITORED_STATES
-                    },
-            ),
-            ..limits.clone()
-        };
-        let is_stopped = |it: &Outcome| matches!(it.cut_off, Some(Limit::States(_)));
-        let (mut rest, mut violations) = (task.clone(), BTreeMap::new());
-        let (mut outcome, open) = loop {
-            if is_symbolic || violations.is_empty() {
-                let (outcome, open) = search(&rest, &few, false)?;
-                if !is_stopped(&outcome) {
-                    break (outcome, open);
-                }
-                if is_symbolic
-                    && outcome.violations.is_empty()
-                    && outcome.lagged.is_none()
-                    && let Some((outcome, open)) = symbolic_outcome(&rest, limits)
-                    && open.iter().all(|open| may_be_open.contains(open))
-                {
-                    break (outcome, open);
-                }
-            }
-            let (outcome, open) = search(&rest, limits, has_monitors)?;
-            if !has_monitors || !is_stopped(&outcome) || outcome.lagged.is_some() {
-                break (outcome, open);
-            }
-            if outcome.violations.is_empty() {
-                break search(&rest, limits, false)?;
-            }
-            violations.extend(outcome.violations);
-            rest.asked = rest
-                .asked
-                .iter()
-                .filter(|it| !violations.contains_key(it))
-                .collect();
-        };
-        outcome.violations.extend(violations);
-        (outcome.asked, outcome.time) = (task.asked, begin.elapsed());
-        Ok((task.qualify(outcome), open))
     }
 
     /// Searches on a cluster. Process 0 gets the outcome; the others get an empty one.
@@ -309,25 +223,6 @@ fn cancellable(
     })
 }
 
-/// The symbolic outcome and its undecided properties, if no safety property is violated.
-fn symbolic_outcome(task: &Task, limits: &Limits) -> Option<Partial> {
-    let options = Options {
-        derives_promises: false,
-        ..Options::default()
-    };
-    let compiled = Compiled::new(&task.program, task.asked, options).ok()?;
-    // A panic recurs in the explicit search, which reports it.
-    let found = guarded(|| symbolic::explore(&compiled, limits), Vec::new);
-    let found = found.ok()?.filter(|_| !compiled.has_lagged())?;
-    let open = found.open;
-    let outcome = Outcome {
-        coverage: Some(covered(task, &compiled)),
-        bounds: compiled.cutoffs().reasons(),
-        ..outcome(found)
-    };
-    Some((task.qualify(outcome), open))
-}
-
 /// Replays a model error in the interpreter, which knows its source location.
 fn locate_error(task: &Task, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
@@ -400,70 +295,5 @@ fn outcome(found: SearchResult) -> Outcome {
         coverage: None,
         lagged: None,
         time: found.time,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use fencepost_loader::ModelFile;
-    use fencepost_semantics::property::Property;
-
-    const VOTE: &str = r#"
-name    = "vote"
-summary = "Two voters, and servers that are reached late"
-
-[service.vote]
-servers = 2
-quorum  = "majority"
-code = """
-state
-  owner: grant
-
-operation take
-  refuse unless owner is nobody
-  owner = caller for 3
-
-operation free
-  if owner is caller
-    owner = nobody
-"""
-
-[client.voter]
-copies = 2
-code = """
-wait any
-ask:  want
-      ok = vote.take from majority within 4
-      if ok
-        hold
-done: drop
-      send vote.free to all
-"""
-
-[network.vote]
-delay = [1, 2]
-"#;
-
-    #[test]
-    fn symbolic_and_explicit_outcomes_agree() {
-        let file = ModelFile::parse("vote.toml", VOTE).expect("no error");
-        let model = file.model(None, &[]).expect("a model");
-        let asked = [Property::GrantOverlap, Property::DoubleGrant];
-        let task = Task {
-            program: model.program,
-            asked: asked.into_iter().collect(),
-        };
-        let limits = Limits::default();
-        let (symbolic_outcome, open) =
-            symbolic_outcome(&task, &limits).expect("nothing is violated");
-        let fast = Fast {
-            reductions: Reductions::NONE,
-            ..Fast::default()
-        };
-        let fast = fast.explore(&task, &limits).expect("no error");
-        let seen = |outcome: Outcome| (outcome.states, outcome.transitions, outcome.coverage);
-        assert!(open.is_empty() && fast.violations.is_empty());
-        assert_eq!(seen(symbolic_outcome), seen(fast));
     }
 }
