@@ -50,7 +50,7 @@ fn main() -> Fallible<()> {
 struct Run {
     report: Value,
     seconds: f64,
-    peak_mb: u64,
+    peak_mb: usize,
 }
 
 /// Runs the command on a `defaults` variant, and samples its peak memory.
@@ -61,12 +61,9 @@ fn run(arguments: &[&str]) -> Fallible<Run> {
         .args(["--variant", "defaults", "--format", "json"])
         .stdout(output.try_clone()?)
         .spawn()?;
-    let mut peak_kb = 0;
+    let mut peak = 0;
     while child.try_wait()?.is_none() {
-        let status = std::fs::read_to_string(format!("/proc/{}/status", child.id()))?;
-        if let Some(peak) = status.lines().find_map(|it| it.strip_prefix("VmHWM:")) {
-            peak_kb = peak.trim_end_matches("kB").trim().parse()?;
-        }
+        peak = fencepost_test_support::memory::peak_bytes(child.id()).unwrap_or(peak);
         std::thread::sleep(Duration::from_millis(5));
     }
     let seconds = begin.elapsed().as_secs_f64();
@@ -74,7 +71,7 @@ fn run(arguments: &[&str]) -> Fallible<Run> {
     Ok(Run {
         report: serde_json::from_reader(std::io::BufReader::new(output))?,
         seconds,
-        peak_mb: peak_kb / 1024,
+        peak_mb: peak >> 20,
     })
 }
 

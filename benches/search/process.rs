@@ -4,6 +4,8 @@ use std::io::{Read, Seek};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use fencepost_test_support::memory::peak_bytes;
+
 use crate::Fallible;
 
 /// One search.
@@ -39,7 +41,7 @@ pub(crate) fn measure(commands: &mut [Command]) -> Fallible<(Run, String)> {
     while std::mem::take(&mut is_running) {
         std::thread::sleep(Duration::from_millis(10));
         for (child, peak) in &mut children {
-            *peak = peak_bytes(child.id()).unwrap_or(*peak);
+            *peak = peak_bytes(child.id()).map_or(*peak, |it| it as f64);
             match child.try_wait()? {
                 Some(status) if !status.success() => {
                     return Err(format!("a search ended with {status}").into());
@@ -63,12 +65,4 @@ pub(crate) fn measure(commands: &mut [Command]) -> Fallible<(Run, String)> {
         bytes: children.iter().map(|it| it.1).sum(),
     };
     Ok((run, text))
-}
-
-fn peak_bytes(process: u32) -> Option<f64> {
-    let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-    let line = status
-        .lines()
-        .find_map(|line| line.strip_prefix("VmHWM:"))?;
-    Some(1024.0 * line.trim_end_matches("kB").trim().parse::<f64>().ok()?)
 }

@@ -39,13 +39,14 @@ pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
         });
     if job.model.program.timing.is_some() {
         let is_count = |it: &Override| {
-            [".copies=", ".servers=", ".pauses"]
-                .iter()
-                .any(|key| it.argument().contains(key))
+            matches!(
+                it.key().rsplit('.').next(),
+                Some("copies" | "servers" | "pauses")
+            )
         };
         let settings = candidates.map(|it| it.1).filter(is_count);
         let cause = "note: zones multiply with clients, servers and faults, not with durations";
-        return Some(cause.to_owned() + &advice(settings));
+        return Some(cause.to_owned() + &advice(settings, &job.overrides));
     }
     let task = Task {
         program: job.model.program.clone(),
@@ -71,7 +72,7 @@ pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
         .collect();
     savings.sort_by(|one, other| other.0.total_cmp(&one.0));
     (!largest.is_empty()).then(|| {
-        let advice = advice(savings.into_iter().map(|it| it.1));
+        let advice = advice(savings.into_iter().map(|it| it.1), &job.overrides);
         format!(
             "note: in a sample, the most values are taken by {}{advice}",
             largest.join(", ")
@@ -79,13 +80,19 @@ pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
     })
 }
 
-fn advice(settings: impl Iterator<Item = Override>) -> String {
-    let option = |it: Override| format!("--set {}", it.argument());
-    let options: Vec<_> = settings.take(SHOWN).map(option).collect();
+fn advice(settings: impl Iterator<Item = Override>, given: &[Override]) -> String {
+    let settings: Vec<_> = settings.take(SHOWN).collect();
+    let option = |it: &Override| format!("--set {}", it.argument());
+    let options: Vec<_> = settings.iter().map(option).collect();
+    let is_given = |it: &Override| given.iter().any(|old| old.key() == it.key());
+    let replacing = match settings.iter().any(is_given) {
+        true => ", in place of your `--set` of the same key",
+        false => "",
+    };
     match options.is_empty() {
         true => String::new(),
         false => format!(
-            "\n  to shrink the search, try {}\n  that changes the model: verdicts can differ, and a shorter timeout can even add states",
+            "\n  to shrink the search, try {}{replacing}\n  that changes the model: verdicts can differ, and a shorter timeout can even add states",
             listed(&options, "or")
         ),
     }

@@ -219,16 +219,9 @@ fn threads_that_cannot_be_started_are_told_in_words() {
 #[cfg(target_os = "linux")]
 fn peak(arguments: &[&str]) -> (usize, Output) {
     let child = start(command(arguments));
-    let status = format!("/proc/{}/status", child.id());
     let mut peak = 0;
-    // What has ended has no memory any more.
-    while let Some(kib) = std::fs::read_to_string(&status).ok().and_then(|status| {
-        let line = status
-            .lines()
-            .find_map(|line| line.strip_prefix("VmHWM:"))?;
-        line.split_whitespace().next()?.parse::<usize>().ok()
-    }) {
-        peak = kib / 1024;
+    while let Some(bytes) = fencepost_test_support::memory::peak_bytes(child.id()) {
+        peak = bytes >> 20;
         std::thread::sleep(Duration::from_millis(5));
     }
     (peak, child.wait_with_output().unwrap())
@@ -281,4 +274,5 @@ fn a_cut_off_search_names_its_largest_variable_and_the_setting_behind_it() {
     assert_eq!(output.status.code(), Some(3), "{note}");
     assert!(note.contains("`left of redis.owner` (601)"), "{note}");
     assert!(note.contains("try `--set ttl=300`"), "{note}");
+    assert!(note.contains("in place of your `--set`"), "{note}");
 }

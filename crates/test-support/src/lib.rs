@@ -4,6 +4,7 @@
 
 pub mod catalogue;
 pub mod effort;
+pub mod memory;
 pub mod random_model;
 pub mod random_program;
 pub mod random_property;
