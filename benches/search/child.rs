@@ -32,6 +32,8 @@ pub(crate) enum Engine {
     OneThread,
     TwoThreads,
     TwoProcesses,
+    /// Two independent searches at the same time, to show what the second core adds.
+    TwoCopies,
     Stateright,
     /// Every property, with its counterexample.
     AllProperties,
@@ -40,17 +42,18 @@ pub(crate) enum Engine {
 }
 
 impl Engine {
-    const ALL: [Engine; 6] = [
+    const ALL: [Engine; 7] = [
         Engine::OneThread,
         Engine::TwoThreads,
         Engine::TwoProcesses,
+        Engine::TwoCopies,
         Engine::Stateright,
         Engine::AllProperties,
         Engine::Check,
     ];
 
     pub(crate) fn run(self, model: Configuration) -> Fallible<Run> {
-        let count = if matches!(self, Engine::TwoProcesses) {
+        let count = if matches!(self, Engine::TwoProcesses | Engine::TwoCopies) {
             2
         } else {
             1
@@ -105,7 +108,9 @@ pub(crate) fn main(arguments: &[String]) -> Fallible<()> {
     };
     let unlimited = Limits::default();
     let outcome = match engine.ok_or("unknown engine")? {
-        Engine::OneThread => fast(1, Reductions::NONE).explore(&task, &unlimited)?,
+        Engine::OneThread | Engine::TwoCopies => {
+            fast(1, Reductions::NONE).explore(&task, &unlimited)?
+        }
         Engine::TwoThreads => fast(2, Reductions::NONE).explore(&task, &unlimited)?,
         Engine::TwoProcesses => {
             let limits = Limits {

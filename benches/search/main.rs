@@ -60,6 +60,7 @@ fn against_spin() -> Fallible<()> {
         "stateright: memory",
         "2 threads: speed",
         "2 processes: speed",
+        "2 copies: throughput",
     ]);
     let mut speed_ups = Vec::new();
     for model in models::SAFETY.map(Configuration) {
@@ -72,18 +73,19 @@ fn against_spin() -> Fallible<()> {
                 verifier.run()?,
                 Engine::TwoThreads.run(model)?,
                 Engine::TwoProcesses.run(model)?,
+                Engine::TwoCopies.run(model)?,
             ];
             match others.iter().find(|it| it.states != states) {
                 Some(other) => {
                     Err(format!("{model}: {} states instead of {states}", other.states).into())
                 }
-                None => Ok([own, others[0], others[1], others[2]]),
+                None => Ok([own, others[0], others[1], others[2], others[3]]),
             }
         })?;
         let speed_up = median(&rounds, |[own, spin, ..]| spin.seconds / own.seconds);
         speed_ups.push(speed_up);
         println!(
-            "| {model} | {states} | {:.1} | {:.1} | {speed_up:.1} | {:.0} | {:.0} | {:.0} | {:.0} | {:.2} | {:.2} |",
+            "| {model} | {states} | {:.1} | {:.1} | {speed_up:.1} | {:.0} | {:.0} | {:.0} | {:.0} | {:.2} | {:.2} | {:.2} |",
             median(&rounds, |[own, ..]| own.seconds),
             median(&rounds, |[own, ..]| own.bytes_per_state()),
             median(&rounds, |[own, spin, ..]| spin.bytes / own.bytes),
@@ -92,10 +94,12 @@ fn against_spin() -> Fallible<()> {
                 / own.seconds_per_state()),
             median(&rounds, |[own, ..]| stateright.bytes_per_state()
                 / own.bytes_per_state()),
-            median(&rounds, |[own, _, threads, _]| own.seconds
+            median(&rounds, |[own, _, threads, ..]| own.seconds
                 / threads.seconds),
-            median(&rounds, |[own, .., processes]| own.seconds
+            median(&rounds, |[own, .., processes, _]| own.seconds
                 / processes.seconds),
+            median(&rounds, |[own, .., copies]| 2.0 * own.seconds
+                / copies.seconds),
         );
     }
     let mean = speed_ups.iter().map(|it| it.ln()).sum::<f64>() / speed_ups.len() as f64;

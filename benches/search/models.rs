@@ -9,8 +9,9 @@ use fencepost_semantics::property::{Property, PropertySet};
 use crate::Fallible;
 
 /// Searched for the two properties of [`safety`].
-pub(crate) const SAFETY: [&str; 8] = [
+pub(crate) const SAFETY: [&str; 10] = [
     "redis-single as-documented ttl=200",
+    "redis-single as-documented ttl=400",
     "redis-single as-documented ttl=10 client.worker.copies=3",
     "redlock as-specified client.worker.copies=3",
     "etcd-mutex pauses ttl=12",
@@ -18,6 +19,7 @@ pub(crate) const SAFETY: [&str; 8] = [
     "chubby pauses lease=4 client.worker.copies=3",
     "kubernetes-lease pauses lease-duration=60 renew-deadline=40 retry-period=2",
     "kubernetes-lease as-documented lease-duration=6 client.candidate.copies=3",
+    "kubernetes-lease pauses lease-duration=6 client.candidate.copies=3",
 ];
 
 /// Also searched for all properties.
