@@ -10,7 +10,7 @@ mod user_properties;
 
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Engine, Fast, Limits, Reference, StaterightBfs, Task};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyId, carrier};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::random_model::text;
@@ -50,8 +50,18 @@ fn small_models_get_their_known_verdicts() {
             .filter_map(|line| line.strip_prefix("# expect "))
         {
             let (name, verdict) = expectation.split_once(": ").unwrap();
-            let property = Property::from_name(name).unwrap();
-            assert_eq!(property.not_asked(&program), None, "{text}");
+            let (program, property) = match Property::from_name(name) {
+                Some(property) => {
+                    assert_eq!(property.not_asked(&program), None, "{text}");
+                    (program.clone(), property)
+                }
+                None => {
+                    assert_eq!(name, "assertions");
+                    let selected = PropertyId::stated_in(&program)[0].select(&program).unwrap();
+                    let property = carrier::of(&selected).unwrap();
+                    (selected, property)
+                }
+            };
             let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
             for engine in &engines[..scale(1, 2)] {
                 let (outcome, program) = fencepost_search::explore_widened(

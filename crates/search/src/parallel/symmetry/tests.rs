@@ -152,7 +152,7 @@ operation take
   owner = caller for 2
   last = caller
 
-operation all
+operation visit
   {body}
 """
 [client.worker]
@@ -161,7 +161,7 @@ code = """
 loop
   wait 1
   s.take at any server
-  s.all from any
+  s.visit from any
 """
 "#
         );
