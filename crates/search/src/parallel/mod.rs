@@ -69,7 +69,7 @@ pub(crate) use self::sample::slot_values;
 use self::space::Space;
 use self::store::Store;
 pub use super::reductions::Reductions;
-use super::result::{Property, PropertySet, SearchResult};
+use super::result::{PropertySet, SearchResult};
 use super::sequential::{Cost, guarded};
 use fencepost_semantics::next_state::NextState;
 
@@ -353,8 +353,8 @@ impl Job {
             found.violations = paths::to_violations(space, &first, threads);
         }
         let mut violated = first.keys().map(|bit| self.violable[*bit]);
-        match violated.find(|property| !found.violations.contains_key(property)) {
-            Some(property) if found.cut_off.is_none() => self.lost(property),
+        match violated.all(|property| found.violations.contains_key(&property)) {
+            false if found.cut_off.is_none() => self.lost(),
             _ => Ok(()),
         }
     }
@@ -389,7 +389,7 @@ impl Job {
                 match result {
                     Ok(CycleVerdict::None) => {}
                     Ok(CycleVerdict::Found(lasso)) => lassos.push((property, lasso)),
-                    Ok(CycleVerdict::Lost) if !self.merges_clients => self.lost(property)?,
+                    Ok(CycleVerdict::Lost) if !self.merges_clients => self.lost()?,
                     Ok(CycleVerdict::Open | CycleVerdict::Lost) => found.open.insert(property),
                     Err(limit) => found.cut_off = Some(limit),
                 }
@@ -405,12 +405,11 @@ impl Job {
     }
 
     /// A violation without a counterexample is an internal error, unless the search is void anyway.
-    fn lost(&self, property: Property) -> Result<(), Failure> {
+    fn lost(&self) -> Result<(), Failure> {
         if self.rules.doubts() != 0 {
             return Ok(());
         }
-        let name = property.name();
-        let message = format!("`{name}` is violated, but its counterexample could not be rebuilt");
+        let message = "a property is violated, but its counterexample could not be rebuilt";
         Err(Failure::new(Cause::World, message))
     }
 }
