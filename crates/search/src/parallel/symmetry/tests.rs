@@ -148,7 +148,9 @@ state
   last:  client
   mark:  id
 
-operation take
+operation take(mine: id)
+  refuse if last is caller and mark is mine
+  mark = mine
   owner = caller for 2
   last = caller
 
@@ -160,8 +162,8 @@ copies = 2
 code = """
 loop
   wait 1
-  s.take at any server
-  s.visit from any
+  one: s.take(fresh id) at any server
+  two: s.visit from any
 """
 "#
         );
