@@ -203,7 +203,7 @@ impl<'a> Evaluator<'a> {
                 Stmt::Choose(var, count) => {
                     let count = self.value(count);
                     if count > MAX_CHOICES {
-                        return Err(Exit::Fail("a choice has more than 256 alternatives"));
+                        return Err(Exit::Fail("a choice has more than 255 alternatives"));
                     }
                     if self.choices == self.path.len() {
                         self.path.push((0, count));

@@ -35,7 +35,7 @@ pub use crate::layout::{MAX_RAISES, Sort};
 /// A transition fails when it executes more [`Stmt::Line`]s than this. Every cycle of gotos contains one.
 pub const MAX_LINES: u32 = 10_000;
 /// A [`Stmt::Choose`] among more alternatives than this fails.
-pub const MAX_CHOICES: i32 = 256;
+pub const MAX_CHOICES: i32 = 255;
 
 /// A lowered program.
 ///

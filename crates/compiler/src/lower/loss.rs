@@ -80,8 +80,24 @@ impl Builder<'_> {
 /// The subsets of `count` messages that can be spared, as bit masks, largest first. Of several messages at
 /// least one is spared. A count with too many subsets yields just enough of them for the choice to fail.
 fn spared_subsets(count: usize) -> Vec<i32> {
-    let bits = count.min(MAX_CHOICES.ilog2() as usize + 1);
+    let bits = count.min((MAX_CHOICES + 1).ilog2() as usize + 1);
     let mut subsets: Vec<i32> = (i32::from(count > 1)..1 << bits).collect();
     subsets.sort_by_key(|it| Reverse(it.count_ones()));
     subsets
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn subsets_are_complete_or_too_many_to_choose_from() {
+        for count in 2..=64 {
+            let listed = crate::layout::to_i32(spared_subsets(count).len());
+            assert!(
+                listed > MAX_CHOICES || listed == (1 << count) - 1,
+                "{count}"
+            );
+        }
+    }
 }

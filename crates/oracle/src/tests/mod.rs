@@ -294,3 +294,24 @@ fn one_search_with_merged_notices_proves_nothing() {
         "unknown"
     );
 }
+
+#[test]
+fn both_back_ends_allow_255_alternatives_and_no_more() {
+    for (highest, is_allowed) in [(254, true), (255, false)] {
+        let client = format!("x = any n in 0..{highest} where n >= 0\neffect e for x");
+        let task = Task {
+            program: with_code("operation op\n  return", &client)
+                .unwrap()
+                .program,
+            asked: [Property::DuplicateEffect].into_iter().collect(),
+        };
+        let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
+        for engine in engines {
+            let error = engine.explore(&task, &Limits::default()).err();
+            assert_eq!(
+                error.map(|it| it.message.contains("at most 255")),
+                (!is_allowed).then_some(true)
+            );
+        }
+    }
+}
