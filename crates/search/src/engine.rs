@@ -54,11 +54,16 @@ impl Task {
         outcome
     }
 
-    pub(super) fn with(&self, more: PropertySet) -> Task {
+    /// The same program with other properties.
+    pub(super) fn asking(&self, asked: PropertySet) -> Task {
         Task {
-            asked: self.asked.union(more),
+            asked,
             ..self.clone()
         }
+    }
+
+    pub(super) fn with(&self, more: PropertySet) -> Task {
+        self.asking(self.asked.union(more))
     }
 }
 

@@ -197,23 +197,22 @@ fn all_passes(
         return Reference.explore(task, limits);
     }
     let mut walks = walks(task.asked).into_iter();
-    let of = |asked| Task {
-        asked,
-        ..task.clone()
-    };
     let first = walks.next().unwrap_or(PropertySet::EMPTY);
     let liveness = walks.clone().fold(PropertySet::EMPTY, PropertySet::union);
     let is_liveness = first.iter().any(Property::is_about_loops);
     let (mut outcome, ruled_out) = match is_liveness || liveness.is_empty() {
-        true => (engine.explore(&of(first), limits)?, PropertySet::EMPTY),
-        false => engine.explore_and_rule_out(&of(first), liveness, limits)?,
+        true => (
+            engine.explore(&task.asking(first), limits)?,
+            PropertySet::EMPTY,
+        ),
+        false => engine.explore_and_rule_out(&task.asking(first), liveness, limits)?,
     };
     for walk in walks {
         if walk.iter().all(|property| ruled_out.contains(property)) {
             continue;
         }
         // Even after a cutoff, because all processes of a cluster must run the same passes.
-        let next = engine.explore(&of(walk), limits)?;
+        let next = engine.explore(&task.asking(walk), limits)?;
         outcome.violations.extend(next.violations);
         outcome.cut_off = outcome.cut_off.or(next.cut_off);
         outcome.bounds.extend(next.bounds);

@@ -82,7 +82,7 @@ impl<'a> Strategy<'a> {
     }
 
     fn is_small(&self, task: &Task, limits: &Limits) -> Result<bool, Failure> {
-        let (bare, _) = self.up_to(FEW_STATES, &asking(task, PropertySet::EMPTY), limits)?;
+        let (bare, _) = self.up_to(FEW_STATES, &task.asking(PropertySet::EMPTY), limits)?;
         Ok(bare.is_whole())
     }
 
@@ -93,12 +93,12 @@ impl<'a> Strategy<'a> {
         groups: &[PropertySet],
         limits: &Limits,
     ) -> Result<Partial, Failure> {
-        let (mut all, mut open) = self.together(&asking(task, groups[0]), None, limits)?;
+        let (mut all, mut open) = self.together(&task.asking(groups[0]), None, limits)?;
         for group in &groups[1..] {
             if all.cut_off.is_some() || all.lagged.is_some() {
                 break;
             }
-            let (next, undecided) = self.together(&asking(task, *group), None, limits)?;
+            let (next, undecided) = self.together(&task.asking(*group), None, limits)?;
             all.states = all.states.saturating_add(next.states);
             all.transitions = all.transitions.saturating_add(next.transitions);
             all.depth = all.depth.max(next.depth);
@@ -168,13 +168,6 @@ fn has_monitors(task: &Task) -> bool {
 /// Whether a search ended at its state limit or, as requested, at a violation.
 fn is_stopped(outcome: &Outcome) -> bool {
     matches!(outcome.cut_off, Some(Limit::States(_)))
-}
-
-fn asking(task: &Task, asked: PropertySet) -> Task {
-    Task {
-        asked,
-        ..task.clone()
-    }
 }
 
 /// Each safety property alone, then all liveness properties, which share their monitors.

@@ -196,13 +196,10 @@ impl<G: Subgraph> Dfs<G> {
         self.leave(&frame);
     }
 
-    /// Handles a frame's last edge, to a visited state. If that state's component is incomplete, the edge lies in it.
+    /// Handles a frame's last edge, to a visited state whose component is incomplete. The edge lies in that component.
     fn reach_back(&mut self, from: &mut Frame, to: u32) {
         let component = &mut self.found.component;
         let reached = component[to as usize];
-        if reached >= self.rank {
-            return; // A completed component.
-        }
         from.seen.marks |= from.marks;
         from.has_cycle = true;
         if reached < component[from.state as usize] {
@@ -231,8 +228,8 @@ impl<G: Subgraph> Dfs<G> {
             if !frame.is_root {
                 before.seen.marks |= frame.seen.marks;
                 before.seen.facts |= frame.seen.facts;
+                self.reach_back(&mut before, frame.state);
             }
-            self.reach_back(&mut before, frame.state);
             self.path.push(before);
         }
     }

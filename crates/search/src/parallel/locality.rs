@@ -40,12 +40,11 @@ impl Locality {
             .iter()
             .filter_map(|group| group.needs.first());
         let needed: Vec<u16> = needed.map(|(slot, _)| *slot).collect();
-        let key_mask = packing.mask(&shared);
         let count = |mask: &[u64]| mask.iter().map(|bits| bits.count_ones()).sum::<u32>();
         let mut partition_mask =
             packing.mask(shared.iter().filter(|slot| is_steady(rules, **slot)));
         if count(&partition_mask) < MIN_PARTITION_BITS {
-            partition_mask.clone_from(&key_mask);
+            partition_mask = packing.mask(&shared);
         }
         if count(&partition_mask) < MIN_PARTITION_BITS {
             partition_mask = packing.mask(shared.iter().chain(&needed));

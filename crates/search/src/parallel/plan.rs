@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 
+use super::columns::Columns;
 use super::key::Key;
 use super::key_table::KeyTable;
 use super::normalise::Normaliser;
@@ -127,6 +128,13 @@ impl Plan {
             timed_ranks: fields.filter(|it| is_timed(it.slot)).collect(),
             ranked,
         }
+    }
+
+    /// A state of a batch as the source of a transition: without its violations.
+    #[inline]
+    pub(super) fn source(&self, states: &Columns, index: u8) -> impl Iterator<Item = u64> {
+        let words = states.state(index).zip(&self.violated);
+        words.map(|(word, violated)| word & !violated)
     }
 }
 

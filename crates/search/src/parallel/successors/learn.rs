@@ -51,10 +51,8 @@ impl Learner {
         index: u8,
         evaluate: impl FnOnce(&mut Learner) -> Result<T, ExpandError>,
     ) -> Result<T, ExpandError> {
-        let state = states.state(index).zip(&self.plan.violated);
         self.before.clear();
-        self.before
-            .extend(state.map(|(word, violated)| word & !violated));
+        self.before.extend(self.plan.source(states, index));
         let run = || {
             self.unpacked.open(&self.before);
             evaluate(self)

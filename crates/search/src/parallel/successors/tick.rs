@@ -79,12 +79,7 @@ impl Successors {
         } = self;
         let (first, words) = (out.targets.len(), out.words);
         for source in enabled.iter().copied() {
-            let state = states.state(source).zip(&plan.violated);
-            out.push(
-                source,
-                self.tick_kind,
-                state.map(|(word, violated)| word & !violated),
-            );
+            out.push(source, self.tick_kind, plan.source(states, source));
         }
         let targets = &mut out.targets[first..];
         for tick in &plan.ticks {
