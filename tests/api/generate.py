@@ -1,6 +1,6 @@
 """Prints Rust code that compiles only while a release's public API is intact.
 
-Usage: generate.py RUSTDOC_JSON. See docs/testing.md.
+Usage: generate.py DIRECTORY_OF_RUSTDOC_JSON [EARLIER_OUTPUT...]. See docs/testing.md.
 """
 
 import json
@@ -9,7 +9,7 @@ import sys
 from collections import deque
 from pathlib import Path
 
-CRATE = json.loads(Path(sys.argv[1]).read_text())
+ID_FIELDS = {"id", "items", "impls", "variants", "fields", "tuple", "root"}
 IGNORED_TRAITS = {"Drop", "Freeze", "StructuralPartialEq", "TrivialClone", "UnsafeUnpin"}
 PRELUDE = set(
     "Box Clone Copy Default Eq Fn FnMut FnOnce From Into IntoIterator Iterator Option Ord "
@@ -22,43 +22,69 @@ def tagged(value):
     return (value, None) if isinstance(value, str) else next(iter(value.items()))
 
 
-def item(number):
-    return CRATE["index"][str(number)]
+def load(file):
+    """Reads a crate, and replaces its ids by keys that are the same in every crate."""
+    crate = json.loads(file.read_text())
+
+    def key_of(number):
+        known = crate["paths"].get(str(number))
+        return (known["kind"], *known["path"]) if known else (number, file.stem)
+
+    def rekey(value, field=None):
+        if isinstance(value, dict):
+            return {name: rekey(it, name) for name, it in value.items()}
+        if isinstance(value, list):
+            return [rekey(it, field) for it in value]
+        return key_of(value) if isinstance(value, int) and field in ID_FIELDS else value
+
+    return [rekey(it) for it in crate["index"].values() if it["crate_id"] == 0]
+
+
+DOCS = Path(sys.argv[1])
+VERSION = json.loads((DOCS / "fencepost.json").read_text())["crate_version"]
+ITEMS = {it["id"]: it for file in sorted(DOCS.glob("fencepost*.json")) for it in load(file)}
+item = ITEMS.__getitem__
 
 
 def public_paths():
     """Maps each item to its public paths, shortest first."""
-    paths, queue = {}, deque([("", CRATE["root"])])
+    paths, queue = {}, deque([("", ("module", "fencepost"))])
     while queue:
         prefix, module = queue.popleft()
-        for number in item(module)["inner"]["module"]["items"]:
-            name = item(number)["name"]
-            if use := item(number)["inner"].get("use"):
-                name, number = use["name"], use["id"]
+        for key in item(module)["inner"]["module"]["items"]:
+            name = item(key)["name"]
+            if use := item(key)["inner"].get("use"):
+                name, key = use["name"], use["id"]
                 if use["is_glob"]:
-                    if str(number) in CRATE["index"]:
-                        queue.append((prefix, number))
+                    queue.append((prefix, key))
                     continue
-            paths.setdefault(number, []).append(prefix + name)
-            if str(number) in CRATE["index"] and "module" in item(number)["inner"]:
-                queue.append((f"{prefix}{name}::", number))
+            if item(key)["visibility"] != "public":
+                continue  # A private module that shares its name with a re-exported function.
+            paths.setdefault(key, []).append(prefix + name)
+            if "module" in item(key)["inner"]:
+                queue.append((f"{prefix}{name}::", key))
     return paths
 
 
 PATHS = public_paths()
 
 
-def name_of(number):
-    if number in PATHS:
-        return PATHS[number][0]
-    crate, *modules, name = CRATE["paths"][str(number)]["path"]
-    if crate == "fencepost":
-        return "_"  # It appears in a public field but has no public path.
+def name_of(key):
+    if key in PATHS:
+        return PATHS[key][0]
+    _, crate, *modules, name = key
+    if crate.startswith("fencepost"):
+        return "_"  # It appears in a public item but has no public path.
     if crate not in ("core", "alloc", "std"):
         return f"{crate.removesuffix('_core')}::{name}"
     if name in PRELUDE and modules[0] not in ("fmt", "io"):
         return name
     return "::".join(["std", *modules[: 2 if "atomic" in modules else 1], name])
+
+
+def is_inferred(code):
+    """Whether the code has a `_` type, which cannot appear in a signature."""
+    return re.search(r"(?<!')\b_\b", code) is not None
 
 
 def angled(parts):
@@ -75,7 +101,7 @@ def returns(signature):
 
 def path_of(path):
     name = name_of(path["id"])
-    if not path["args"]:
+    if not path["args"] or name == "_":
         return name
     kind, args = tagged(path["args"])
     if kind == "parenthesized":
@@ -156,9 +182,13 @@ def function(path, it, owners=()):
             inputs["a"] = "&'s " + inputs["a"][1:]
             lifetime = {"params": [{"name": "'s", "kind": {}}], "where_predicates": []}
             owners = [{"generics": lifetime}, *owners]
-    parameters = ", ".join(f"{name}: {ty}" for name, ty in inputs.items())
+    parameters = ", ".join(f"{name}: {ty}" for name, ty in inputs.items() if not is_inferred(ty))
+    arguments = [f"any::<{ty}>()" if is_inferred(ty) else name for name, ty in inputs.items()]
+    body = f"{path}({', '.join(arguments)})"
+    if is_inferred(result):
+        body, result = f"let _: {result.removeprefix(' -> ')} = {body};", ""
     head = "const " * it["header"]["is_const"] + header("f", [*owners, it], parameters, result)
-    return f"{head} {{ {path}({', '.join(inputs)}) }}"
+    return f"{head} {{ {body} }}"
 
 
 def arm(path, definition, shape):
@@ -168,7 +198,7 @@ def arm(path, definition, shape):
     is_open = None in fields or "non_exhaustive" in definition["attrs"]
     is_open |= isinstance(it, dict) and it["has_stripped_fields"]
     names, checks = [], ""
-    for field in (item(number) for number in fields if number is not None):
+    for field in (item(key) for key in fields if key is not None):
         name = field["name"]
         binding = f"x{name}" if name.isdigit() else name
         names.append(name if name == binding else f"{name}: {binding}")
@@ -192,7 +222,7 @@ def data_type(path, definition, it):
         body = f" {arm(path, definition, it['kind'])} "
     yield f"{header('f', [it], 'x: &' + instance(path, it))} {{ match x {{{body}}} }}"
     traits = {}
-    for block in (item(number)["inner"]["impl"] for number in it["impls"]):
+    for block in (item(key)["inner"]["impl"] for key in it["impls"]):
         if block["blanket_impl"] or block["is_negative"]:
             continue
         this = type_of(block["for"])
@@ -205,13 +235,14 @@ def data_type(path, definition, it):
             if "Deserialize" in trait:
                 trait = "serde::de::DeserializeOwned"
             trait = trait.replace("std::panic::", "").replace("std::fmt::", "")
-            traits.setdefault((header("f", [block]), this), []).append(trait)
+            trait = trait.replace("<&", "<&'static ")
+            if not is_inferred(trait):
+                traits.setdefault((header("f", [block]), this), []).append(trait)
     for (head, this), names in traits.items():
         if head == "fn f()":
             yield f"{head} {{ implements!({this}: {' + '.join(names)}); }}"
         else:
             head = head.replace("()", f"(x: {this}) -> impl {' + '.join(names)}", 1)
-            head = head.replace("<&", "<&'static ")
             yield f"{head} {{ x }}"
 
 
@@ -251,14 +282,14 @@ def checks_of(path, definition, owners=()):
 
 
 def main():
-    print(f"//! The public API of {CRATE['crate_version']}, written by `generate.py`.")
+    earlier = "".join(Path(file).read_text() for file in sys.argv[2:])
+    print(f"//! What {VERSION} adds to the checks of earlier releases, written by `generate.py`.")
     print("\nuse super::*;")
-    for number, paths in sorted(PATHS.items(), key=lambda entry: entry[1]):
-        print(f"\nuse fencepost::{{{', '.join(f'{path} as _' for path in paths)}}};")
-        if str(number) not in CRATE["index"]:
-            continue  # Re-exported from a member crate, so only its path is known here.
-        for check in checks_of(paths[0], item(number)):
-            print(f"const _: () = {{ {check} }};")
+    for key, paths in sorted(PATHS.items(), key=lambda entry: entry[1]):
+        checks = [f"use fencepost::{{{', '.join(f'{path} as _' for path in paths)}}};"]
+        checks += (f"const _: () = {{ {check} }};" for check in checks_of(paths[0], item(key)))
+        if checks := [check for check in checks if check not in earlier]:
+            print("", *checks, sep="\n")
 
 
 if __name__ == "__main__":

@@ -18,6 +18,11 @@ use fencepost::*;
 /// Requires exactly the type `&T`; a plain `&T` parameter would allow coercions.
 fn is<T: ?Sized>(_: impl std::ops::Deref<Target = T>) {}
 
+/// Stands for an argument whose type has no public path.
+const fn any<T>() -> T {
+    unreachable!()
+}
+
 macro_rules! implements {
     ($type:ty: $($bounds:tt)+) => {
         fn check<Checked: $($bounds)+>() {}
@@ -30,3 +35,5 @@ macro_rules! implements {
 mod facade;
 #[rustfmt::skip]
 mod v0_1;
+#[rustfmt::skip]
+mod v0_2;
