@@ -1,10 +1,8 @@
 //! Syntactic queries over a program, by plain traversal. Unreachable code counts too.
 
 use fencepost_language::program::{
-    Base, ClientId, CodeId, Domain, Expr, Instruction, Literal, Place, Program, ThreadId, Type,
-    Variable,
+    Base, ClientId, CodeId, Domain, Expr, Instruction, Literal, Program, ThreadId, Type, Variable,
 };
-use fencepost_language::resolve::visit::each_expr;
 
 /// All lines that a client executes, each with its thread unless it is in a handler.
 pub(crate) fn client_lines(
@@ -28,33 +26,20 @@ pub(crate) fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &In
     program.codes[usize::from(code)].lines.iter()
 }
 
-/// The place that a line of server code modifies.
-pub(crate) fn assigned_place(line: &Instruction) -> Option<&Place> {
-    match line {
-        Instruction::Set(place, _)
-        | Instruction::Grant { place, .. }
-        | Instruction::Clear(place)
-        | Instruction::Revoke(place)
-        | Instruction::Raise(place)
-        | Instruction::StartTimer(place, _)
-        | Instruction::Push(place, _)
-        | Instruction::Remove(place, _) => Some(place),
-        _ => None,
-    }
-}
-
 /// Whether a line of server code has an effect outside its server.
 pub(crate) fn affects_others(line: &Instruction) -> bool {
     matches!(
         line,
         Instruction::Send(_) | Instruction::Notify { .. } | Instruction::Write(..)
-    ) || assigned_place(line).is_some_and(|it| matches!(it.base, Base::Shared(_)))
+    ) || line
+        .written_places()
+        .any(|it| matches!(it.base, Base::Shared(_)))
 }
 
 pub(crate) fn code_has_expr(program: &Program, code: CodeId, test: impl Fn(&Expr) -> bool) -> bool {
-    let mut found = false;
-    lines(program, code).for_each(|line| each_expr(line, &mut |it| found |= test(it)));
-    found
+    lines(program, code)
+        .flat_map(Instruction::expressions)
+        .any(test)
 }
 
 pub(crate) fn has_expr(program: &Program, test: impl Fn(&Expr) -> bool) -> bool {

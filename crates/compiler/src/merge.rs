@@ -11,7 +11,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::property::can_come_twice;
 
-use crate::inspect::{affects_others, assigned_place, code_has_expr, has_domain, has_type, lines};
+use crate::inspect::{affects_others, code_has_expr, has_domain, has_type, lines};
 
 /// The reduced program and, for each service, how many servers each remaining server represents.
 pub(crate) fn merge_servers(program: &Arc<Program>) -> (Arc<Program>, Vec<u8>) {
@@ -83,7 +83,7 @@ fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
             .all(|it| !it.waits && is_replicable(program, it.code))
         && service_code.all(|code| {
             !lines(program, code)
-                .filter_map(assigned_place)
+                .flat_map(Instruction::written_places)
                 .any(|it| matches!(it.base, Base::Server(_)))
                 && !code_has_expr(program, code, |it| *it == Expr::MeServer)
         })
@@ -110,8 +110,10 @@ fn is_replicable(program: &Program, code: CodeId) -> bool {
             )
     };
     // A grant that each server takes back before the next is called would form a quorum only when merged.
-    let changes_lock =
-        |it: &Instruction| assigned_place(it).is_some_and(|it| matches!(it.ty, Type::Grant(_)));
+    let changes_lock = |it: &Instruction| {
+        it.written_places()
+            .any(|it| matches!(it.ty, Type::Grant(_)))
+    };
     !code_has_expr(program, code, varies)
         && !lines(program, code).any(is_visible)
         && !can_come_twice(&program.codes[usize::from(code)], changes_lock)

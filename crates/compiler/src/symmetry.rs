@@ -8,7 +8,6 @@ use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
     Program, Service, ServiceId, Type,
 };
-use fencepost_language::resolve::visit::each_part;
 
 use crate::inspect::{
     affects_others, code_has_expr, contains, count_literals, has_expr, has_type, lines,
@@ -203,7 +202,7 @@ fn has_symmetric_clocks(program: &Program, id: ServiceId, service: &Service) -> 
     for (code, condition) in actions.chain(faults) {
         reads_clock |= code_has_expr(program, code, |it| *it == Expr::Now);
         if let Some(condition) = condition {
-            each_part(condition, &mut |it| reads_clock |= *it == Expr::Now);
+            reads_clock |= condition.subexpressions().any(|it| *it == Expr::Now);
         }
     }
     (1..service.servers).all(|it| clocks.are_alike(first, ClockOwner::Server(id, it)))

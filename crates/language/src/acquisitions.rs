@@ -8,7 +8,6 @@ use super::program::{
     Pc, Place, Program, ThreadId, Type,
 };
 use super::resolve::paths::successors;
-use super::resolve::visit::each_expr;
 use super::waiting_writes::may_begin_grant;
 
 /// A call or `send` in the code of one client.
@@ -268,10 +267,10 @@ fn constant(
                 ..
             },
         ) if place.path.is_empty() => {
-            let assigns = |line: &Instruction| matches!(line, Instruction::Set(it, _) if it.base == place.base);
+            let mut written = lines.iter().flat_map(Instruction::written_places);
             let arg = args
                 .get(usize::from(*local))
-                .filter(|_| !lines.iter().any(assigns))?;
+                .filter(|_| !written.any(|it| it.base == place.base))?;
             constant(arg, caller, &[], &[])
         }
         _ => None,
@@ -294,8 +293,8 @@ fn requires_membership(lines: &[Instruction], entry: &Place) -> bool {
 /// Whether an operation checks the caller or an id, and never whether the lock is free or has expired.
 fn only_extends(lines: &[Instruction]) -> bool {
     let (mut checks_identity, mut checks_vacancy) = (false, false);
-    for line in lines {
-        each_expr(line, &mut |expr| match expr {
+    for expr in lines.iter().flat_map(Instruction::expressions) {
+        match expr {
             Expr::Is(a, b) => {
                 for operand in [a, b] {
                     checks_identity |= matches!(
@@ -313,7 +312,7 @@ fn only_extends(lines: &[Instruction]) -> bool {
                 ..
             }) => checks_vacancy = true,
             _ => {}
-        });
+        }
     }
     checks_identity && !checks_vacancy
 }

@@ -5,7 +5,6 @@
 
 use super::program::{Call, CodeId, Expr, Instruction, Program, ReplyMode, Type};
 use super::resolve::summary::values_of;
-use super::resolve::visit::{each_expr, each_part};
 
 impl Type {
     /// How many scalars of a kind a value of this type can contain.
@@ -35,9 +34,8 @@ impl Program {
     /// Visits every expression and its parts, with the code that it belongs to.
     pub fn each_expression(&self, visit: &mut dyn FnMut(CodeId, &Expr)) {
         for (code, it) in (0..).zip(&self.codes) {
-            it.lines
-                .iter()
-                .for_each(|line| each_expr(line, &mut |expr| visit(code, expr)));
+            let expressions = it.lines.iter().flat_map(Instruction::expressions);
+            expressions.for_each(|expr| visit(code, expr));
         }
         for service in &self.services {
             let acts = service.acts.iter().map(|it| (it.code, &it.condition));
@@ -46,7 +44,9 @@ impl Program {
                 .iter()
                 .filter_map(|it| Some((it.code, it.condition.as_ref()?)));
             for (code, condition) in acts.chain(faults) {
-                each_part(condition, &mut |expr| visit(code, expr));
+                condition
+                    .subexpressions()
+                    .for_each(|expr| visit(code, expr));
             }
         }
     }

@@ -10,6 +10,7 @@
 
 use std::collections::BTreeMap;
 
+use super::operands::Operand;
 use super::program::{Base, CodeId, Expr, Instruction, Literal, Place, Program, Ticks, Type};
 use super::rewrite::Part;
 
@@ -140,7 +141,9 @@ impl Program {
         let is_full = |ty: &Type| matches!(ty, Type::Instant { past: MAX_AGE, .. });
         let mut overflows = false;
         self.each_expression(&mut |_, expr| {
-            overflows |= matches!(expr, Expr::Load(it) | Expr::First(it, _) | Expr::Pick(it, _) | Expr::In(_, it) | Expr::LengthOf(it) if it.ty.count(is_full, self) > 0);
+            overflows |= expr.operands().into_iter().any(
+                |it| matches!(it, Operand::Place(place, _) if place.ty.count(is_full, self) > 0),
+            );
         });
         overflows
     }

@@ -22,6 +22,7 @@ mod limits;
 pub mod live_variables;
 pub mod network;
 pub mod notifications;
+pub mod operands;
 pub(crate) mod parse;
 pub mod partition;
 pub mod program;

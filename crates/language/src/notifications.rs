@@ -6,7 +6,6 @@
 //! proof is confirmed on [`Program::with_repeated_handlers`] or on [`Program::without_merged_notices`].
 
 use super::program::{Base, ClientId, Expr, Instruction, Literal, Pc, Program, Ticks, Type};
-use super::resolve::visit::each_place;
 
 /// How many notices of one name can wait at a client.
 const CAPACITY: usize = 4;
@@ -206,11 +205,8 @@ fn compared_id(lines: &[Instruction]) -> Option<u16> {
 
 /// Whether a line gives a client variable no other value than a fresh id or `none`.
 fn keeps_fresh(line: &Instruction, variable: u16) -> bool {
-    let mut assigns = false;
-    each_place(line, &mut |place| {
-        assigns |= place.base == Base::Client(variable);
-    });
-    !assigns
+    line.written_places()
+        .all(|it| it.base != Base::Client(variable))
         || matches!(
             line,
             Instruction::Set(_, Expr::FreshId | Expr::Value(Literal::None))

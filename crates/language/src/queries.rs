@@ -1,7 +1,6 @@
 //! Recognises operations that test lock ownership, so that traces can explain their replies.
 
-use super::program::{Expr, Program, ServiceId};
-use super::resolve::visit;
+use super::program::{Expr, Instruction, Program, ServiceId};
 
 impl Program {
     /// Whether the service has a lock and the operation compares a value with its caller.
@@ -9,10 +8,8 @@ impl Program {
     pub fn asks_for_the_holder(&self, service: ServiceId, operation: u8) -> bool {
         let has_lock = self.locks.iter().any(|lock| lock.service == service);
         let operation = &self.services[usize::from(service)].operations[usize::from(operation)];
-        let mut compares = false;
-        for line in &self.codes[usize::from(operation.code)].lines {
-            visit::each_expr(line, &mut |part| compares |= is_with_caller(part));
-        }
+        let lines = self.codes[usize::from(operation.code)].lines.iter();
+        let compares = lines.flat_map(Instruction::expressions).any(is_with_caller);
         has_lock && !self.sharing.is_implicit() && compares
     }
 }

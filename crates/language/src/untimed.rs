@@ -4,7 +4,6 @@
 //! last at least as long. It has far fewer locations, and suffices for properties that do not depend on timing.
 
 use crate::program::{Domain, Expr, Fault, Instruction, Literal, Program};
-use crate::resolve::visit::each_part;
 use crate::rewrite::Part;
 
 impl Program {
@@ -74,11 +73,9 @@ impl Program {
 }
 
 fn tests_timer(condition: &Expr) -> bool {
-    let mut found = false;
-    each_part(condition, &mut |it| {
-        found |= matches!(it, Expr::IsRunning(_));
-    });
-    found
+    condition
+        .subexpressions()
+        .any(|it| matches!(it, Expr::IsRunning(_)))
 }
 
 /// Replaces the tests of timers by the results that favour `value`.

@@ -1,7 +1,6 @@
 //! Finds writes that wait on the instant network and cannot be judged exactly.
 
 use super::program::{Expr, Instruction, Literal, Program, ThreadId, Type};
-use super::resolve::visit::each_expr;
 
 /// Whether the rest of a client can change what a thread's write is judged by while it waits on the instant network.
 /// Only a message in flight remembers the grant and the read that it was issued with.
@@ -43,17 +42,10 @@ pub fn has_disturbed_write(program: &Program, thread: ThreadId) -> bool {
 /// Whether an operation grants a lock and is not a plain renewal, which tests for the caller and not for nobody.
 pub(crate) fn may_begin_grant(lines: &[Instruction]) -> bool {
     let tests_for = |who: Expr| {
-        let mut found = false;
-        for line in lines {
-            each_expr(line, &mut |expr| {
-                if let Expr::Is(a, b) = expr
-                    && let Expr::Load(place) = &**a
-                {
-                    found |= matches!(place.ty, Type::Grant(_)) && **b == who;
-                }
-            });
-        }
-        found
+        lines.iter().flat_map(Instruction::expressions).any(|expr| {
+            matches!(expr, Expr::Is(a, b) if **b == who
+                && matches!(&**a, Expr::Load(place) if matches!(place.ty, Type::Grant(_))))
+        })
     };
     lines
         .iter()

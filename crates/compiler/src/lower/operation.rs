@@ -332,24 +332,16 @@ impl<'a> Builder<'a> {
 }
 
 fn assigns(code: &Code, local: usize) -> bool {
-    let mut places = code.lines.iter().filter_map(crate::inspect::assigned_place);
+    let mut places = code.lines.iter().flat_map(Instruction::written_places);
     places.any(|place| matches!(place.base, Base::Local(it) if usize::from(it) == local))
 }
 
 /// The source and target of each backward jump.
 fn back_edges(code: &Code) -> impl Iterator<Item = (Pc, Pc)> {
     (0..).zip(&code.lines).flat_map(|(pc, line)| {
-        let targets = match line {
-            Instruction::Jump(target) | Instruction::Branch(_, target) => {
-                std::slice::from_ref(target)
-            }
-            Instruction::Either(targets) => targets,
-            _ => &[],
-        };
-        targets
-            .iter()
-            .filter(move |it| **it <= pc)
-            .map(move |it| (pc, *it))
+        line.targets()
+            .filter(move |it| *it <= pc)
+            .map(move |it| (pc, it))
     })
 }
 
@@ -360,16 +352,13 @@ fn max_executions(code: &Code, pc: Pc) -> usize {
     let heads: std::collections::BTreeSet<Pc> = heads.map(|(_, head)| head).collect();
     let mut count = 1_usize;
     for head in heads {
-        fencepost_language::resolve::visit::each_expr(
-            &code.lines[usize::from(head)],
-            &mut |expr| {
-                if let Source::LengthOf(place) = expr
-                    && let Type::Queue(_, capacity) | Type::Set(_, capacity) = place.ty
-                {
-                    count = count.saturating_mul(capacity.into());
-                }
-            },
-        );
+        for expr in code.lines[usize::from(head)].expressions() {
+            if let Source::LengthOf(place) = expr
+                && let Type::Queue(_, capacity) | Type::Set(_, capacity) = place.ty
+            {
+                count = count.saturating_mul(capacity.into());
+            }
+        }
     }
     count.min(MAX_LINES as usize)
 }

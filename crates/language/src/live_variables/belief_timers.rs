@@ -1,5 +1,5 @@
-//! Forward data-flow analysis that keeps the timers of `hold while T` live. No instruction reads
-//! them, but their expiry ends the client's belief that it holds the lock.
+//! Forward data-flow analysis that keeps the timer of `hold while T` live after that instruction. Nothing need read
+//! it again, but its expiry ends the client's belief that it holds the lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,15 +20,7 @@ impl BeliefTimers {
             .into_iter()
             .flat_map(BTreeMap::values);
         for base in timers.flatten() {
-            match base {
-                Base::Local(local) => {
-                    live.locals.insert(*local);
-                }
-                Base::Client(variable) => {
-                    live.state.insert(*variable);
-                }
-                Base::Server(_) | Base::Shared(_) | Base::Node(_) => {}
-            }
+            live.use_base(*base);
         }
     }
 }

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use super::operation::Effect;
+use crate::operands::{Access, Operand};
 use crate::program::{
-    Base, Call, CallTarget, Code, DataId, Expr, Instruction, Literal, LockId, Machine, Pc, Place,
-    Program, ReplyMode, Snapshot,
+    Base, Call, Code, DataId, Expr, Instruction, Literal, LockId, Machine, Pc, Place, Program,
+    ReplyMode, Snapshot,
 };
 use crate::resolve::paths::successors;
-use crate::resolve::visit;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Live {
@@ -29,7 +29,26 @@ impl Live {
         self.grants.extend(&other.grants);
     }
 
-    fn use_base(&mut self, base: Base) {
+    /// Adds the variables that these operands read. Reading a filter's bound variable is not a use.
+    fn add_reads<'a>(&mut self, operands: impl Iterator<Item = Operand<'a>>) {
+        let mut binders = Vec::new();
+        for operand in operands {
+            match operand {
+                Operand::Binder(local) => binders.push(Base::Local(local)),
+                Operand::Place(place, Access::Read | Access::Update) => {
+                    if !binders.contains(&place.base) {
+                        self.use_base(place.base);
+                    }
+                }
+                Operand::Place(_, Access::Overwrite)
+                | Operand::Expr(_)
+                | Operand::Data(_)
+                | Operand::Target(_) => {}
+            }
+        }
+    }
+
+    pub(super) fn use_base(&mut self, base: Base) {
         match base {
             Base::Local(local) => {
                 self.locals.insert(local);
@@ -116,11 +135,10 @@ impl LiveSets<'_> {
                 live.add(&negative);
                 call.into.iter().for_each(|place| live.set(place));
                 // The indices of the results are evaluated when the reply arrives.
-                let mut indices = Vec::new();
-                for place in &call.into {
-                    visit::in_place(place, &mut |expr| used(expr, &mut indices));
-                }
-                indices.into_iter().for_each(|base| live.use_base(base));
+                let results = call.into.iter();
+                live.add_reads(
+                    results.flat_map(|it| Operand::Place(it, Access::Overwrite).subtree()),
+                );
                 let before = &self.lines[at];
                 live.reads.extend(&before.reads);
                 live.grants.extend(&before.grants);
@@ -169,44 +187,29 @@ impl Flow<'_> {
 
     /// Applies the kill set.
     fn kill(&self, line: &Instruction, live: &mut Live) {
-        match line {
-            Instruction::Set(place, _) | Instruction::StartTimer(place, _) => live.set(place),
-            Instruction::Call(call) => call.into.iter().for_each(|place| live.set(place)),
-            Instruction::Await {
-                into: Some(place), ..
-            } => live.set(place),
-            Instruction::Want(lock)
-                if live.grants.contains(lock) && self.program.may_extend(*lock) =>
-            {
-                let mut threads = self.program.threads.iter();
-                let own = threads
-                    .find(|it| std::ptr::eq(&self.program.codes[usize::from(it.code)], self.code));
-                if own.is_some_and(|it| self.program.has_separate_rounds(it.client, *lock)) {
-                    live.grants.remove(lock);
-                }
+        for operand in Operand::of(line) {
+            if let Operand::Place(place, Access::Overwrite) = operand {
+                live.set(place);
             }
-            _ => {}
+        }
+        if let Instruction::Want(lock) = line
+            && live.grants.contains(lock)
+            && self.program.may_extend(*lock)
+        {
+            let mut threads = self.program.threads.iter();
+            let own = threads
+                .find(|it| std::ptr::eq(&self.program.codes[usize::from(it.code)], self.code));
+            if own.is_some_and(|it| self.program.has_separate_rounds(it.client, *lock)) {
+                live.grants.remove(lock);
+            }
         }
     }
 
     /// Applies the gen set.
     fn add_uses(&self, line: &Instruction, live: &mut Live) {
-        let mut bases: Vec<Base> = Vec::new();
-        let mut binders: Vec<u16> = Vec::new();
-        visit::each_expr(line, &mut |expr| {
-            used(expr, &mut bases);
-            binders.extend(binder(expr));
-        });
+        live.add_reads(line.operands());
         match line {
-            Instruction::Raise(place)
-            | Instruction::Push(place, _)
-            | Instruction::Remove(place, _) => {
-                bases.push(place.base);
-            }
             Instruction::Call(call) | Instruction::Send(call) => {
-                if let CallTarget::Those(local, _) = call.to {
-                    binders.push(local);
-                }
                 let effect = self.effect(call);
                 live.reads.extend(&effect.from_last_read);
                 live.grants.extend(&effect.under);
@@ -223,12 +226,6 @@ impl Flow<'_> {
                 live.grants.insert(*lock);
             }
             _ => {}
-        }
-        for base in bases {
-            // A filter's bound variable is not a use.
-            if !matches!(base, Base::Local(local) if binders.contains(&local)) {
-                live.use_base(base);
-            }
         }
     }
 
@@ -330,29 +327,6 @@ fn value_on_success(condition: &Expr, place: &Place, answer: &ReplyMode) -> Opti
             );
             (asks && brings_none).then_some(false)
         }
-        _ => None,
-    }
-}
-
-/// The variables read by this node, excluding subexpressions.
-fn used(expr: &Expr, bases: &mut Vec<Base>) {
-    match expr {
-        Expr::Load(place)
-        | Expr::IsRunning(place)
-        | Expr::LeftOf(place)
-        | Expr::LengthOf(place)
-        | Expr::In(_, place)
-        | Expr::First(place, _)
-        | Expr::Pick(place, _) => bases.push(place.base),
-        _ => {}
-    }
-}
-
-fn binder(expr: &Expr) -> Option<u16> {
-    match expr {
-        Expr::First(_, Some((local, _)))
-        | Expr::Pick(_, Some((local, _)))
-        | Expr::AnyOf(_, Some((local, _))) => Some(*local),
         _ => None,
     }
 }

@@ -4,11 +4,13 @@ use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
 use super::type_exprs;
-use super::types::{Ty, can_be_none, is_assignable, is_duration, number, optional, type_name};
+use super::types::{
+    Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
+};
 use crate::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
-    self, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
+    self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
 };
 
 /// A call whose service, arguments and servers are known.
@@ -127,13 +129,15 @@ impl Lower<'_, '_> {
         let ty = types.into_iter().next().flatten();
         let name = self.call_name(call);
         let local = self.temporary(&name, ty.clone());
-        let place = self.local_place(local, ty.clone().unwrap_or(Type::YesNo));
-        let line = Instruction::Call(prepared.line(answer, vec![place.clone()]));
-        self.emit.line(line, &expr.span);
-        match ty {
-            Some(ty) => Typed::new(Expr::Load(place), ty),
+        let place = self.found(Base::Local(local)).place;
+        let typed = match ty {
+            Some(ty) => Typed::new(Expr::Load(place.clone()), ty),
+            None if answer == ReplyMode::Value => Typed::none(),
             None => Typed::unknown(),
-        }
+        };
+        let line = Instruction::Call(prepared.line(answer, vec![place]));
+        self.emit.line(line, &expr.span);
+        typed
     }
 
     fn call_name(&self, call: &ast::Call) -> String {
@@ -422,7 +426,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The reply mode and result types.
+    /// The reply mode and result types. A value that is always `none` has no type.
     fn answer(
         &mut self,
         prepared: &Prepared,
@@ -432,7 +436,12 @@ impl Lower<'_, '_> {
         span: &Span,
     ) -> Option<(ReplyMode, Vec<Option<Type>>)> {
         let service = usize::from(prepared.service);
-        let operation = &self.env.services[service].operations[prepared.operation];
+        let operation = &mut self.env.services[service].operations[prepared.operation];
+        if self.env.untyped_is_none && !self.dead && targets > 0 && operation.answers.is_none() {
+            // None of its `return`s is reachable.
+            operation.answers = Some(Vec::new());
+            self.env.changed = true;
+        }
         let values = operation.answers.clone();
         let name = operation.name.node.clone();
         if let Some(gather) = &call.gather {
@@ -487,8 +496,10 @@ impl Lower<'_, '_> {
                 .help("take all of them: `a, b = …`");
             return None;
         }
-        let types = values.iter().map(|ty| Some(optional(ty))).collect();
-        Some((ReplyMode::Value, types))
+        let types = values
+            .iter()
+            .map(|ty| (*ty != only_none()).then(|| optional(ty)));
+        Some((ReplyMode::Value, types.collect()))
     }
 
     fn keep_snapshot(&mut self, service: usize, operation: usize) {
@@ -619,6 +630,10 @@ impl Lower<'_, '_> {
         for (index, (found, ty)) in found.into_iter().zip(types).enumerate() {
             let found = found?;
             let (Some(ty), target) = (ty, &targets[index]) else {
+                if answer != ReplyMode::Value && (tested || found.ty != Ty::Unknown) {
+                    self.omit(span);
+                }
+                test.get_or_insert_with(|| positive(&found.place, yes_no));
                 into.push(found.place);
                 continue;
             };

@@ -6,7 +6,6 @@
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::contains_timer;
-use super::visit;
 use crate::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::declaration::{ClockDecl, ModelDecl, Offset};
 use crate::document::wording::{listed, quoted};
@@ -308,17 +307,14 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
 }
 
 fn reads_clock(program: &Program, id: CodeId) -> bool {
-    let mut found = false;
-    for line in &code(program, id).lines {
-        visit::each_expr(line, &mut |part| found |= *part == Expr::Now);
-    }
-    found
+    let lines = code(program, id).lines.iter();
+    lines
+        .flat_map(Instruction::expressions)
+        .any(|it| *it == Expr::Now)
 }
 
 fn is_read(expr: &Expr) -> bool {
-    let mut found = false;
-    visit::each_part(expr, &mut |part| found |= *part == Expr::Now);
-    found
+    expr.subexpressions().any(|it| *it == Expr::Now)
 }
 
 pub(super) fn check_names(decl: &ModelDecl, program: &Program, report: &mut Diagnostics) {

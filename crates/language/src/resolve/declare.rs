@@ -54,6 +54,7 @@ pub(super) fn declare<'p>(
         lengths: Vec::new(),
         promises: Vec::new(),
         changed: false,
+        untyped_is_none: false,
         shift: 0,
         code_size: 0,
         state_size: 0,

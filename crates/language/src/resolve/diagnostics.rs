@@ -18,9 +18,42 @@ pub(super) struct Diagnostics {
     /// The first exceeded limit, kept even while quiet. It stops the resolver and replaces all other
     /// errors, which may result from stopping.
     exceeded: Option<LocatedDiagnostic>,
+    /// Whether the current pass has met an error, even a discarded one or one that the parser or the loader reports.
+    pub has_failed: bool,
+    /// The first reachable code that the current pass could not lower.
+    omitted: Option<(Option<u16>, Span)>,
 }
 
 impl Diagnostics {
+    pub(super) fn begin_pass(&mut self) {
+        (self.has_failed, self.omitted) = (false, None);
+    }
+
+    /// Records that reachable code is missing from the program.
+    pub(super) fn omit(&mut self, span: &Span) {
+        self.omitted.get_or_insert((self.source, span.clone()));
+    }
+
+    /// Whether the current pass has left out reachable code, and no error explains it.
+    pub(super) fn has_unexplained_omission(&self) -> bool {
+        self.omitted.is_some() && !self.has_failed && self.is_empty()
+    }
+
+    /// Reports such an omission, because a proof about the remaining code would be false.
+    pub(super) fn reject_omission(&mut self) {
+        if self.has_unexplained_omission()
+            && let Some((source, span)) = self.omitted.take()
+        {
+            self.begin(
+                source,
+                span,
+                None,
+                "internal error: this code could not be compiled".into(),
+            )
+            .note("this is a defect of Fencepost, not of the model");
+        }
+    }
+
     /// Whether `count` is within the limit. If not, this is reported.
     pub(super) fn within(&mut self, limit: Limit, count: usize, span: &Span) -> bool {
         if count > limit.max {
@@ -67,6 +100,7 @@ impl Diagnostics {
         parameter: Option<u32>,
         title: String,
     ) -> DiagnosticBuilder<'_> {
+        self.has_failed = true;
         let diagnostic = Diagnostic {
             span,
             title,

@@ -160,11 +160,11 @@ impl Emitter {
         let mut finished = Finished::default();
         for (number, position) in kept.iter().enumerate() {
             let mut line = self.lines[*position].line.clone();
-            each_target(&mut line, |mark| {
+            for mark in line.targets_mut() {
                 let target = targets[usize::from(*mark)];
                 let end = self.end_of_jumps(target, &targets);
                 *mark = Pc::try_from(numbers[end]).unwrap_or(Pc::MAX);
-            });
+            }
             let emitted = &self.lines[*position];
             if emitted.bounded {
                 finished.bounded.insert(number);
@@ -192,9 +192,9 @@ impl Emitter {
             if std::mem::replace(&mut reached[at], true) {
                 continue;
             }
-            let mut line = self.lines[at].line.clone();
-            each_target(&mut line, |mark| open.push(targets[usize::from(*mark)]));
-            if falls_through(&line) {
+            let line = &self.lines[at].line;
+            open.extend(line.targets().map(|mark| targets[usize::from(mark)]));
+            if falls_through(line) {
                 open.push(at + 1);
             }
         }
@@ -215,14 +215,6 @@ impl Emitter {
         }
         // A cycle of jumps, reported later by `paths`.
         at
-    }
-}
-
-pub(super) fn each_target(line: &mut Instruction, mut visit: impl FnMut(&mut Pc)) {
-    match line {
-        Instruction::Jump(target) | Instruction::Branch(_, target) => visit(target),
-        Instruction::Either(targets) => targets.iter_mut().for_each(visit),
-        _ => {}
     }
 }
 

@@ -38,6 +38,8 @@ pub(super) struct Env<'p> {
     pub used: BTreeSet<u32>,
     /// Whether this inference pass changed anything.
     pub changed: bool,
+    /// Whether inference has converged once. A local or reply that still has no type can only be `none`.
+    pub untyped_is_none: bool,
     /// The types of record literals without an expected type.
     pub records: BTreeMap<(String, String), Vec<(String, Type)>>,
     /// The types of the arguments of procedures: text, name, owner.

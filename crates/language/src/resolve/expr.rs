@@ -12,10 +12,14 @@ use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 impl Lower<'_, '_> {
     pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         self.env.code_size += 1;
-        with_stack(|| match self.context {
+        let typed = with_stack(|| match self.context {
             Context::Property => self.property_expr(expr, expected),
             _ => self.expr_node(expr, expected),
-        })
+        });
+        if typed.ty == Ty::Unknown {
+            self.omit(&expr.span);
+        }
+        typed
     }
 
     pub(super) fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
@@ -27,10 +31,7 @@ impl Lower<'_, '_> {
             ast::Expr::Number(value) => self.constant_number(*value, span),
             ast::Expr::Yes => Typed::yes_no(Expr::Value(Literal::YesNo(true))),
             ast::Expr::No => Typed::yes_no(Expr::Value(Literal::YesNo(false))),
-            ast::Expr::None => Typed {
-                expr: Expr::Value(Literal::None),
-                ty: Ty::None,
-            },
+            ast::Expr::None => Typed::none(),
             ast::Expr::Me => match self.context.service() {
                 Some(service) => Typed::new(Expr::MeServer, Type::Server(to_id(service))),
                 None => Typed::new(Expr::MeClient, Type::Client),
@@ -71,7 +72,7 @@ impl Lower<'_, '_> {
             ast::Expr::Record(name, fields) => self.record(name, fields, expected),
             ast::Expr::Choose(yes, condition, no) => self.choose(yes, condition, no, expected),
             ast::Expr::Formula(formula) => self.formula(formula, span),
-            ast::Expr::Error => Typed::unknown(),
+            ast::Expr::Error => self.reported_elsewhere(),
         }
     }
 
@@ -220,6 +221,10 @@ impl Lower<'_, '_> {
         match self.lookup(name) {
             Some(Symbol::Parameter(parameter)) => self.parameter(parameter, &expr.span),
             Some(Symbol::Constant(value, ty)) => Typed::new(Expr::Value(value), ty),
+            Some(Symbol::Variable(base)) if self.is_always_none(base) => {
+                self.reads(&self.found(base));
+                Typed::none()
+            }
             Some(Symbol::Variable(_)) => self.loaded(expr),
             None => {
                 if let Some(Type::Choice { words, .. }) = expected
@@ -319,7 +324,7 @@ impl Lower<'_, '_> {
     /// Lowers both operands; a bare choice word takes its type from the other one.
     fn sides(&mut self, left: &SpannedExpr, right: &SpannedExpr) -> (Typed, Typed) {
         if self.lacks_words(left) || self.lacks_words(right) {
-            return (Typed::unknown(), Typed::unknown());
+            return (self.reported_elsewhere(), Typed::unknown());
         }
         // A literal is a number of steps if the other side is a duration.
         let is_literal = self.is_timed() && matches!(left.node, ast::Expr::Number(_));

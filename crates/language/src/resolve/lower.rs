@@ -174,6 +174,13 @@ impl Typed {
         }
     }
 
+    pub(super) fn none() -> Typed {
+        Typed {
+            expr: Expr::Value(Literal::None),
+            ty: Ty::None,
+        }
+    }
+
     pub(super) fn new(expr: Expr, ty: Type) -> Typed {
         Typed {
             expr,
@@ -339,6 +346,24 @@ impl<'a, 'p> Lower<'a, 'p> {
         self.env.type_of(&self.variable(base)?).cloned()
     }
 
+    /// Whether reachable code uses a local to which nothing but `none` is assigned.
+    pub(super) fn is_always_none(&self, base: Base) -> bool {
+        self.env.untyped_is_none && !self.dead && self.type_of(base).is_none()
+    }
+
+    /// Records that code is not lowered, which matters only if it is reachable.
+    pub(super) fn omit(&mut self, span: &Span) {
+        if !self.dead {
+            self.report.omit(span);
+        }
+    }
+
+    /// The result for an error that the parser or the loader reports.
+    pub(super) fn reported_elsewhere(&mut self) -> Typed {
+        self.report.has_failed = true;
+        Typed::unknown()
+    }
+
     /// Widens a place's type to accept `source`.
     pub(super) fn infer(&mut self, found: &ResolvedPlace, source: &Ty) {
         let Some(variable) = &found.variable else {
@@ -389,7 +414,7 @@ impl<'a, 'p> Lower<'a, 'p> {
                 };
                 Typed::new(Expr::Value(Literal::Choice(to_id(position))), ty)
             }
-            (Constant::Word(_), None) => Typed::unknown(),
+            (Constant::Word(_), None) => self.reported_elsewhere(),
         }
     }
 

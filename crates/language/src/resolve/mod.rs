@@ -3,7 +3,8 @@
 //!
 //! Declarations are collected first. Ranges of locals, reply types and counter classes are then
 //! inferred by fixed-point iteration: all code is lowered with diagnostics suppressed until nothing
-//! changes. A final pass reports errors and produces the program.
+//! changes. If reachable code then lacks a type, inference resumes with the rule that a value without a
+//! type is `none`. A final pass reports errors and produces the program.
 
 mod adversary;
 mod call;
@@ -32,7 +33,6 @@ pub(super) mod summary;
 mod type_exprs;
 mod types;
 mod unused;
-pub mod visit;
 
 #[cfg(test)]
 mod tests;
@@ -94,6 +94,7 @@ fn resolve_once(
     env.used_procedures.clear();
     env.assigned.clear();
     let mut program = lower_all(&mut env, &mut report);
+    report.reject_omission();
     clocks::check_names(decl, &program, &mut report);
     program.adversary.clocks = clocks::clocks(decl, &program, &mut report);
     if report.is_empty() {
@@ -127,6 +128,7 @@ fn resolve_once(
 }
 
 fn lower_all(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
+    report.begin_pass();
     let mut program = program::program(env, report);
     property::add_all(env, report, &mut program);
     program
@@ -164,6 +166,10 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
         env.changed = false;
         env.growing = None;
         lower_all(env, report);
+        if !env.changed && !env.untyped_is_none && report.has_unexplained_omission() {
+            env.untyped_is_none = true;
+            env.changed = true;
+        }
         if !env.changed || report.has_exceeded_limit() {
             break;
         }

@@ -3,19 +3,15 @@
 use std::collections::BTreeSet;
 
 use super::diagnostics::Diagnostics;
-use super::emit::{each_target, falls_through};
-use crate::program::{Code, Instruction, Pc, Service};
+use super::emit::falls_through;
+use crate::program::{Code, Instruction, Service};
 
 pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
-    let mut line = lines[at].clone();
-    let mut found = Vec::new();
-    if falls_through(&line) && at + 1 < lines.len() {
-        found.push(at + 1);
-    }
-    each_target(&mut line, |target: &mut Pc| {
-        found.push(usize::from(*target));
-    });
-    found
+    let line = &lines[at];
+    let next = (falls_through(line) && at + 1 < lines.len()).then_some(at + 1);
+    next.into_iter()
+        .chain(line.targets().map(usize::from))
+        .collect()
 }
 
 /// Whether a step ends at a line, whatever came before it.

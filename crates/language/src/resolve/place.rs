@@ -17,7 +17,10 @@ impl Lower<'_, '_> {
             Expr::Index(base, index) => self.indexed(base, index),
             Expr::Field(base, field) if self.is_owner(base) => self.global_variable(base, field),
             Expr::Field(base, field) => self.field(base, field),
-            Expr::Error => None,
+            Expr::Error => {
+                self.report.has_failed = true;
+                None
+            }
             _ => {
                 self.report.error(&expr.span, "a variable is expected here");
                 None
@@ -120,7 +123,19 @@ impl Lower<'_, '_> {
 
     fn named_place(&mut self, name: &str, expr: &SpannedExpr) -> Option<ResolvedPlace> {
         match self.lookup(name) {
-            Some(Symbol::Variable(base)) => Some(self.of_each(self.found(base))),
+            Some(Symbol::Variable(base)) if self.is_always_none(base) => {
+                self.report
+                    .error(&expr.span, format!("{} is always none", quoted(name)))
+                    .help("assign it a value, or declare it under `state`");
+                None
+            }
+            Some(Symbol::Variable(base)) => {
+                let found = self.found(base);
+                if found.ty == Ty::Unknown {
+                    self.omit(&expr.span);
+                }
+                Some(self.of_each(found))
+            }
             Some(Symbol::Parameter(_) | Symbol::Constant(..)) => {
                 self.report
                     .error(&expr.span, format!("{} is a constant", quoted(name)))
@@ -211,10 +226,7 @@ impl Lower<'_, '_> {
 
     /// Hoists a nondeterministic index into a temporary, because locks and data evaluate theirs several times.
     fn chosen_once(&mut self, index: Typed, span: &ast::Span) -> program::Expr {
-        let mut chooses = false;
-        super::visit::each_part(&index.expr, &mut |it| {
-            chooses |= matches!(it, program::Expr::AnyOf(..) | program::Expr::Pick(..));
-        });
+        let chooses = index.expr.chooses();
         // Where calls cannot be hoisted, the expression is evaluated conditionally or repeatedly.
         let (Ty::Is(ty), true, None) = (index.ty, chooses, self.no_calls) else {
             return index.expr;

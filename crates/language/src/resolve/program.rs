@@ -9,7 +9,7 @@ use super::lower::{Binding, Context, Lower};
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{is_duration, type_name};
-use super::{adversary, paths, summary, visit};
+use super::{adversary, paths, summary};
 use crate::ast::{self, Item, Spanned};
 use crate::declaration::OWN_FAULTS;
 use crate::document::wording::quoted;
@@ -733,7 +733,7 @@ impl Lower<'_, '_> {
     /// Lowers a guard. It is re-evaluated continually, so it cannot choose or create ids.
     pub(super) fn guard_condition(&mut self, condition: &ast::SpannedExpr) -> Expr {
         let typed = self.yes_no(condition);
-        if visit::chooses(&typed.expr) {
+        if !typed.expr.is_deterministic() {
             let title = "a guard cannot use `any` or `fresh id`";
             self.report
                 .error(&condition.span, title)

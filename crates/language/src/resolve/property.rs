@@ -261,7 +261,7 @@ impl Lower<'_, '_> {
             .replace("an `assert` cannot call an operation; assign the reply to a variable first");
         let expr = self.yes_no(condition).expr;
         self.no_calls = saved;
-        if super::visit::chooses(&expr) {
+        if !expr.is_deterministic() {
             self.report
                 .error(
                     &condition.span,

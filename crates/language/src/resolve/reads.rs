@@ -1,7 +1,6 @@
 //! Keeps `read value` and `return value` consistent: each implies the other where it is needed.
 
 use super::paths::successors;
-use super::visit::each_expr;
 use crate::program::{
     Base, Code, DataId, DataPlace, Expr, Instruction, Literal, PathStep, Pc, Place, ServerId, Type,
     Variable,
@@ -17,11 +16,12 @@ pub(super) fn read_what_is_returned(code: &mut Code) {
         .iter()
         .any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)));
     let mut values = Vec::new();
-    for line in &lines {
-        each_expr(line, &mut |expr| match expr {
-            Expr::SnapshotOf(data) if !values.contains(data) => values.push(data.clone()),
-            _ => {}
-        });
+    for expr in lines.iter().flat_map(Instruction::expressions) {
+        if let Expr::SnapshotOf(data) = expr
+            && !values.contains(data)
+        {
+            values.push(data.clone());
+        }
     }
     code.insert_before(|at, line| {
         let exprs = match line {
@@ -99,16 +99,11 @@ fn contains_current(expr: &Expr, data: &DataPlace) -> Option<Expr> {
 
 /// Whether a variable is returned, or copied to another that might be.
 fn may_return(lines: &[Instruction], variable: Base) -> bool {
-    let mut found = false;
-    for line in lines
+    lines
         .iter()
         .filter(|line| matches!(line, Instruction::Return(_) | Instruction::Set(..)))
-    {
-        each_expr(line, &mut |expr| {
-            found |= matches!(expr, Expr::Load(it) if it.base == variable);
-        });
-    }
-    found
+        .flat_map(Instruction::expressions)
+        .any(|expr| matches!(expr, Expr::Load(it) if it.base == variable))
 }
 
 impl Code {

@@ -30,7 +30,11 @@ impl Lower<'_, '_> {
                 break;
             }
             self.env.code_size += 1;
+            let emitted = self.emit.len();
             with_stack(|| self.statement(statement));
+            if self.emit.len() == emitted {
+                self.omit(&statement.span);
+            }
             self.check_limits(&statement.span);
         }
         self.depth -= 1;
@@ -116,7 +120,7 @@ impl Lower<'_, '_> {
             Stmt::Drop(lock) => self.want_or_drop(lock.as_ref(), "drop", Instruction::Drop, span),
             Stmt::Serve(what) => self.serve(what, span),
             Stmt::Effect { name, job } => self.effect(name, job.as_ref(), span),
-            Stmt::Error => {}
+            Stmt::Error => self.report.has_failed = true,
         }
     }
 

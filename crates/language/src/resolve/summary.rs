@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::env::{Env, members};
+use crate::operands::Operand;
 use crate::program::{
     Base, Code, DataField, DataId, DataPlace, Expr, Instruction, LockId, Place, Program, Service,
     Type,
@@ -96,47 +97,26 @@ pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: 
     if service.servers == 1 && service.state.is_empty() {
         return false;
     }
-    let mut found = false;
-    if let Some(condition) = condition {
-        super::visit::each_part(condition, &mut |expr| found |= is_of_server(expr));
-    }
-    for line in &code.lines {
-        super::visit::each_expr(line, &mut |expr| found |= is_of_server(expr));
-        super::visit::each_place(line, &mut |place| {
-            found |= matches!(place.base, Base::Server(_));
-        });
-        if let Instruction::Read(place) | Instruction::Write(place, _) = line {
-            found |= place.of_each_server;
-        }
-    }
-    found
+    let guard = condition
+        .into_iter()
+        .flat_map(|it| Operand::Expr(it).subtree());
+    let body = code.lines.iter().flat_map(Instruction::operands);
+    guard.chain(body).any(|operand| match operand {
+        Operand::Expr(expr) => *expr == Expr::MeServer,
+        Operand::Place(place, _) => matches!(place.base, Base::Server(_)),
+        Operand::Data(data) => data.of_each_server,
+        Operand::Binder(_) | Operand::Target(_) => false,
+    })
 }
 
 impl Program {
     /// Whether an internal action, fault or `on restart` of a service creates ids.
     #[must_use]
     pub fn services_make_ids(&self) -> bool {
-        let mut found = false;
-        for code in self.services.iter().flat_map(Service::other_codes) {
-            for line in &self.codes[usize::from(code)].lines {
-                super::visit::each_expr(line, &mut |expr| found |= *expr == Expr::FreshId);
-            }
-        }
-        found
-    }
-}
-
-fn is_of_server(expr: &Expr) -> bool {
-    match expr {
-        Expr::MeServer => true,
-        Expr::Load(place)
-        | Expr::IsRunning(place)
-        | Expr::LeftOf(place)
-        | Expr::LengthOf(place)
-        | Expr::In(_, place)
-        | Expr::First(place, _)
-        | Expr::Pick(place, _) => matches!(place.base, Base::Server(_)),
-        Expr::VersionOf(place) | Expr::SnapshotOf(place) => place.of_each_server,
-        _ => false,
+        let codes = self.services.iter().flat_map(Service::other_codes);
+        codes
+            .flat_map(|code| &self.codes[usize::from(code)].lines)
+            .flat_map(Instruction::expressions)
+            .any(|expr| *expr == Expr::FreshId)
     }
 }

@@ -65,6 +65,47 @@ fn rules_can_have_unique_names() {
     assert_eq!(crate::parse("rule when x\n  x = no").1.len(), 1);
 }
 
+#[test]
+fn a_local_that_is_always_none_is_rejected_where_a_value_is_needed() {
+    for (statement, title) in [
+        ("raise x", "`x` is always none"),
+        ("start x for 2", "`x` is always none"),
+        ("hold while x", "`x` is always none"),
+        ("push 1 to x", "`x` is always none"),
+        ("effect e for x.key", "`x` is always none"),
+        ("wait x", "this is none, not a number"),
+        ("hold with x", "this is none, and a token is a counter"),
+        ("serve x", "this is none, not a snapshot"),
+    ] {
+        let client = format!("x = none\ns.op\n{statement}");
+        let service = "state\n  owner: grant\noperation op\n  owner = caller";
+        let model = decl(Vec::new(), &[("s", 1, service)], &[("c", &["A"], &client)]);
+        let errors = resolve(&model).unwrap_err();
+        assert_eq!(errors[0].diagnostic.title, title, "{statement}");
+    }
+}
+
+#[test]
+fn a_reachable_statement_without_instructions_is_an_internal_error() {
+    let client = "thread main\n  repeat 2\n    s.op";
+    let mut model = decl(
+        Vec::new(),
+        &[("s", 1, "operation op\n  return")],
+        &[("c", &["A"], client)],
+    );
+    // No text has this effect, so damage the syntax tree.
+    let item = &mut model.sources[1].code.items[0].node;
+    let crate::ast::Item::Thread { body, .. } = item else {
+        panic!("{item:?}");
+    };
+    let crate::ast::Stmt::Repeat { body, .. } = &mut body[0].node else {
+        panic!("{body:?}");
+    };
+    body.clear();
+    let errors = resolve(&model).unwrap_err();
+    assert!(errors[0].diagnostic.title.starts_with("internal error"));
+}
+
 /// A model of services (name, servers, code) and client kinds (name, copies, code).
 fn decl(
     parameters: Vec<Parameter>,
@@ -1425,7 +1466,7 @@ fn mutated_model(file: &str, seed: &mut u64) -> ModelDecl {
 
 /// Mutated code is refused or becomes a program; it never panics. More with `MUTANTS=100000`.
 #[test]
-fn mutated_code_never_panics() {
+fn mutated_code_causes_no_panic_and_no_internal_error() {
     let count = std::env::var("MUTANTS")
         .ok()
         .and_then(|count| count.parse().ok());
@@ -1445,6 +1486,12 @@ fn mutated_code_never_panics() {
             Ok(_) => programs += 1,
             Err(found) => {
                 for one in found {
+                    let title = &one.diagnostic.title;
+                    assert!(
+                        !title.starts_with("internal error"),
+                        "{one:?}\n{:?}",
+                        one.source.map(|it| &made.sources[usize::from(it)].text)
+                    );
                     let code = one
                         .source
                         .map(|source| &made.sources[usize::from(source)].text);

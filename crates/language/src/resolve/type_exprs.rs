@@ -509,7 +509,10 @@ fn named_field<'e>(
                 None
             }
         },
-        Expr::Error => None,
+        Expr::Error => {
+            report.has_failed = true;
+            None
+        }
         _ => {
             let title = "expected `service.variable`";
             report.error(&expr.span, title);

@@ -45,6 +45,14 @@ pub(super) fn is_duration(ty: &Type) -> bool {
     matches!(ty, Type::Choice { words, .. } if *words == [DURATION])
 }
 
+/// The type of a reply that is always `none`. No model can declare its word.
+pub(super) fn only_none() -> Type {
+    Type::Choice {
+        words: vec!["(none)".to_string()],
+        optional: true,
+    }
+}
+
 /// Whether the only value is 0, which is both a number and a duration.
 pub(super) fn is_zero(ty: &Type) -> bool {
     matches!(
@@ -168,6 +176,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
 pub fn type_name(ty: &Type) -> String {
     match ty {
         _ if is_duration(ty) => "a duration".to_string(),
+        _ if *ty == only_none() => "only none".to_string(),
         Type::YesNo => "yes or no".to_string(),
         Type::Number { .. } => "a number".to_string(),
         Type::Choice { words, .. } => format!("one of {}", listed(words, "or")),

@@ -1,7 +1,7 @@
 //! The names and values of the variables that an expression reads, for counterexamples.
 
+use fencepost_language::operands::Operand;
 use fencepost_language::program::{Base, Domain, Expr, Machine, PathStep, Place, Program, Type};
-use fencepost_language::resolve::visit::each_part;
 
 use super::run::{Frame, Run};
 use super::state::Value;
@@ -10,12 +10,17 @@ impl Run<'_> {
     /// In source order, without duplicates. Entries with an invalid index are left out.
     pub(super) fn readings(&mut self, frame: &mut Frame, expr: &Expr) -> Vec<(String, String)> {
         let (mut readings, mut bound) = (Vec::new(), Vec::new());
-        each_part(expr, &mut |part| {
-            if let Expr::First(_, Some((local, _))) = part {
-                bound.push(Base::Local(*local));
+        for part in expr.subexpressions() {
+            let mut read = None;
+            for operand in part.operands() {
+                match operand {
+                    Operand::Binder(local) => bound.push(Base::Local(local)),
+                    Operand::Place(place, _) if !bound.contains(&place.base) => read = Some(place),
+                    _ => {}
+                }
             }
-            let reading = match part {
-                Expr::Caller | Expr::MeClient => {
+            let reading = match (part, read) {
+                (Expr::Caller | Expr::MeClient, _) => {
                     let name = if *part == Expr::Caller {
                         "caller"
                     } else {
@@ -25,9 +30,7 @@ impl Run<'_> {
                         .ok()
                         .map(|it| (name.to_owned(), text(self.program(), &Type::Client, &it)))
                 }
-                Expr::IsRunning(place)
-                    if self.program().timing.is_some() && !bound.contains(&place.base) =>
-                {
+                (Expr::IsRunning(_), Some(place)) if self.program().timing.is_some() => {
                     let runs = self
                         .eval(frame, part)
                         .ok()
@@ -35,7 +38,7 @@ impl Run<'_> {
                     let state = runs.map(|it| if it { "running" } else { "over" }.to_owned());
                     self.place_name(frame, place).zip(state)
                 }
-                Expr::LeftOf(place) | Expr::IsRunning(place) if !bound.contains(&place.base) => {
+                (Expr::LeftOf(_) | Expr::IsRunning(_), Some(place)) => {
                     let left = self.eval(frame, &Expr::LeftOf(place.clone())).ok();
                     self.place_name(frame, place).zip(left).map(|(name, it)| {
                         (
@@ -44,22 +47,17 @@ impl Run<'_> {
                         )
                     })
                 }
-                Expr::Load(place)
-                | Expr::LengthOf(place)
-                | Expr::In(_, place)
-                | Expr::First(place, _)
-                    if !bound.contains(&place.base) =>
-                {
+                (_, Some(place)) => {
                     let value = self
                         .load(frame, place)
                         .ok()
                         .map(|it| text(self.program(), &place.ty, &it));
                     self.place_name(frame, place).zip(value)
                 }
-                _ => None,
+                (_, None) => None,
             };
             readings.extend(reading.filter(|it| !readings.contains(it)));
-        });
+        }
         readings
     }
 

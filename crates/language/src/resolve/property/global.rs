@@ -17,7 +17,6 @@ use crate::resolve::lower::{Context, GlobalScope, Lower, ResolvedPlace, Symbol, 
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 use crate::resolve::types::Ty;
-use crate::resolve::visit::each_part;
 
 /// What stands before the dot in `A.token` or `lock[2].owner`.
 #[derive(Clone, Copy)]
@@ -401,7 +400,7 @@ impl<'a> Lower<'a, '_> {
             .iter()
             .map(|it| usize::from(it.servers))
             .fold(self.env.clients.len(), usize::max);
-        each_part(subject, &mut |_| self.env.code_size += copies);
+        self.env.code_size += copies * subject.subexpressions().count();
         self.report
             .within(limits::CODE_SIZE, self.env.code_size, span)
     }

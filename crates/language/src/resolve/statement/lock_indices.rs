@@ -7,7 +7,6 @@ use crate::resolve::env::{Variable, declared, innermost, member_at};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
-use crate::resolve::visit::each_part;
 
 /// A lock as client code names it.
 #[derive(Clone, Default)]
@@ -27,10 +26,7 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn require_deterministic(&mut self, value: &Expr, span: &Span) -> bool {
-        let mut chooses = false;
-        each_part(value, &mut |it| {
-            chooses |= matches!(it, Expr::AnyOf(..) | Expr::Pick(..));
-        });
+        let chooses = value.chooses();
         if chooses {
             self.report
                 .error(span, "a nondeterministic choice is not allowed here")

@@ -3,7 +3,7 @@
 use crate::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
 use crate::program::{Instruction, Type};
 use crate::resolve::lower::{Context, Lower};
-use crate::resolve::types::{Ty, is_assignable, type_name};
+use crate::resolve::types::{Ty, is_assignable, only_none, optional, type_name};
 
 impl Lower<'_, '_> {
     pub(super) fn guarded(&mut self, guard: &Guard, line: Instruction, what: &str, span: &Span) {
@@ -73,7 +73,11 @@ impl Lower<'_, '_> {
         let known = &self.env.services[service].operations[operation].answers;
         match known.clone() {
             None => {
-                let types: Option<Vec<Type>> = types.iter().map(|ty| ty.known().cloned()).collect();
+                let type_of = |ty: &Ty| match ty {
+                    Ty::None if self.env.untyped_is_none => Some(only_none()),
+                    ty => ty.known().cloned(),
+                };
+                let types: Option<Vec<Type>> = types.iter().map(type_of).collect();
                 if let Some(types) = types {
                     self.env.services[service].operations[operation].answers = Some(types);
                     self.env.changed = true;
@@ -93,6 +97,7 @@ impl Lower<'_, '_> {
                 let mut merged = Vec::new();
                 for (known, given) in known.iter().zip(&types) {
                     merged.push(match given {
+                        Ty::Is(given) if *known == only_none() => optional(given),
                         Ty::Is(given) if is_assignable(known, given) => {
                             self.env.counters.merged(known, given, false)
                         }
@@ -105,7 +110,7 @@ impl Lower<'_, '_> {
                             self.report.error(span, title);
                             known.clone()
                         }
-                        Ty::None => crate::resolve::types::optional(known),
+                        Ty::None => optional(known),
                         Ty::Unknown => known.clone(),
                     });
                 }
@@ -139,7 +144,7 @@ impl Lower<'_, '_> {
                 Some(call) => {
                     self.call_into(&[], &call, span, false);
                 }
-                None if expr.node == Ast::Error => {}
+                None if expr.node == Ast::Error => self.report.has_failed = true,
                 None => {
                     if let Ast::Field(..) = expr.node {
                         self.expr(expr, None);
