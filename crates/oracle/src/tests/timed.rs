@@ -8,7 +8,7 @@ use fencepost_search::{Cause, Limits, Outcome, Reference, Verdict, explore_widen
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Product, ProductState};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::{PropertyId, PropertySet, carrier, marks};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_model::in_seconds;
@@ -194,4 +194,20 @@ fn zones_agree_with_a_grid_on_single_properties() {
     let count: usize = compared.iter().sum();
     println!("{count} searches compared");
     assert!(2 * count >= compared.len());
+}
+
+#[test]
+fn a_timer_that_is_wrongly_called_dead_keeps_running_in_concrete_mode() {
+    let text = include_str!("../../../../tests/soundness/hold-while-after-call-timed.toml");
+    let mut program = Program::clone(&model(text).unwrap().program);
+    let code = usize::from(program.threads[0].code);
+    for point in &mut program.codes[code].rests {
+        point.forget.state = vec![0];
+    }
+    let effort = Effort {
+        walks: 20,
+        ..effort()
+    };
+    let found = super::explore::concrete_violations(&program, effort);
+    assert!(found.contains_key(&Property::BeliefOverlap));
 }

@@ -1,14 +1,16 @@
 //! Dead-variable reset: a variable that cannot be read before its next write is reinitialised, so
 //! that states which differ only in dead values merge.
 //!
-//! [`fencepost_language::live_variables`] computes the dead set of each yield point.
+//! [`fencepost_language::live_variables`] computes the dead set of each yield point. With
+//! [`keeps_everything`](super::Interpreter::keeps_everything), no variable is reset.
 
 use std::borrow::Cow;
 
-use fencepost_language::program::{ClientId, DeadVariables, Program, ThreadId, Type, Variable};
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::{ClientId, Code, DeadVariables, Pc, Program, ThreadId, Variable};
 
 use super::run::Run;
-use super::{Observation, State};
+use super::{Observation, State, Value};
 
 impl Run<'_> {
     pub(super) fn reset_dead_variables(&mut self, client: ClientId) {
@@ -17,22 +19,23 @@ impl Run<'_> {
         }
         let program = self.program();
         let threads = program.clients[usize::from(client)].threads.clone();
+        let owner = ClockOwner::Node(program.clients[usize::from(client)].node);
         for thread in threads.clone() {
-            self.reset_dead_locals(program, thread);
+            self.reset_dead_locals(thread, owner);
         }
         let places: Vec<(ThreadId, Cow<'_, DeadVariables>)> = threads
             .map(|thread| (thread, dead_variables(program, self.state, thread)))
             .collect();
         let kind = program.clients[usize::from(client)].kind;
+        let mut values = std::mem::take(&mut self.state.clients[usize::from(client)].state);
         for (at, variable) in (0..).zip(&program.kinds[usize::from(kind)].state) {
             if places.iter().all(|(_, place)| place.state.contains(&at))
                 && !program.outlasts_restarts(kind, at)
-                && is_reset(program, self.keeps_everything, variable)
             {
-                self.state.clients[usize::from(client)].state[usize::from(at)] =
-                    super::state::initial(program, variable);
+                self.reset_dead(variable, &mut values[usize::from(at)], owner);
             }
         }
+        self.state.clients[usize::from(client)].state = values;
         if self.keeps_everything {
             return;
         }
@@ -50,30 +53,37 @@ impl Run<'_> {
         }
     }
 
-    fn reset_dead_locals(&mut self, program: &Program, id: ThreadId) {
+    fn reset_dead_locals(&mut self, id: ThreadId, owner: ClockOwner) {
         let thread = &mut self.state.threads[usize::from(id)];
-        let code = &program.codes[usize::from(program.threads[usize::from(id)].code)];
-        let rest = code
-            .rests
-            .iter()
-            .find(|rest| thread.running && rest.pc == thread.pc);
-        for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
-            let at = usize::from(*local);
-            if is_reset(program, self.keeps_everything, &code.locals[at]) {
-                thread.locals[at] = super::state::initial(program, &code.locals[at]);
-            }
+        if thread.running {
+            let (pc, mut locals) = (thread.pc, std::mem::take(&mut thread.locals));
+            self.reset_dead_at(self.program().thread_code(id), pc, &mut locals, owner);
+            self.state.threads[usize::from(id)].locals = locals;
         }
     }
-}
 
-/// Whether a dead variable is reset. In continuous time a timer always is, because its expiry would be an event.
-pub(super) fn is_reset(program: &Program, keeps_everything: bool, variable: &Variable) -> bool {
-    !keeps_everything
-        || program.timing.is_some()
-            && variable
-                .ty
-                .count(|ty| matches!(ty, Type::Timer(_)), program)
-                > 0
+    /// Resets the locals that are dead at a yield point.
+    pub(super) fn reset_dead_at(
+        &mut self,
+        code: &Code,
+        pc: Pc,
+        locals: &mut [Value],
+        owner: ClockOwner,
+    ) {
+        let point = code.rests.iter().find(|it| it.pc == pc);
+        for local in point.into_iter().flat_map(|it| &it.forget.locals) {
+            let at = usize::from(*local);
+            self.reset_dead(&code.locals[at], &mut locals[at], owner);
+        }
+    }
+
+    fn reset_dead(&mut self, variable: &Variable, value: &mut Value, owner: ClockOwner) {
+        if self.keeps_everything {
+            self.mark_timers_dead(value, owner);
+        } else {
+            *value = super::state::initial(self.program(), variable);
+        }
+    }
 }
 
 fn dead_variables<'a>(program: &'a Program, state: &State, id: ThreadId) -> Cow<'a, DeadVariables> {

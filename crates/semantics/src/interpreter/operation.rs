@@ -1,6 +1,7 @@
 //! Executes server code (operations, internal actions, faults) atomically until it ends or blocks.
 //! A `send` is deferred until then.
 
+use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{
     Call, CodeId, DataId, Instruction, Pc, ServerId, ServiceId, ThreadId,
 };
@@ -163,9 +164,9 @@ impl Run<'_> {
                 Instruction::Wait { .. } | Instruction::WaitUntil(_) if was_resting => {}
                 Instruction::Wait { least, most } => {
                     let left = self.length(frame, least, most.as_ref())?;
-                    return Ok(Outcome::Waits(self.rest(frame, pc, left)));
+                    return Ok(Outcome::Waits(self.suspend(frame, pc, left)));
                 }
-                Instruction::WaitUntil(_) => return Ok(Outcome::Waits(self.rest(frame, pc, 0))),
+                Instruction::WaitUntil(_) => return Ok(Outcome::Waits(self.suspend(frame, pc, 0))),
                 Instruction::Read(place) => {
                     progress.read.push(self.data(frame, place)?);
                     self.change(frame, pc, line)?;
@@ -181,20 +182,16 @@ impl Run<'_> {
     }
 
     /// Suspends an operation and resets its dead locals.
-    fn rest(&self, frame: &Frame, pc: Pc, left: u16) -> BlockedOperation {
+    fn suspend(&mut self, frame: &Frame, pc: Pc, left: u16) -> BlockedOperation {
+        let Executor::Server {
+            service, server, ..
+        } = frame.executor
+        else {
+            unreachable!("only servers run operations");
+        };
         let code = &self.program().codes[usize::from(frame.code)];
         let mut locals = frame.locals.clone();
-        let rest = code.rests.iter().find(|rest| rest.pc == pc);
-        for local in rest.into_iter().flat_map(|rest| &rest.forget.locals) {
-            let at = usize::from(*local);
-            if super::dead_variables::is_reset(
-                self.program(),
-                self.keeps_everything,
-                &code.locals[at],
-            ) {
-                locals[at] = super::state::initial(self.program(), &code.locals[at]);
-            }
-        }
+        self.reset_dead_at(code, pc, &mut locals, ClockOwner::Server(service, server));
         BlockedOperation { pc, left, locals }
     }
 

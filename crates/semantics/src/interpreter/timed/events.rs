@@ -3,6 +3,7 @@
 use fencepost_language::program::Program;
 use fencepost_language::timing::{Nanos, Timing};
 
+use super::Site;
 use super::settle::{handle, timer_of};
 use crate::interpreter::clocks::owners;
 
@@ -91,7 +92,10 @@ impl State {
     /// For each timer of the model, the shortest and the longest time until it ends.
     fn remaining(&self, program: &Program) -> Vec<(Nanos, Nanos)> {
         let rates = self.rates(program);
-        let timers = self.timers.iter().filter(|it| !it.site.is_ghost());
+        let timers = self
+            .timers
+            .iter()
+            .filter(|it| !it.site.is_ghost() && it.site != Site::Dead);
         timers
             .map(|it| (it.bounds(&rates).0 - it.age, it.bounds(&rates).1 - it.age))
             .collect()
@@ -182,24 +186,26 @@ impl Run<'_> {
                 self.state
                     .timers
                     .retain(|it| !it.site.is_ghost() || it.age < it.most);
+                self.expire_dead_timers();
             }
             // No countdown refers to these timers, and they come last.
             TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_ghost() => {
                 drop(self.state.timers.remove(timer));
             }
-            TimeEvent::Expiry(timer) => {
-                self.state.timers[timer].promises.clear();
-                for owner in owners(self.program()) {
-                    self.pass_on(
-                        owner,
-                        Elapsed {
-                            own: 0,
-                            real: 0,
-                            ends: handle(timer),
-                        },
-                    );
-                }
-            }
+            TimeEvent::Expiry(timer) => self.expire(timer),
+        }
+    }
+
+    /// Ends every countdown that refers to a timer.
+    pub(super) fn expire(&mut self, timer: usize) {
+        self.state.timers[timer].promises.clear();
+        let elapsed = Elapsed {
+            own: 0,
+            real: 0,
+            ends: handle(timer),
+        };
+        for owner in owners(self.program()) {
+            self.pass_on(owner, elapsed);
         }
     }
 

@@ -8,6 +8,7 @@
 //! of a timed automaton, which is how the zone engine sees it.
 
 mod countdowns;
+mod dead_timers;
 mod empty_waits;
 mod events;
 mod promises;
@@ -82,6 +83,8 @@ pub enum Site {
     Promise,
     /// The `within` of a pending instance of the selected property. It expires when that time has been exceeded.
     Response(usize),
+    /// A dead `timer` variable that is not reset. It expires during a delay.
+    Dead,
 }
 
 impl Site {

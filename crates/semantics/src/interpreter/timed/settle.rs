@@ -33,6 +33,12 @@ pub(super) fn timer_of(countdown: Ticks) -> Option<usize> {
     countdown.checked_sub(FIRST_HANDLE).map(usize::from)
 }
 
+/// The modelled clock of an owner; `None` if it keeps true time.
+pub(super) fn clock_id(program: &Program, owner: ClockOwner) -> Option<u8> {
+    let clock = program.adversary.clocks.of(owner)?;
+    Some(u8::try_from(clock).expect("clocks have 8-bit ids"))
+}
+
 /// Countdowns with equal keys share a timer.
 #[derive(PartialEq)]
 enum Key {
@@ -69,14 +75,12 @@ impl Run<'_> {
         let mut timers = Vec::with_capacity(old.len() + 2);
         let mut changes_clock = false;
         self.state.each_countdown(program, |countdown| {
-            let clock = countdown
-                .owner
-                .and_then(|it| program.adversary.clocks.of(it));
-            let clock = clock.map(|it| u8::try_from(it).expect("clocks have 8-bit ids"));
+            let clock = countdown.owner.and_then(|it| clock_id(program, it));
             let key = Key::of(&countdown, clock);
             let shared = keys.iter().position(|it| *it == key && key != Key::Single);
             let at = shared.unwrap_or_else(|| {
                 timers.push(match key {
+                    Key::Running(at) if old[at].site == Site::Dead => old[at].clone(),
                     Key::Running(at) => Timer {
                         site: countdown.site,
                         ..old[at].clone()
@@ -86,7 +90,7 @@ impl Run<'_> {
                 keys.push(key);
                 timers.len() - 1
             });
-            changes_clock |= timers[at].clock != clock;
+            changes_clock |= timers[at].clock != clock && timers[at].site != Site::Dead;
             *countdown.value = handle(at);
         });
         if changes_clock {
@@ -100,17 +104,18 @@ impl Run<'_> {
                     .unwrap_or(Timer::new(site, 0, timing.step, None)),
             );
         }
+        self.state.timers = timers;
+        self.state.move_dead_timers_last(program);
         for (at, timer) in old.into_iter().enumerate() {
             if let Site::Response(_) = timer.site {
-                timers.push(timer);
+                self.state.timers.push(timer);
             } else if !timer.promises.is_empty() && !keys.contains(&Key::Running(at)) {
-                timers.push(Timer {
+                self.state.timers.push(Timer {
                     site: Site::Promise,
                     ..timer
                 });
             }
         }
-        self.state.timers = timers;
     }
 
     /// The threads and handlers that must take a step, and whether each has just taken one.

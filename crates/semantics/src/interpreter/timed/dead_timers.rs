@@ -1,0 +1,76 @@
+//! The timers of dead variables, in an interpreter that resets none.
+//!
+//! The search resets such a variable, so its paths have no event for the timer's expiry, and number the other timers
+//! without it. To follow the same paths, a dead timer keeps running, comes after the others, and expires during the
+//! delay that reaches its end. Code that reads it sees its true state, so a wrong dead set changes no value.
+
+use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::Program;
+
+use super::settle::{clock_id, handle, timer_of};
+use super::{Site, Timer};
+use crate::interpreter::run::Run;
+use crate::interpreter::{State, Value};
+
+impl Run<'_> {
+    /// Gives each running timer in a dead value a [`Site::Dead`] copy of its own. Does nothing in a tick program.
+    pub(in crate::interpreter) fn mark_timers_dead(
+        &mut self,
+        value: &mut Value,
+        owner: ClockOwner,
+    ) {
+        let program = self.program();
+        match (value, &program.timing) {
+            (Value::Timer(countdown @ 1..), Some(timing)) => {
+                let timer = match timer_of(*countdown) {
+                    Some(at) => Timer {
+                        site: Site::Dead,
+                        ..self.state.timers[at].clone()
+                    },
+                    None => {
+                        let length = timing.duration(*countdown);
+                        Timer::new(Site::Dead, length, length, clock_id(program, owner))
+                    }
+                };
+                *countdown = handle(self.state.timers.len());
+                self.state.timers.push(timer);
+            }
+            (Value::List(parts) | Value::Record(parts) | Value::Table(parts), Some(_)) => {
+                for part in parts {
+                    self.mark_timers_dead(part, owner);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Ends the dead timers whose time is up.
+    pub(super) fn expire_dead_timers(&mut self) {
+        for at in 0..self.state.timers.len() {
+            let timer = &self.state.timers[at];
+            if timer.site == Site::Dead
+                && timer.age >= timer.bounds(&self.state.rates(self.program())).1
+            {
+                self.expire(at);
+            }
+        }
+    }
+}
+
+impl State {
+    /// Moves the dead timers behind the others.
+    pub(super) fn move_dead_timers_last(&mut self, program: &Program) {
+        let is_dead = |timer: &Timer| timer.site == Site::Dead;
+        if !self.timers.iter().any(is_dead) {
+            return;
+        }
+        let mut order: Vec<usize> = (0..self.timers.len()).collect();
+        order.sort_by_key(|it| is_dead(&self.timers[*it]));
+        self.timers.sort_by_key(is_dead);
+        self.each_countdown(program, |countdown| {
+            let old = timer_of(*countdown.value);
+            let new = order.iter().position(|it| Some(*it) == old);
+            *countdown.value = handle(new.expect("every countdown has a timer"));
+        });
+    }
+}
