@@ -1,45 +1,28 @@
-//! The front end of the modelling language: parser, formatter, resolver and static analyses.
+//! The front end of the modelling language.
 //!
-//! [`parse()`] turns code into an [`ast`]. [`resolve()`] checks it against the [`declaration`]s of
-//! the model file and lowers it to a [`program`]. [`document`] reads TOML with source locations.
+//! [`document`] reads TOML with source locations, and [`syntax`] parses and formats the code in it.
+//! [`mod@resolve`] checks that code against the declarations of the model file and lowers it to a [`program`].
+//! [`analysis`] answers questions about a program, and [`transform`] changes it.
 
-pub mod acquisitions;
-mod assumptions;
-pub mod ast;
-mod capacity;
-pub mod clocks;
-mod comparisons;
-mod concrete;
-pub mod declaration;
-pub mod diagnostic;
+pub mod analysis;
 pub mod document;
-pub mod duration;
-pub mod format;
-mod holding;
-pub mod initial_state;
-pub mod instants;
-mod limits;
-pub mod live_variables;
-pub mod network;
-pub mod notifications;
-pub mod operands;
-pub(crate) mod parse;
-pub mod partition;
 pub mod program;
-pub mod properties;
-pub mod queries;
-mod reachable;
 pub mod resolve;
-mod rewrite;
-mod roles;
-pub mod sharing;
-pub mod syntax_hints;
-pub mod timing;
-mod untimed;
-mod versions;
-pub mod waiting_writes;
+pub mod syntax;
+pub mod transform;
 
-pub use format::format;
-pub use parse::formula::{parse_binder, parse_condition};
-pub use parse::parse;
 pub use resolve::resolve;
+pub use syntax::format::format;
+pub use syntax::parse::formula::{parse_binder, parse_condition};
+pub use syntax::parse::parse;
+
+// BEGIN TEMPORARY: the former paths of moved modules, until the other crates use the new ones.
+pub use analysis::{acquisitions, live_variables, queries, waiting_writes};
+pub use document::duration;
+pub use program::{
+    clocks, initial_state, network, operands, partition, properties, sharing, timing,
+};
+pub use resolve::declaration;
+pub use syntax::{ast, diagnostic, format, hints as syntax_hints};
+pub use transform::{instants, notifications};
+// END TEMPORARY

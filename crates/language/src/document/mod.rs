@@ -4,6 +4,7 @@
 //! reads it. Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
 
 pub mod client;
+pub mod duration;
 mod error;
 mod errors;
 pub mod fields;

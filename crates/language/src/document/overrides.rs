@@ -76,10 +76,10 @@ impl Override {
     pub fn duration(
         key: &str,
         key_place: Location,
-        nanos: crate::timing::Nanos,
+        nanos: super::duration::Nanos,
         place: Location,
     ) -> Override {
-        let mut setting = Override::new(key, &crate::duration::literal(nanos));
+        let mut setting = Override::new(key, &super::duration::literal(nanos));
         (setting.entry.key_place, setting.entry.node.place) = (key_place, place);
         setting
     }

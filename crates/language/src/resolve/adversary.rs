@@ -3,13 +3,13 @@
 use super::diagnostics::Diagnostics;
 use super::env::Env;
 use super::number::to_id;
-use crate::declaration::ModelDecl;
 use crate::document::wording::{listed, quoted};
-use crate::partition::MOST_APART;
+use crate::program::partition::MOST_APART;
 use crate::program::{
     Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseRule, PauseTarget, Service,
     Thread,
 };
+use crate::resolve::declaration::ModelDecl;
 
 pub(super) fn adversary(
     decl: &ModelDecl,

@@ -7,11 +7,11 @@ use super::type_exprs;
 use super::types::{
     Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
 };
-use crate::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
     self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
 };
+use crate::syntax::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
 
 /// A call whose service, arguments and servers are known.
 pub(super) struct Prepared {

@@ -6,10 +6,10 @@
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::contains_timer;
-use crate::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
-use crate::declaration::{ClockDecl, ModelDecl, Offset};
 use crate::document::wording::{listed, quoted};
+use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::program::{Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable};
+use crate::resolve::declaration::{ClockDecl, ModelDecl, Offset};
 
 /// The most that backward jumps can prolong a timer.
 pub(super) fn max_backward_jump(decl: &ModelDecl) -> Ticks {

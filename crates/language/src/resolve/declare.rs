@@ -12,11 +12,11 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
 use super::{sharing, size};
-use crate::ast::{self, Item, Span, StateKind};
-use crate::declaration::{ModelDecl, Parameter};
 use crate::document::wording::{listed, quoted};
-use crate::limits;
 use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, Type};
+use crate::resolve::declaration::{ModelDecl, Parameter};
+use crate::syntax::ast::{self, Item, Span, StateKind};
+use crate::syntax::limits;
 
 const RESERVED: [&str; 16] = [
     "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
@@ -129,12 +129,6 @@ pub(super) fn all_parameters(decl: &ModelDecl) -> impl Iterator<Item = &Paramete
         .chain(copies.flat_map(|copy| &copy.parameters))
 }
 
-fn items(decl: &ModelDecl, source: u16) -> &[ast::Spanned<Item>] {
-    decl.sources
-        .get(usize::from(source))
-        .map_or(&[], |source| source.code.items.as_slice())
-}
-
 /// What a text declares for itself: records and procedures.
 fn source_scope<'p>(
     decl: &'p ModelDecl,
@@ -149,7 +143,7 @@ fn source_scope<'p>(
         records: BTreeMap::new(),
         procedures: BTreeMap::new(),
     };
-    for item in items(decl, source) {
+    for item in decl.items(source) {
         match &item.node {
             Item::Record { name, fields } => {
                 let known = text.records.insert(&name.node, fields);
@@ -248,13 +242,13 @@ fn clients<'p>(env: &mut Env<'p>, decl: &'p ModelDecl, report: &mut Diagnostics)
 
 fn kind<'p>(
     decl: &'p ModelDecl,
-    client: &'p crate::declaration::ClientDecl,
+    client: &'p crate::resolve::declaration::ClientDecl,
     own: &'p [Parameter],
     report: &mut Diagnostics,
 ) -> KindEnv<'p> {
     let text = source_scope(decl, client.source, own, report);
     let mut threads: Vec<ThreadEnv<'p>> = Vec::new();
-    for item in items(decl, client.source) {
+    for item in decl.items(client.source) {
         match &item.node {
             Item::Thread {
                 name,
@@ -305,24 +299,12 @@ fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
     report.error(&head(&item.span), format!("this {why}"));
 }
 
-pub(super) fn state_fields(decl: &ModelDecl, source: u16) -> Vec<(StateKind, &ast::Declaration)> {
-    let blocks = items(decl, source)
-        .iter()
-        .filter_map(|item| match &item.node {
-            Item::State { kind, fields } => Some((*kind, fields)),
-            _ => None,
-        });
-    blocks
-        .flat_map(|(kind, fields)| fields.iter().map(move |field| (kind, field)))
-        .collect()
-}
-
 /// The locks and protected values of a service.
 fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
     let decl = env.decl;
     let source = decl.services[service].source;
     report.source = Some(source);
-    for (kind, field) in state_fields(decl, source) {
+    for (kind, field) in decl.state_fields(source) {
         let shared = kind == StateKind::Shared;
         let owner = Owner::Service(service);
         match field.ty.node {
@@ -452,7 +434,7 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
         service,
     );
     let owner = Owner::Service(service);
-    for (kind, field) in state_fields(decl, source) {
+    for (kind, field) in decl.state_fields(source) {
         let Some(mut variable) = variable(env, &owner, field, report) else {
             continue;
         };
@@ -591,7 +573,7 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
     for service in 0..env.services.len() {
         let source = decl.services[service].source;
         report.source = Some(source);
-        for (_, field) in state_fields(decl, source) {
+        for (_, field) in decl.state_fields(source) {
             if field.ty.node != ast::TypeExpr::Data {
                 continue;
             }
@@ -667,7 +649,7 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
     let decl = env.decl;
     let source = decl.services[service].source;
     report.source = Some(source);
-    for item in items(decl, source) {
+    for item in decl.items(source) {
         match &item.node {
             Item::Operation { name, params, body } => {
                 let known = &env.services[service].operations;
@@ -753,7 +735,7 @@ fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Diagnostics) {
     let source = env.kinds[kind].text.source;
     report.source = Some(source);
     let owner = Owner::Kind(kind);
-    for (block, field) in state_fields(decl, source) {
+    for (block, field) in decl.state_fields(source) {
         if let StateKind::Shared | StateKind::Volatile = block {
             report
                 .error(
@@ -791,13 +773,17 @@ fn refuse_protected(variable: &VariableEnv, report: &mut Diagnostics) {
     }
 }
 
-fn node_state(env: &mut Env<'_>, node: &crate::declaration::NodeDecl, report: &mut Diagnostics) {
+fn node_state(
+    env: &mut Env<'_>,
+    node: &crate::resolve::declaration::NodeDecl,
+    report: &mut Diagnostics,
+) {
     report.source = Some(node.source);
     let Some(position) = env.nodes.iter().position(|one| one.name == node.name) else {
         return;
     };
     let decl = env.decl;
-    for item in items(decl, node.source) {
+    for item in decl.items(node.source) {
         if !matches!(item.node, Item::State { .. }) {
             misplaced(
                 item,
@@ -806,7 +792,7 @@ fn node_state(env: &mut Env<'_>, node: &crate::declaration::NodeDecl, report: &m
             );
         }
     }
-    for (kind, field) in state_fields(decl, node.source) {
+    for (kind, field) in decl.state_fields(node.source) {
         let Some(mut variable) = variable(env, &Owner::Node(position), field, report) else {
             continue;
         };

@@ -2,11 +2,11 @@
 
 use std::collections::HashSet;
 
-use crate::ast::Span;
-use crate::declaration::LocatedDiagnostic;
-use crate::diagnostic::Diagnostic;
 use crate::document::wording::did_you_mean;
-use crate::limits::Limit;
+use crate::resolve::declaration::LocatedDiagnostic;
+use crate::syntax::ast::Span;
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::limits::Limit;
 
 #[derive(Debug, Default)]
 pub(super) struct Diagnostics {

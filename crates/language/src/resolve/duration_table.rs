@@ -9,11 +9,13 @@ use std::collections::BTreeSet;
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::{can_be_none, is_duration};
-use crate::declaration::{Constant, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
+use crate::program::properties::PropertyKind;
+use crate::program::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
 use crate::program::{Program, Ticks, Type};
-use crate::properties::PropertyKind;
-use crate::rewrite::Part;
-use crate::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
+use crate::resolve::declaration::{
+    Constant, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl,
+};
+use crate::transform::rewrite::Part;
 
 /// The durations known to one attempt.
 pub(super) struct DurationTable {

@@ -2,16 +2,16 @@
 //!
 //! Code that the parameters make unreachable is exempt, so one program can serve tick and timed variants.
 
+use super::constant::dimensions;
 use super::constant::{self, NotConstant};
-use super::dimensions;
 use super::lower::{Lower, Typed};
 use super::number::to_id;
 use super::types::{self, Ty, contains_timer, is_duration, is_zero, type_name};
-use crate::ast::{self, BinaryOp, Span, SpannedExpr};
-use crate::declaration::Constant;
-use crate::duration;
+use crate::document::duration;
+use crate::program::timing::Nanos;
 use crate::program::{Expr, Literal, Ticks, Type};
-use crate::timing::Nanos;
+use crate::resolve::declaration::Constant;
+use crate::syntax::ast::{self, BinaryOp, Span, SpannedExpr};
 
 impl Typed {
     pub(super) fn is_duration(&self) -> bool {

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use crate::ast::Span;
-use crate::limits;
+use crate::program::control_flow::falls_through;
 use crate::program::{Expr, Instruction, Pc};
+use crate::syntax::ast::Span;
+use crate::syntax::limits;
 
 /// A symbolic jump target.
 pub(super) type Mark = Pc;
@@ -216,17 +217,4 @@ impl Emitter {
         // A cycle of jumps, reported later by `paths`.
         at
     }
-}
-
-pub(crate) fn falls_through(line: &Instruction) -> bool {
-    !matches!(
-        line,
-        Instruction::Jump(_)
-            | Instruction::Either(_)
-            | Instruction::Refuse
-            | Instruction::NoAnswer
-            | Instruction::Return(_)
-            | Instruction::Stop
-            | Instruction::End
-    )
 }

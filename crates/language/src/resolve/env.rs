@@ -6,12 +6,12 @@ use super::constant::Parameters;
 use super::duration_table::DurationTable;
 use super::number::to_id;
 use super::types::{can_be_none, duration, is_duration, is_zero, optional};
-use crate::ast::{self, Span};
-use crate::declaration::{ModelDecl, PropertyDecl};
 use crate::program::{
     ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
     ServiceId, Sharing, Ticks, Type,
 };
+use crate::resolve::declaration::{ModelDecl, PropertyDecl};
+use crate::syntax::ast::{self, Span};
 
 pub(super) struct Env<'p> {
     pub decl: &'p ModelDecl,

@@ -4,10 +4,10 @@ use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_s
 use super::number::to_id;
 use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
 use super::{clocks, constant, type_exprs};
-use crate::ast::{self, BinaryOp, Spanned, SpannedExpr, StateWord};
-use crate::declaration::{Constant, Parameter};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
+use crate::resolve::declaration::{Constant, Parameter};
+use crate::syntax::ast::{self, BinaryOp, Spanned, SpannedExpr, StateWord};
 
 impl Lower<'_, '_> {
     pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {

@@ -10,12 +10,12 @@ use super::env::{Env, Part, SourceScope, Variable, VariableEnv};
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};
-use crate::ast::{self, Span, SpannedExpr};
-use crate::declaration::{Constant, Parameter};
 use crate::document::wording::quoted;
-use crate::limits;
+use crate::program::properties::Probe;
 use crate::program::{self, Base, Expr, Literal, Place, Type};
-use crate::properties::Probe;
+use crate::resolve::declaration::{Constant, Parameter};
+use crate::syntax::ast::{self, Span, SpannedExpr};
+use crate::syntax::limits;
 
 /// Runs one level of a recursion, on a new stack segment if little stack is left.
 pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {

@@ -3,16 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::diagnostics::Diagnostics;
-use super::emit::falls_through;
+use crate::program::control_flow::successors;
 use crate::program::{Code, Instruction, Service};
-
-pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
-    let line = &lines[at];
-    let next = (falls_through(line) && at + 1 < lines.len()).then_some(at + 1);
-    next.into_iter()
-        .chain(line.targets().map(usize::from))
-        .collect()
-}
 
 /// Whether a step ends at a line, whatever came before it.
 fn ends_step(line: &Instruction) -> bool {

@@ -4,10 +4,10 @@ use super::env::{Part, Variable, innermost, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::types::{Ty, is_duration, number, type_name};
-use crate::ast::{self, Expr, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
-use crate::syntax_hints;
+use crate::syntax::ast::{self, Expr, SpannedExpr};
+use crate::syntax::hints;
 
 impl Lower<'_, '_> {
     /// `None` after a reported error.
@@ -183,8 +183,8 @@ impl Lower<'_, '_> {
             format!("{} is not known here", quoted(name))
         };
         names.extend(words.iter().cloned());
-        let meant = syntax_hints::minus(name, |part| names.iter().any(|known| known == part))
-            .or_else(|| syntax_hints::instead_of(name).map(str::to_string));
+        let meant = hints::minus(name, |part| names.iter().any(|known| known == part))
+            .or_else(|| hints::instead_of(name).map(str::to_string));
         let error = self.report.error(&expr.span, title);
         let error = match meant {
             Some(meant) => error.help(meant),

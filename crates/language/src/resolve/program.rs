@@ -10,15 +10,15 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{is_duration, type_name};
 use super::{adversary, paths, summary};
-use crate::ast::{self, Item, Spanned};
-use crate::declaration::OWN_FAULTS;
 use crate::document::wording::quoted;
-use crate::limits;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
     Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
     Service, Thread, ThreadKind, Type, Variable, YieldPoint,
 };
+use crate::resolve::declaration::OWN_FAULTS;
+use crate::syntax::ast::{self, Item, Spanned};
+use crate::syntax::limits;
 
 struct ProgramBuilder<'e, 'p, 'r> {
     env: &'e mut Env<'p>,
@@ -80,7 +80,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         adversary,
         timing: env.durations.map(|it| it.timing.clone()),
         network,
-        properties: crate::properties::Properties::default(),
+        properties: crate::program::properties::Properties::default(),
     }
 }
 
@@ -173,10 +173,7 @@ impl ProgramBuilder<'_, '_, '_> {
             .collect();
         let decl = self.env.decl;
         let source = self.env.services[service].text.source;
-        let items = decl
-            .sources
-            .get(usize::from(source))
-            .map_or(&[][..], |source| source.code.items.as_slice());
+        let items = decl.items(source);
         let mut made = Service {
             name: self.env.services[service].name.to_string(),
             servers: self.env.services[service].servers,
@@ -451,10 +448,7 @@ impl ProgramBuilder<'_, '_, '_> {
         }
         let decl = self.env.decl;
         let source = self.env.kinds[kind].text.source;
-        let items = decl
-            .sources
-            .get(usize::from(source))
-            .map_or(&[][..], |source| source.code.items.as_slice());
+        let items = decl.items(source);
         let mut handlers: Vec<Handler> = Vec::new();
         let mut on_restart = None;
         for item in items {
@@ -699,33 +693,6 @@ fn label(code: &Code, labels: &[Option<std::rc::Rc<str>>], position: usize) -> O
             own()
         }
         _ => own(),
-    }
-}
-
-impl Code {
-    /// The duration of the wait at a thread's entry point, or 0. That wait has not started yet.
-    #[must_use]
-    pub fn waits_first(&self) -> u16 {
-        match self.lines.get(usize::from(self.rests_first())) {
-            Some(Instruction::Wait {
-                least: Expr::Value(crate::program::Literal::Number(ticks)),
-                ..
-            }) => u16::try_from(*ticks).unwrap_or(0),
-            _ => 0,
-        }
-    }
-
-    /// A thread's initial yield point.
-    #[must_use]
-    pub fn rests_first(&self) -> Pc {
-        let mut at = 0;
-        for _ in 0..self.lines.len() {
-            match self.lines.get(usize::from(at)) {
-                Some(Instruction::Jump(to)) => at = *to,
-                _ => break,
-            }
-        }
-        at
     }
 }
 

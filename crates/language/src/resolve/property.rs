@@ -9,11 +9,11 @@ use super::diagnostics::Diagnostics;
 use super::env::{Env, ThreadNames};
 use super::lower::{Binding, Context, GlobalScope, Lower, Named};
 use super::number::to_id;
-use crate::ast::{self, Formula, Quantifier, Span, SpannedExpr};
-use crate::declaration::PropertyDecl;
-use crate::limits;
+use crate::program::properties::{Condition, Instance, NamedProperty, PropertyKind};
 use crate::program::{Code, Instruction, Literal, Machine, Program, Type};
-use crate::properties::{Condition, Instance, NamedProperty, PropertyKind};
+use crate::resolve::declaration::PropertyDecl;
+use crate::syntax::ast::{self, Formula, Quantifier, Span, SpannedExpr};
+use crate::syntax::limits;
 
 /// Adds the properties to a program whose code has been lowered.
 pub(super) fn add_all(env: &mut Env<'_>, report: &mut Diagnostics, program: &mut Program) {

@@ -1,6 +1,6 @@
 //! Keeps `read value` and `return value` consistent: each implies the other where it is needed.
 
-use super::paths::successors;
+use crate::program::control_flow::successors;
 use crate::program::{
     Base, Code, DataId, DataPlace, Expr, Instruction, Literal, PathStep, Pc, Place, ServerId, Type,
     Variable,

@@ -1,12 +1,11 @@
 //! Resolves the `at most` and `excluding` clauses of shared grants.
 
-use super::declare::state_fields;
 use super::diagnostics::Diagnostics;
 use super::env::Env;
 use super::type_exprs::{self, Owner};
-use crate::ast::{Declaration, Expr, Spanned, TypeExpr};
 use crate::document::wording::quoted;
 use crate::program::{Domain, LockId, Type};
+use crate::syntax::ast::{Declaration, Expr, Spanned, TypeExpr};
 
 /// How many clients may have a shared grant at once; `None` for any other declaration.
 pub(super) fn permits(
@@ -40,7 +39,7 @@ pub(super) fn permits(
 
 /// Records which lock each read lock of a service excludes. Tables are paired entry by entry.
 pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
-    for (_, field) in state_fields(env.decl, env.decl.services[service].source) {
+    for (_, field) in env.decl.state_fields(env.decl.services[service].source) {
         let TypeExpr::SharedGrant {
             excluding: Some(name),
             ..

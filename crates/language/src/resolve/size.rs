@@ -2,8 +2,8 @@
 
 use super::diagnostics::Diagnostics;
 use super::env::{Env, Variable, declared, members};
-use crate::limits;
 use crate::program::{CodeId, Program, Type};
+use crate::syntax::limits;
 
 /// The number of values in a variable of this type, saturating.
 pub(super) fn values(env: &Env<'_>, ty: &Type) -> usize {

@@ -14,10 +14,10 @@ use super::env::{Part, Variable};
 use super::lower::{Context, GoTo, Lower, ResolvedPlace, with_stack};
 use super::number::to_id;
 use super::types::{Ty, is_assignable, type_name};
-use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
 use crate::document::wording::{listed, quoted};
-use crate::limits;
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
+use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
+use crate::syntax::limits;
 use grants::Lease;
 
 impl Lower<'_, '_> {

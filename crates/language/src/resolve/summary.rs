@@ -4,33 +4,10 @@
 use std::collections::BTreeSet;
 
 use super::env::{Env, members};
-use crate::operands::Operand;
+use crate::program::operands::Operand;
 use crate::program::{
-    Base, Code, DataField, DataId, DataPlace, Expr, Instruction, LockId, Place, Program, Service,
-    Type,
+    Base, Code, DataId, DataPlace, Expr, Instruction, LockId, Place, Service, Type,
 };
-
-/// The protected values that a place may refer to.
-pub(crate) fn values_of(place: &DataPlace, data: &[DataField]) -> Vec<DataId> {
-    let service = data
-        .get(usize::from(place.first))
-        .map(|field| field.service);
-    let servers: BTreeSet<_> = data
-        .iter()
-        .filter(|field| Some(field.service) == service)
-        .filter_map(|field| field.server)
-        .collect();
-    let blocks = if place.of_each_server {
-        servers.len().max(1)
-    } else {
-        1
-    };
-    let count = usize::from(place.count) * blocks;
-    (usize::from(place.first)..usize::from(place.first) + count)
-        .filter_map(|id| DataId::try_from(id).ok())
-        .filter(|id| usize::from(*id) < data.len())
-        .collect()
-}
 
 #[derive(Debug, Default)]
 pub(super) struct Summary {
@@ -50,9 +27,9 @@ pub(super) fn summary(lines: &[Instruction], env: &Env<'_>) -> Summary {
     let mut places: Vec<&DataPlace> = Vec::new();
     for line in lines {
         match line {
-            Instruction::Write(place, _) => writes.extend(values_of(place, &env.data)),
+            Instruction::Write(place, _) => writes.extend(place.values(&env.data)),
             Instruction::Read(place) => {
-                reads.extend(values_of(place, &env.data));
+                reads.extend(place.values(&env.data));
                 if !places.contains(&place) {
                     places.push(place);
                 }
@@ -107,16 +84,4 @@ pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: 
         Operand::Data(data) => data.of_each_server,
         Operand::Binder(_) | Operand::Target(_) => false,
     })
-}
-
-impl Program {
-    /// Whether an internal action, fault or `on restart` of a service creates ids.
-    #[must_use]
-    pub fn services_make_ids(&self) -> bool {
-        let codes = self.services.iter().flat_map(Service::other_codes);
-        codes
-            .flat_map(|code| &self.codes[usize::from(code)].lines)
-            .flat_map(Instruction::expressions)
-            .any(|expr| *expr == Expr::FreshId)
-    }
 }

@@ -1,8 +1,8 @@
 //! Resolver tests: lowered programs, snapshots of diagnostics, and mutation fuzzing.
 
 use super::resolve;
-use crate::declaration::*;
 use crate::program::*;
+use crate::resolve::declaration::*;
 
 fn read(text: &str) -> SourceCode {
     let (code, errors) = crate::parse(text);
@@ -95,10 +95,10 @@ fn a_reachable_statement_without_instructions_is_an_internal_error() {
     );
     // No text has this effect, so damage the syntax tree.
     let item = &mut model.sources[1].code.items[0].node;
-    let crate::ast::Item::Thread { body, .. } = item else {
+    let crate::syntax::ast::Item::Thread { body, .. } = item else {
         panic!("{item:?}");
     };
-    let crate::ast::Stmt::Repeat { body, .. } = &mut body[0].node else {
+    let crate::syntax::ast::Stmt::Repeat { body, .. } = &mut body[0].node else {
         panic!("{body:?}");
     };
     body.clear();

@@ -1,19 +1,20 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
 
+use super::constant::dimensions;
 use super::constant::{self, NotConstant, Parameters};
 use super::diagnostics::Diagnostics;
-use super::dimensions;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
 use super::size;
 use super::types::{can_be_none, duration, initial, is_duration, number, type_name};
-use crate::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
-use crate::declaration::Constant;
+use crate::document::duration::checked;
 use crate::document::wording::{listed, quoted};
-use crate::duration::checked;
+use crate::program::timing::Nanos;
 use crate::program::{DataId, Domain, Literal, LockId, Type};
-use crate::timing::Nanos;
-use crate::{limits, syntax_hints};
+use crate::resolve::declaration::Constant;
+use crate::syntax::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
+use crate::syntax::hints;
+use crate::syntax::limits;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Owner {
@@ -241,7 +242,7 @@ fn record(
     let fields = text(env, owner).and_then(|text| text.records.get(word).copied());
     let Some(fields) = fields else {
         let error = report.error(&ty.span, format!("there is no type {}", quoted(word)));
-        if let Some(meant) = syntax_hints::instead_of(word) {
+        if let Some(meant) = hints::instead_of(word) {
             error.help(meant);
             return None;
         }

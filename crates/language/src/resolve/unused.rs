@@ -6,9 +6,9 @@
 use super::diagnostics::Diagnostics;
 use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
 use super::lower::{Lower, ResolvedPlace};
-use crate::ast::Span;
 use crate::document::wording::quoted;
 use crate::program::Type;
+use crate::syntax::ast::Span;
 
 impl Lower<'_, '_> {
     /// Records the first assignment of an implicit local.

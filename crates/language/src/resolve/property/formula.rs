@@ -3,9 +3,7 @@
 //! A quantifier becomes a sum over all values. Unlike a chain of `and` or `or`, a sum evaluates
 //! every operand, so even its run-time errors do not depend on the order of clients or servers.
 
-use crate::ast::{self, Binder, Formula, Quantifier, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
-use crate::limits;
 use crate::program::{Domain, Expr, Literal, Type};
 use crate::resolve::env::member_at;
 use crate::resolve::expr::negated;
@@ -13,6 +11,8 @@ use crate::resolve::lower::{Binding, Context, Lower, Symbol, Typed};
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 use crate::resolve::types::number;
+use crate::syntax::ast::{self, Binder, Formula, Quantifier, Span, SpannedExpr};
+use crate::syntax::limits;
 
 /// The values of a bound variable.
 pub(super) struct Range<'e> {

@@ -4,19 +4,19 @@
 use std::collections::BTreeSet;
 
 use super::formula::any;
-use crate::ast::{self, Expr as Ast, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
-use crate::initial_state::VariableOwner;
-use crate::limits;
+use crate::program::initial_state::VariableOwner;
+use crate::program::properties::{Ghost, Probe};
 use crate::program::{
     Base, ClientId, Domain, Expr, Literal, LockId, Machine, ServerId, ServiceId, ThreadId, Type,
 };
-use crate::properties::{Ghost, Probe};
 use crate::resolve::env::{ThreadNames, Variable, VariableEnv, innermost};
 use crate::resolve::lower::{Context, GlobalScope, Lower, ResolvedPlace, Symbol, Typed};
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 use crate::resolve::types::Ty;
+use crate::syntax::ast::{self, Expr as Ast, Span, SpannedExpr};
+use crate::syntax::limits;
 
 /// What stands before the dot in `A.token` or `lock[2].owner`.
 #[derive(Clone, Copy)]

@@ -1,13 +1,13 @@
 //! Lowers branches, loops and nondeterministic choice to jumps.
 
 use super::has_label;
-use crate::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal, Type};
 use crate::resolve::declare::head;
 use crate::resolve::emit::Mark;
 use crate::resolve::env::member_at;
 use crate::resolve::lower::{Binding, Context, Labels, Loop, Lower};
 use crate::resolve::type_exprs;
+use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr};
 
 impl Lower<'_, '_> {
     /// Jumps if the condition equals `value`. Returns the condition's value if it is constant.

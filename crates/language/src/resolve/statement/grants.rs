@@ -1,10 +1,10 @@
 //! Lowers the statements that grant, release and revoke locks, recording lease lengths.
 
-use crate::ast::{Expr as Ast, Span, SpannedExpr};
 use crate::program::{Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Ticks, Type};
 use crate::resolve::env::Variable;
 use crate::resolve::lower::{Context, Lower, ResolvedPlace};
 use crate::resolve::types::{Ty, type_name};
+use crate::syntax::ast::{Expr as Ast, Span, SpannedExpr};
 
 /// The `copy of`, `for` and `promised` clauses of a grant.
 #[derive(Default)]

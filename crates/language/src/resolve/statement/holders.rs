@@ -1,13 +1,13 @@
 //! Lowers the statements that properties observe: `want`, `hold`, `drop`, `serve` and `effect`.
 
 use super::lock_indices::NamedLock;
-use crate::ast::{self, Expr as Ast, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Instruction, Lock, LockId, Snapshot, Type};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 use crate::resolve::types::{Ty, type_name};
+use crate::syntax::ast::{self, Expr as Ast, Span, SpannedExpr};
 
 impl Lower<'_, '_> {
     pub(super) fn want_or_drop(

@@ -1,12 +1,12 @@
 //! Variable indices in `want`, `hold` and `drop`. The instructions name a constant lock and timer, so such a
 //! statement expands to one branch per value of each index.
 
-use crate::ast::{Expr as Ast, Span, SpannedExpr};
 use crate::program::{Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Type};
 use crate::resolve::env::{Variable, declared, innermost, member_at};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
+use crate::syntax::ast::{Expr as Ast, Span, SpannedExpr};
 
 /// A lock as client code names it.
 #[derive(Clone, Default)]

@@ -1,12 +1,12 @@
 //! Lowers `notify` and `await`, and infers the payload types of notifications.
 
-use crate::ast::{self, Span, SpannedExpr};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Instruction, Type};
 use crate::resolve::env::NotificationEnv;
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
 use crate::resolve::types::{Ty, is_assignable, type_name};
+use crate::syntax::ast::{self, Span, SpannedExpr};
 
 impl Lower<'_, '_> {
     pub(super) fn notify(

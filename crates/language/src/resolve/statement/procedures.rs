@@ -1,12 +1,12 @@
 //! Inlines procedure calls. Recursion is an error.
 
-use crate::ast::{self, Span, SpannedExpr};
 use crate::document::wording::{counted, quoted};
-use crate::limits;
 use crate::program::{Expr, Instruction};
 use crate::resolve::declare::arguments;
 use crate::resolve::lower::{Binding, Labels, Lower};
 use crate::resolve::types::Ty;
+use crate::syntax::ast::{self, Span, SpannedExpr};
+use crate::syntax::limits;
 
 impl Lower<'_, '_> {
     pub(super) fn procedure(&mut self, name: &ast::Name, args: &[SpannedExpr], span: &Span) {

@@ -1,9 +1,9 @@
 //! Lowers `return`, `refuse`, `no answer` and call statements, and infers reply types.
 
-use crate::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
 use crate::program::{Instruction, Type};
 use crate::resolve::lower::{Context, Lower};
 use crate::resolve::types::{Ty, is_assignable, only_none, optional, type_name};
+use crate::syntax::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
 
 impl Lower<'_, '_> {
     pub(super) fn guarded(&mut self, guard: &Guard, line: Instruction, what: &str, span: &Span) {

@@ -1,8 +1,8 @@
 //! Lowers `wait`, `wait until` and `wait any`.
 
-use crate::ast::{MaxWait, Span, SpannedExpr};
 use crate::program::{Expr, Instruction, Literal};
 use crate::resolve::lower::{Context, Lower};
+use crate::syntax::ast::{MaxWait, Span, SpannedExpr};
 
 impl Lower<'_, '_> {
     pub(in crate::resolve) fn wait(

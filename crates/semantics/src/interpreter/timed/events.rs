@@ -1,5 +1,6 @@
 //! The events of continuous time, and the conditions that timers put on all events.
 
+use fencepost_language::clocks::Rate;
 use fencepost_language::program::Program;
 use fencepost_language::timing::{Nanos, Timing};
 
@@ -67,6 +68,20 @@ impl Event {
 }
 
 impl State {
+    /// The rate of each modelled clock.
+    pub fn rates(&self, program: &Program) -> Vec<Rate> {
+        let clocks = program.adversary.clocks.all.iter().zip(&self.clocks.all);
+        clocks
+            .map(|(clock, state)| clock.beats[usize::from(state.beat)].rate)
+            .collect()
+    }
+
+    /// The longest true time that a countdown of a timed program has left.
+    pub fn time_left(&self, program: &Program, countdown: u16) -> Nanos {
+        let timer = timer_of(countdown).map(|it| &self.timers[it]);
+        timer.map_or(0, |it| (it.bounds(&self.rates(program)).1 - it.age).max(0))
+    }
+
     /// The timer that must have run for its shortest duration before an event.
     pub fn awaited_timer(&self, program: &Program, event: &Event) -> Option<usize> {
         match (event, event.as_time()) {

@@ -19,17 +19,13 @@ mod symmetry;
 mod transposition;
 
 use fencepost_language::clocks::Rate;
-use fencepost_language::program::{
-    ClientId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
-};
+use fencepost_language::program::{ClientId, LockId, PauseTarget, ServerId, ServiceId, ThreadId};
 use fencepost_language::timing::Nanos;
 use smallvec::SmallVec;
 
 pub use events::TimeEvent;
 pub(super) use settle::interval;
 pub use symmetry::{Interchangeable, Permutation, Symmetry};
-
-use super::State;
 
 /// A running timer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -149,20 +145,4 @@ pub fn true_time(own: Nanos, rate: Rate) -> (Nanos, Nanos) {
         whole.saturating_add(rest / speed),
         whole.saturating_add((rest + speed - 1) / speed),
     )
-}
-
-impl State {
-    /// The rate of each modelled clock.
-    pub fn rates(&self, program: &Program) -> Vec<Rate> {
-        let clocks = program.adversary.clocks.all.iter().zip(&self.clocks.all);
-        clocks
-            .map(|(clock, state)| clock.beats[usize::from(state.beat)].rate)
-            .collect()
-    }
-
-    /// The longest true time that a countdown of a timed program has left.
-    pub fn time_left(&self, program: &Program, countdown: u16) -> Nanos {
-        let timer = settle::timer_of(countdown).map(|it| &self.timers[it]);
-        timer.map_or(0, |it| (it.bounds(&self.rates(program)).1 - it.age).max(0))
-    }
 }

@@ -1,0 +1,17 @@
+//! Detects unrealistic assumptions in a program, such as perfect failure detection.
+
+use crate::program::{Expr, Program};
+
+impl Program {
+    /// One phrase for each assumption that the code implies and a verdict depends on.
+    #[must_use]
+    pub fn assumptions(&self) -> Vec<String> {
+        let mut sees_crashes = false;
+        self.each_expression(&mut |_, expr| sees_crashes |= matches!(expr, Expr::IsUp(_)));
+        let words = "servers know at once which of them are up";
+        sees_crashes
+            .then(|| words.to_string())
+            .into_iter()
+            .collect()
+    }
+}

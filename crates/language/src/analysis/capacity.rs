@@ -1,0 +1,326 @@
+//! Static estimate of link capacity: how many messages can be in flight from a sender to a server.
+//!
+//! The capacity is the number of messages that can be sent during the lifetime of one, found by
+//! dynamic programming over a thread's yield points. It is capped, and operations can wait longer
+//! than estimated, so execution must still detect a full link.
+
+use std::collections::BTreeMap;
+
+use crate::program::clocks::ClockOwner;
+use crate::program::control_flow::successors;
+use crate::program::{
+    Call, CallTarget, Code, CodeId, Expr, Instruction, Literal, Machine, Pc, Program, Sender,
+    ServiceId, ThreadId, Ticks,
+};
+
+/// The cap on any link's capacity.
+const MAX_IN_FLIGHT: u8 = 12;
+
+/// The default capacity in a timed program, where a sender can take any number of steps at one instant.
+const TIMED_IN_FLIGHT: u8 = 4;
+
+/// The estimated duration of a wait without a constant bound.
+const ESTIMATED_WAIT: Ticks = 2;
+
+/// Messages caused by one call of each operation; zero if absent.
+type Weights = BTreeMap<(ServiceId, u8), u8>;
+
+/// The capacity of the link from a sender to each server of a service.
+pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
+    let Some(delay) = program.network.delay(service) else {
+        return 0;
+    };
+    let (asked, more) = match from.server {
+        None => (unit_weights(program, service), 0),
+        // A server may forward a new message before an earlier one is delivered in the same tick.
+        Some((by, _)) => (forwarded_operations(program, by, service), 1),
+    };
+    let sent_in = |ticks| match from.server {
+        None => sent(program, from.thread, &asked, ticks),
+        Some((by, _)) => {
+            let weights = forwarding_weights(program, by, &asked);
+            executed(program, from.thread, by, &weights, ticks, 0)
+        }
+    };
+    let is_timed = program.timing.is_some();
+    let ticks = match is_timed {
+        // Only whether anything is sent matters, and any positive window shows that.
+        true => 1,
+        false => delay.most + longest_at_server(program, &asked, |_| true) + more,
+    };
+    let all = sent_in(ticks);
+    if let Some(under_way) = delay.under_way.or(is_timed.then_some(TIMED_IN_FLIGHT)) {
+        return if all > 0 { under_way } else { 0 };
+    }
+    // A duplicate stays in flight for one more delay.
+    let copies = match program.adversary.doubles(service) {
+        Some(0) => 0,
+        doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
+    };
+    capped(all + copies)
+}
+
+fn capped(messages: usize) -> u8 {
+    u8::try_from(messages).unwrap_or(u8::MAX).min(MAX_IN_FLIGHT)
+}
+
+fn unit_weights(program: &Program, service: ServiceId) -> Weights {
+    let operations = &program.services[usize::from(service)].operations;
+    let operations = (0..).zip(operations);
+    operations
+        .map(|(operation, _)| ((service, operation), 1))
+        .collect()
+}
+
+/// The operations of `service` that service `by` sends to, each with weight 1.
+fn forwarded_operations(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
+    let operations = &program.services[usize::from(by)].operations;
+    let codes = operations
+        .iter()
+        .map(|operation| usize::from(operation.code));
+    let lines = codes.flat_map(|code| &program.codes[code].lines);
+    let sent = lines.filter_map(|line| match line {
+        Instruction::Send(call) if call.service == service => Some((service, call.operation)),
+        _ => None,
+    });
+    sent.map(|operation| (operation, 1)).collect()
+}
+
+/// Weights the operations of `by` by the messages they send.
+fn forwarding_weights(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
+    let operations = (0..).zip(&program.services[usize::from(by)].operations);
+    let sends = operations.map(|(number, operation)| {
+        let sent = sent_by(program, operation.code, weights);
+        ((by, number), capped(sent))
+    });
+    sends.filter(|(_, sent)| *sent > 0).collect()
+}
+
+/// The total weight that one server can execute on behalf of a thread within `ticks`. Cyclic
+/// forwarding gets the maximum.
+fn executed(
+    program: &Program,
+    thread: ThreadId,
+    service: ServiceId,
+    weights: &Weights,
+    ticks: Ticks,
+    depth: usize,
+) -> usize {
+    if weights.is_empty() {
+        return 0;
+    }
+    let operations = program.services.iter().map(|it| it.operations.len());
+    if depth > operations.sum() {
+        return MAX_IN_FLIGHT.into();
+    }
+    let sends = |line: &Instruction| matches!(line, Instruction::Send(_));
+    let waits = longest_at_server(program, weights, sends);
+    let delay = program.network.delay(service);
+    let spread = match delay {
+        None => 0,
+        Some(delay) if program.adversary.doubles(service) != Some(0) => 2 * delay.most,
+        Some(delay) => delay.most - delay.least,
+    };
+    // Variable delay compresses a longer sending window into this one.
+    let ticks = ticks + waits + spread;
+    // With unbounded delay, all in-flight messages may arrive together.
+    let backlog = delay.filter(|delay| delay.endless);
+    let backlog = backlog.and_then(|delay| delay.under_way).unwrap_or(0);
+    let backlog = usize::from(backlog) * usize::from(weights.values().copied().max().unwrap_or(0));
+    let mut all = sent(program, thread, weights, ticks) + backlog;
+    for (other, known) in (0..).zip(&program.services) {
+        if all < MAX_IN_FLIGHT.into() {
+            let weights = forwarding_weights(program, other, weights);
+            let each = executed(program, thread, other, &weights, ticks, depth + 1);
+            all += usize::from(known.servers) * each;
+        }
+    }
+    let times = match program.adversary.doubles(service) {
+        Some(0) => 1,
+        _ => 2,
+    };
+    (all * times).min(MAX_IN_FLIGHT.into())
+}
+
+/// The weight that a thread can send within `ticks`, at one step per tick.
+fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
+    let it = &program.threads[usize::from(thread)];
+    let client = &program.clients[usize::from(it.client)];
+    let sent_by = |code| sent_by(program, code, weights);
+    let at_least = sent_by(it.code).min(1);
+    // Handlers send on behalf of the first thread, at most once per tick.
+    let kind = &program.kinds[usize::from(client.kind)];
+    let handlers = kind.handlers.iter();
+    let handlers = handlers.filter(|_| client.threads.start == thread);
+    let by_handlers: usize = handlers.map(|handler| sent_by(handler.code)).sum();
+    let restarts = program.is_started(kind, it.number)
+        || program.adversary.can_restart(Machine::Node(client.node));
+    let own = max_sent(program, thread, weights, ticks, restarts);
+    usize::from(own).max(at_least) + by_handlers * usize::from(ticks)
+}
+
+fn sent_by(program: &Program, code: CodeId, weights: &Weights) -> usize {
+    let lines = program.codes[usize::from(code)].lines.iter();
+    lines.map(|line| weight(line, weights)).sum()
+}
+
+fn weight(line: &Instruction, weights: &Weights) -> usize {
+    let (Instruction::Call(call) | Instruction::Send(call)) = line else {
+        return 0;
+    };
+    let weight = weights.get(&(call.service, call.operation));
+    weight.copied().unwrap_or(0).into()
+}
+
+/// The longest real time one of these operations takes to reach its last instruction that satisfies
+/// `is_last`.
+fn longest_at_server(
+    program: &Program,
+    operations: &Weights,
+    is_last: impl Fn(&Instruction) -> bool,
+) -> Ticks {
+    if program.timing.is_some() {
+        return 0;
+    }
+    let stays = |line: &Instruction| match line {
+        Instruction::Wait {
+            most: Some(Expr::Value(Literal::Number(most))),
+            ..
+        } => Ticks::try_from(*most).unwrap_or(ESTIMATED_WAIT),
+        Instruction::Wait { .. } | Instruction::WaitUntil(_) => ESTIMATED_WAIT,
+        _ => 0,
+    };
+    let clocks = &program.adversary.clocks;
+    let each = operations.keys().map(|(service, operation)| {
+        let known = &program.services[usize::from(*service)].operations[usize::from(*operation)];
+        let lines = &program.codes[usize::from(known.code)].lines;
+        let last = lines.iter().rposition(&is_last).unwrap_or(0);
+        let own = match lines[..last].iter().map(stays).sum() {
+            0 => return 0,
+            own => clocks.set_back().saturating_add(own),
+        };
+        let of_service = clocks.all.iter().filter(|clock| clock.of.is_of(*service));
+        let rates = of_service.flat_map(|clock| clock.beats.iter().map(|beat| beat.rate));
+        rates.map(|rate| rate.lasts(own)).max().unwrap_or(own)
+    });
+    each.max().unwrap_or(0)
+}
+
+/// The minimum number of ticks a thread stays at an instruction.
+fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Ticks {
+    let node = program.node_of(thread);
+    let keeps_time = program
+        .adversary
+        .clocks
+        .of(ClockOwner::Node(node))
+        .is_none();
+    let length = |expr: &Expr| match expr {
+        Expr::Value(Literal::Number(ticks)) if keeps_time => Ticks::try_from(*ticks).unwrap_or(1),
+        _ => 1,
+    };
+    let least = match line {
+        Some(Instruction::Wait { least, .. }) => length(least),
+        // A round trip, unless the quorum is unreachable from the start.
+        Some(Instruction::Call(call))
+            if (1..=min_targets(program, call)).contains(&call.enough) =>
+        {
+            let delay = program.network.delay(call.service);
+            let travels = delay.map_or(1, |delay| 2 * delay.least);
+            travels.min(call.within.as_ref().map_or(travels, length))
+        }
+        _ => 1,
+    };
+    least.max(1)
+}
+
+/// The minimum number of servers called.
+pub(crate) fn min_targets(program: &Program, call: &Call) -> u8 {
+    let servers = program.services[usize::from(call.service)].servers;
+    match call.to {
+        CallTarget::All => servers,
+        CallTarget::Others => servers - 1,
+        CallTarget::One(_) | CallTarget::AnyOne => 1,
+        CallTarget::Those(..) => 0,
+    }
+}
+
+fn max_sent(
+    program: &Program,
+    thread: ThreadId,
+    weights: &Weights,
+    ticks: Ticks,
+    restarts: bool,
+) -> u8 {
+    let code = program.threads[usize::from(thread)].code;
+    let code = &program.codes[usize::from(code)];
+    let pcs: Vec<Pc> = code.rests.iter().map(|rest| rest.pc).collect();
+    let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
+    let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
+    // `sent[t][pc]`: the maximum sent from yield point `pc` within `t` ticks.
+    let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new()];
+    for left in 1..=usize::from(ticks) {
+        let later = |pc: Pc, rests: Ticks| {
+            let then = left.checked_sub(rests.into());
+            let known = then.and_then(|left| sent[left].get(&pc));
+            known.copied().unwrap_or(0)
+        };
+        let after_restart = match restarts {
+            true => later(code.rests_first(), 1),
+            false => 0,
+        };
+        let now = steps.iter().map(|(pc, ends)| {
+            let each = ends.iter().map(|(end, now)| {
+                let line = code.lines.get(usize::from(*end));
+                now + later(*end, min_stay(program, thread, line)).max(after_restart)
+            });
+            (*pc, each.max().unwrap_or(0).min(MAX_IN_FLIGHT))
+        });
+        let now = now.collect();
+        sent.push(now);
+    }
+    let last = sent.last().into_iter().flat_map(BTreeMap::values);
+    last.copied().max().unwrap_or(0)
+}
+
+/// The possible ends of a step, each with the maximum weight sent on a path to it.
+fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
+    // (instruction, whether resuming from it, whether the step has acted or passed a label)
+    type Place = (usize, bool, bool);
+    let mut most: BTreeMap<Place, u8> = BTreeMap::from([((usize::from(from), true, false), 0)]);
+    let mut todo: Vec<Place> = most.keys().copied().collect();
+    if from == code.rests_first() {
+        // Nothing has been called yet.
+        most.insert((usize::from(from), false, false), 0);
+        todo.push((usize::from(from), false, false));
+    }
+    let mut ends = BTreeMap::new();
+    while let Some(place) = todo.pop() {
+        let (at, is_leaving, is_busy) = place;
+        let Some(line) = code.lines.get(at) else {
+            continue;
+        };
+        let sent = most[&place];
+        let pc = Pc::try_from(at).unwrap_or(Pc::MAX);
+        let sends = if is_leaving { 0 } else { weight(line, weights) };
+        let sent = capped(usize::from(sent) + sends);
+        let rests_here = match line {
+            Instruction::Step => is_busy,
+            _ => rests.contains(&pc) && !is_leaving,
+        };
+        if rests_here || matches!(line, Instruction::Stop | Instruction::End) {
+            let end = ends.entry(pc).or_insert(0);
+            *end = sent.max(*end);
+            continue;
+        }
+        let goes_on = matches!(line, Instruction::Jump(_) | Instruction::Branch(..));
+        let is_busy = is_busy || !(goes_on || is_leaving && !matches!(line, Instruction::Step));
+        for next in successors(&code.lines, at) {
+            let next = (next, false, is_busy);
+            if most.get(&next).is_none_or(|known| *known < sent) {
+                most.insert(next, sent);
+                todo.push(next);
+            }
+        }
+    }
+    ends
+}

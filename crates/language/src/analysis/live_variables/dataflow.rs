@@ -1,0 +1,332 @@
+//! Backward live-variable data flow over one routine, iterated to a fixed point.
+
+use std::collections::BTreeSet;
+
+use super::operation::Effect;
+use crate::program::control_flow::successors;
+use crate::program::operands::{Access, Operand};
+use crate::program::{
+    Base, Call, Code, DataId, Expr, Instruction, Literal, LockId, Machine, Pc, Place, Program,
+    ReplyMode, Snapshot,
+};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Live {
+    pub locals: BTreeSet<u16>,
+    /// Variables of the client.
+    pub state: BTreeSet<u16>,
+    /// Protected values whose last read is live.
+    pub reads: BTreeSet<DataId>,
+    /// Locks whose grant is live.
+    pub grants: BTreeSet<LockId>,
+}
+
+impl Live {
+    pub(super) fn add(&mut self, other: &Live) {
+        self.locals.extend(&other.locals);
+        self.state.extend(&other.state);
+        self.reads.extend(&other.reads);
+        self.grants.extend(&other.grants);
+    }
+
+    /// Adds the variables that these operands read. Reading a filter's bound variable is not a use.
+    fn add_reads<'a>(&mut self, operands: impl Iterator<Item = Operand<'a>>) {
+        let mut binders = Vec::new();
+        for operand in operands {
+            match operand {
+                Operand::Binder(local) => binders.push(Base::Local(local)),
+                Operand::Place(place, Access::Read | Access::Update) => {
+                    if !binders.contains(&place.base) {
+                        self.use_base(place.base);
+                    }
+                }
+                Operand::Place(_, Access::Overwrite)
+                | Operand::Expr(_)
+                | Operand::Data(_)
+                | Operand::Target(_) => {}
+            }
+        }
+    }
+
+    pub(super) fn use_base(&mut self, base: Base) {
+        match base {
+            Base::Local(local) => {
+                self.locals.insert(local);
+            }
+            Base::Client(variable) => {
+                self.state.insert(variable);
+            }
+            Base::Server(_) | Base::Shared(_) | Base::Node(_) => {}
+        }
+    }
+
+    /// Kills a variable if it is assigned as a whole.
+    fn set(&mut self, place: &Place) {
+        if !place.path.is_empty() {
+            return;
+        }
+        match place.base {
+            Base::Local(local) => {
+                self.locals.remove(&local);
+            }
+            Base::Client(variable) => {
+                self.state.remove(&variable);
+            }
+            Base::Server(_) | Base::Shared(_) | Base::Node(_) => {}
+        }
+    }
+}
+
+/// The live-in set of each instruction.
+pub(super) struct LiveSets<'c> {
+    lines: Vec<Live>,
+    flow: Flow<'c>,
+}
+
+struct Flow<'c> {
+    code: &'c Code,
+    program: &'c Program,
+    effects: &'c [Vec<Effect>],
+    /// The entry point, if the thread can be started again.
+    restart_entry: Option<usize>,
+}
+
+pub(super) fn live_sets<'c>(
+    code: &'c Code,
+    program: &'c Program,
+    effects: &'c [Vec<Effect>],
+    restart_entry: Option<usize>,
+) -> LiveSets<'c> {
+    let flow = Flow {
+        code,
+        program,
+        effects,
+        restart_entry,
+    };
+    let mut lines = vec![Live::default(); code.lines.len()];
+    let mut changed = true;
+    while changed {
+        changed = false;
+        for at in (0..lines.len()).rev() {
+            let live = flow.before(at, &lines);
+            if live != lines[at] {
+                lines[at] = live;
+                changed = true;
+            }
+        }
+    }
+    LiveSets { lines, flow }
+}
+
+impl LiveSets<'_> {
+    pub(super) fn at(&self, line: usize) -> Live {
+        self.lines.get(line).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn at_yield_point(&self, code: &Code, pc: Pc) -> Live {
+        let at = usize::from(pc);
+        match &code.lines[at] {
+            // The duration has already been evaluated.
+            Instruction::Wait { .. } => self.flow.after(at, &self.lines),
+            // The arguments are already sent. Reads and grants stay live until the reply.
+            Instruction::Call(call) => {
+                let (positive, negative) = self.flow.outcomes(at, call, &self.lines);
+                let mut live = positive;
+                live.add(&negative);
+                call.into.iter().for_each(|place| live.set(place));
+                // The indices of the results are evaluated when the reply arrives.
+                let results = call.into.iter();
+                live.add_reads(
+                    results.flat_map(|it| Operand::Place(it, Access::Overwrite).subtree()),
+                );
+                let before = &self.lines[at];
+                live.reads.extend(&before.reads);
+                live.grants.extend(&before.grants);
+                if call.within.is_some() || pc == code.rests_first() {
+                    live.add(before);
+                }
+                live
+            }
+            _ => self.at(at),
+        }
+    }
+}
+
+impl Flow<'_> {
+    /// The live-out set.
+    fn after(&self, at: usize, lines: &[Live]) -> Live {
+        let mut live = Live::default();
+        for next in successors(&self.code.lines, at) {
+            live.add(&lines[next]);
+        }
+        live
+    }
+
+    fn before(&self, at: usize, lines: &[Live]) -> Live {
+        let line = &self.code.lines[at];
+        let mut live = match line {
+            Instruction::Call(call) => self.before_call(at, call, lines),
+            Instruction::Stop => self.beginning(lines),
+            _ => self.after(at, lines),
+        };
+        self.kill(line, &mut live);
+        self.add_uses(line, &mut live);
+        live
+    }
+
+    /// The live set for a restarted thread, whose locals are reinitialised.
+    fn beginning(&self, lines: &[Live]) -> Live {
+        match self.restart_entry {
+            Some(line) => Live {
+                locals: BTreeSet::new(),
+                ..lines[line].clone()
+            },
+            None => Live::default(),
+        }
+    }
+
+    /// Applies the kill set.
+    fn kill(&self, line: &Instruction, live: &mut Live) {
+        for operand in Operand::of(line) {
+            if let Operand::Place(place, Access::Overwrite) = operand {
+                live.set(place);
+            }
+        }
+        if let Instruction::Want(lock) = line
+            && live.grants.contains(lock)
+            && self.program.may_extend(*lock)
+        {
+            let mut threads = self.program.threads.iter();
+            let own = threads
+                .find(|it| std::ptr::eq(&self.program.codes[usize::from(it.code)], self.code));
+            if own.is_some_and(|it| self.program.has_separate_rounds(it.client, *lock)) {
+                live.grants.remove(lock);
+            }
+        }
+    }
+
+    /// Applies the gen set.
+    fn add_uses(&self, line: &Instruction, live: &mut Live) {
+        live.add_reads(line.operands());
+        match line {
+            Instruction::Call(call) | Instruction::Send(call) => {
+                let effect = self.effect(call);
+                live.reads.extend(&effect.from_last_read);
+                live.grants.extend(&effect.under);
+            }
+            Instruction::Serve(Snapshot::LastRead(data)) => {
+                live.reads.insert(*data);
+            }
+            // The token is compared with those of earlier grants.
+            Instruction::Hold {
+                lock,
+                with: Some(_),
+                ..
+            } => {
+                live.grants.insert(*lock);
+            }
+            _ => {}
+        }
+    }
+
+    fn effect(&self, call: &Call) -> &Effect {
+        &self.effects[usize::from(call.service)][usize::from(call.operation)]
+    }
+
+    fn before_call(&self, at: usize, call: &Call, lines: &[Live]) -> Live {
+        let effect = self.effect(call);
+        let (mut positive, negative) = self.outcomes(at, call, lines);
+        if call.enough >= 1 {
+            positive.reads.retain(|data| !effect.reads.contains(data));
+        }
+        positive
+            .grants
+            .retain(|lock| !super::supersedes::supersedes(self.program, call, *lock));
+        positive.add(&negative);
+        positive
+    }
+
+    /// The live sets after a successful and after a failed call.
+    fn outcomes(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
+        let has_delay = self.program.network.delay(call.service).is_some();
+        let always = self.effect(call).always_positive
+            && !has_delay
+            && !self.can_lose_reply(call)
+            && call.enough <= crate::analysis::capacity::min_targets(self.program, call);
+        let never = Live::default;
+        let Some(positive_if) = self.tested(at, call) else {
+            let after = self.after(at, lines);
+            let negative = if always { never() } else { after.clone() };
+            return (after, negative);
+        };
+        let Instruction::Branch(_, otherwise) = &self.code.lines[at + 1] else {
+            return (never(), never());
+        };
+        let (so, not_so) = (at + 2, usize::from(*otherwise));
+        let (positive, negative) = if positive_if {
+            (so, not_so)
+        } else {
+            (not_so, so)
+        };
+        let at_line = |line: usize| lines.get(line).cloned().unwrap_or_default();
+        let (mut positive, negative) = (at_line(positive), at_line(negative));
+        // A positive answer can carry `none`, and then takes the branch of a failure.
+        if call.answer != ReplyMode::YesNo {
+            positive.add(&negative);
+        }
+        (positive, if always { never() } else { negative })
+    }
+
+    /// If the next instruction branches on the call's success, the condition's value on success.
+    fn tested(&self, at: usize, call: &Call) -> Option<bool> {
+        let place = call.into.first()?;
+        let Some(Instruction::Branch(condition, _)) = self.code.lines.get(at + 1) else {
+            return None;
+        };
+        // The branch may have other predecessors.
+        let only = (0..self.code.lines.len())
+            .filter(|other| *other != at)
+            .all(|other| !successors(&self.code.lines, other).contains(&(at + 1)));
+        if !only {
+            return None;
+        }
+        value_on_success(condition, place, &call.answer)
+    }
+
+    /// Whether a fault can prevent the reply.
+    fn can_lose_reply(&self, call: &Call) -> bool {
+        let adversary = &self.program.adversary;
+        let is_lossy = adversary.losses.iter().any(|rule| {
+            rule.service == call.service
+                && rule.operation.is_none_or(|one| one == call.operation)
+                && rule.budget != Some(0)
+        });
+        let service = &self.program.services[usize::from(call.service)];
+        let waits = service.operations[usize::from(call.operation)].waits;
+        let may_be_gone =
+            |server| adversary.can_be_down(server) || waits && adversary.can_restart(server);
+        let servers = (0..service.servers).map(|server| Machine::Server(call.service, server));
+        is_lossy
+            || servers.into_iter().any(may_be_gone)
+            || self.program.can_be_cut_off(call.service)
+    }
+}
+
+/// The condition's value on success, if it tests exactly that.
+fn value_on_success(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
+    match condition {
+        Expr::Not(inner) => value_on_success(inner, place, answer).map(|so| !so),
+        Expr::Load(loaded) if loaded == place && *answer == ReplyMode::YesNo => Some(true),
+        Expr::Is(one, other) => {
+            let is_place = |expr: &Expr| matches!(expr, Expr::Load(loaded) if loaded == place);
+            let is_none = |expr: &Expr| *expr == Expr::Value(Literal::None);
+            let asks = (is_place(one) && is_none(other)) || (is_none(one) && is_place(other));
+            let brings_none = matches!(
+                answer,
+                ReplyMode::Value | ReplyMode::Highest | ReplyMode::Lowest
+            );
+            (asks && brings_none).then_some(false)
+        }
+        _ => None,
+    }
+}

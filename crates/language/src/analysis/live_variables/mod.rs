@@ -1,0 +1,202 @@
+//! Live-variable analysis for dead-variable reset, a state-space reduction.
+//!
+//! A variable is live if some path reads it before assigning it. The last read of a protected value
+//! is live if a write can be based on it before the next read. A grant is live if a guarded write
+//! can happen before a new grant is certain. Resetting dead values at yield points lets a protocol
+//! round return to the state it started in.
+//!
+//! The analysis over-approximates: anything uncertain is live.
+
+mod belief_timers;
+mod dataflow;
+mod operation;
+mod supersedes;
+
+use std::collections::BTreeSet;
+
+use crate::program::{
+    Code, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program, ThreadId,
+};
+use dataflow::{Live, live_sets};
+use operation::Effect;
+
+/// Fills in the dead variables of every yield point.
+pub(crate) fn fill(program: &mut Program) {
+    let effects = operation::effects(program);
+    let mut dead_sets: Vec<(usize, Vec<DeadVariables>)> = Vec::new();
+    for kind in 0..program.kinds.len() {
+        dead_sets.extend(of_kind(program, kind, &effects));
+    }
+    for service in &program.services {
+        for operation in &service.operations {
+            let number = usize::from(operation.code);
+            let code = &program.codes[number];
+            let live_sets = live_sets(code, program, &effects, None);
+            let of_rest = |pc: Pc| DeadVariables {
+                locals: dead(
+                    code.locals.len(),
+                    &live_sets.at_yield_point(code, pc).locals,
+                ),
+                ..DeadVariables::default()
+            };
+            let of_code = code.rests.iter().map(|rest| of_rest(rest.pc)).collect();
+            dead_sets.push((number, of_code));
+        }
+    }
+    for (code, of_code) in dead_sets {
+        let rests = &mut program.codes[code].rests;
+        for (rest, forget) in rests.iter_mut().zip(of_code) {
+            rest.forget = forget;
+        }
+    }
+}
+
+fn of_kind(
+    program: &Program,
+    kind: usize,
+    effects: &[Vec<Effect>],
+) -> Vec<(usize, Vec<DeadVariables>)> {
+    let known = &program.kinds[kind];
+    let code_of = |number: u16| &program.codes[usize::from(number)];
+    let threads: Vec<&Code> = known.threads.iter().map(|one| code_of(one.code)).collect();
+    let handlers: Vec<&Code> = known.handlers.iter().map(|one| code_of(one.code)).collect();
+    let others = known.other_codes().map(code_of);
+    let all: Vec<&Code> = threads.iter().copied().chain(others).collect();
+    // Handlers can run at any time.
+    let mut always = Live::default();
+    for handler in &handlers {
+        let live_sets = live_sets(handler, program, effects, None);
+        always.add(&live_sets.at(0));
+        always.state.extend(belief_timers::timers_of(handler));
+    }
+    // Only durable state survives a restart, and any code may read it.
+    if let Some(code) = known.on_restart {
+        always.state.extend(belief_timers::timers_of(code_of(code)));
+    }
+    let variables = (0..known.state.len()).filter_map(|variable| u16::try_from(variable).ok());
+    let kind_number = u8::try_from(kind).unwrap_or(u8::MAX);
+    always
+        .state
+        .extend(variables.filter(|variable| program.outlasts_restarts(kind_number, *variable)));
+    for (number, thread) in threads.iter().enumerate() {
+        let stopped = any_instruction(&all, |line| controls_thread(line, number, false));
+        always
+            .state
+            .extend(belief_timers::outliving(thread, stopped));
+    }
+    // A client is still under its old grant after a restart, until it gets a new one.
+    if can_restart(program, kind_number) {
+        for code in &all {
+            always
+                .grants
+                .extend(live_sets(code, program, effects, None).at(0).grants);
+        }
+    }
+    always.locals.clear();
+    let mut dead_sets = Vec::new();
+    for (number, thread) in threads.iter().enumerate() {
+        let started = any_instruction(&all, |line| controls_thread(line, number, true));
+        let stopped = any_instruction(&all, |line| controls_thread(line, number, false));
+        let live_sets = live_sets(thread, program, effects, started.then_some(0));
+        let beliefs = belief_timers::analyse(thread);
+        let of_thread = thread.rests.iter().map(|rest| {
+            let mut live = live_sets.at_yield_point(thread, rest.pc);
+            live.add(&always);
+            if started && stopped {
+                // It can be stopped here, and started again at its beginning.
+                let beginning = live_sets.at(0);
+                live.state.extend(beginning.state);
+                live.reads.extend(beginning.reads);
+                live.grants.extend(beginning.grants);
+            }
+            beliefs.add_to(rest.pc, &mut live);
+            DeadVariables {
+                locals: dead(thread.locals.len(), &live.locals),
+                state: dead(known.state.len(), &live.state),
+                reads: (0..program.data.len())
+                    .filter_map(|data| DataId::try_from(data).ok())
+                    .filter(|data| !live.reads.contains(data))
+                    .collect(),
+                grants: (0..program.locks.len())
+                    .filter_map(|lock| LockId::try_from(lock).ok())
+                    .filter(|lock| !live.grants.contains(lock))
+                    .collect(),
+            }
+        });
+        let code = usize::from(known.threads[number].code);
+        dead_sets.push((code, of_thread.collect()));
+    }
+    dead_sets
+}
+
+fn can_restart(program: &Program, kind: u8) -> bool {
+    let mut clients = program.clients.iter().filter(|client| client.kind == kind);
+    clients.any(|client| program.adversary.can_restart(Machine::Node(client.node)))
+}
+
+impl Program {
+    /// The dead variables at each yield point of a thread, then those while it is stopped.
+    pub fn forgets_by_rest(&self, thread: ThreadId) -> Vec<DeadVariables> {
+        let rests = self.thread_code(thread).rests.iter();
+        rests
+            .map(|rest| rest.forget.clone())
+            .chain([self.forget_when_stopped(thread)])
+            .collect()
+    }
+
+    /// What is dead, as far as a thread is concerned, while it is stopped.
+    pub fn forget_when_stopped(&self, thread: ThreadId) -> DeadVariables {
+        let number = self.clients[usize::from(self.client_of(thread))].kind;
+        let (kind, code) = (&self.kinds[usize::from(number)], self.thread_code(thread));
+        if self.is_started(kind, self.threads[usize::from(thread)].number) {
+            let first = code.rests.iter().find(|rest| rest.pc == code.rests_first());
+            return first.map(|rest| rest.forget.clone()).unwrap_or_default();
+        }
+        let mut forget = DeadVariables {
+            locals: Vec::new(),
+            state: (0..).take(kind.state.len()).collect(),
+            reads: (0..).take(self.data.len()).collect(),
+            grants: (0..).take(self.locks.len()).collect(),
+        };
+        let observed = self.observed_variables(thread);
+        forget.state.retain(|it| !observed.contains(it));
+        // Values needed by handlers, beliefs and restarts outlive the thread and are live at every
+        // yield point.
+        if !kind.handlers.is_empty()
+            || !belief_timers::timers_of(code).is_empty()
+            || can_restart(self, number)
+        {
+            let rests = || code.rests.iter().map(|rest| &rest.forget);
+            forget
+                .state
+                .retain(|it| rests().any(|dead| dead.state.contains(it)));
+            forget
+                .reads
+                .retain(|it| rests().any(|dead| dead.reads.contains(it)));
+            forget
+                .grants
+                .retain(|it| rests().any(|dead| dead.grants.contains(it)));
+        }
+        forget
+    }
+}
+
+fn any_instruction(codes: &[&Code], is: impl Fn(&Instruction) -> bool) -> bool {
+    codes.iter().any(|code| code.lines.iter().any(&is))
+}
+
+/// Whether a line starts, or stops, this thread of its client.
+fn controls_thread(line: &Instruction, thread: usize, starts: bool) -> bool {
+    match line {
+        Instruction::StartThread(number) => starts && usize::from(*number) == thread,
+        Instruction::StopThread(number) => !starts && usize::from(*number) == thread,
+        _ => false,
+    }
+}
+
+fn dead(count: usize, live: &BTreeSet<u16>) -> Vec<u16> {
+    (0..count)
+        .filter_map(|variable| u16::try_from(variable).ok())
+        .filter(|variable| !live.contains(variable))
+        .collect()
+}

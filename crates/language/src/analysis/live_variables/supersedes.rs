@@ -1,0 +1,119 @@
+//! Recognises calls whose success implies a quorum. The previous grant is dead before such a call, unless the call
+//! may renew it.
+
+use std::collections::BTreeSet;
+
+use crate::program::control_flow::successors;
+use crate::program::{Call, Expr, Instruction, Literal, LockId, Place, Program, Type};
+
+/// What a path through an operation has established about the lock's field.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Field {
+    Unknown,
+    Free,
+    Taken,
+}
+
+impl Program {
+    /// Whether a grant that [`Forget::grants`](crate::program::DeadVariables::grants) lists may still be renewed. It is
+    /// then dead only once its client has no quorum.
+    pub fn may_extend(&self, lock: LockId) -> bool {
+        !self
+            .reachable_lines()
+            .any(|line| matches!(line, Instruction::Call(call) if grants(self, call, lock, true)))
+    }
+}
+
+/// Whether the previous grant is dead before a call that succeeds. Calls that may renew it count only in a program
+/// that has no call which certainly acquires.
+pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId) -> bool {
+    grants(program, call, lock, true)
+        || grants(program, call, lock, false) && program.may_extend(lock)
+}
+
+/// Whether a positive answer to a call implies that its client gets a quorum of the lock, if `fresh` by a new grant.
+fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
+    let (known, operation) = (&program.locks[usize::from(lock)], program.callee(call));
+    let servers = program.services[usize::from(call.service)].servers;
+    // Answers of several servers make a quorum only if they are given at one instant.
+    let is_atomic = servers == 1 || !operation.waits && !known.shared;
+    is_atomic
+        && call.enough >= known.quorum.max(1)
+        && call.enough.saturating_add(known.quorum) > servers
+        && always_grants(
+            &program.codes[usize::from(operation.code)].lines,
+            lock,
+            fresh,
+        )
+}
+
+/// Whether every path to a positive answer grants the lock to the caller, if `fresh` after finding it free.
+fn always_grants(lines: &[Instruction], lock: LockId, fresh: bool) -> bool {
+    let is_positive = |ticks: &Expr| matches!(ticks, Expr::Value(Literal::Number(1..)));
+    let mut seen = BTreeSet::new();
+    let mut todo = vec![(0, Field::Unknown)];
+    while let Some((at, field)) = todo.pop() {
+        if !seen.insert((at, field)) {
+            continue;
+        }
+        let after = match &lines[at] {
+            Instruction::Return(_) | Instruction::End if field != Field::Taken => return false,
+            Instruction::Grant {
+                place,
+                to: Expr::Caller,
+                length,
+                promised,
+                joins: false,
+            } if is_field(place, lock)
+                && (field == Field::Free || !fresh)
+                && length.iter().chain(promised).all(is_positive) =>
+            {
+                Field::Taken
+            }
+            Instruction::Grant { place, .. }
+            | Instruction::Set(place, _)
+            | Instruction::Clear(place)
+            | Instruction::Revoke(place)
+                if is_field(place, lock) =>
+            {
+                Field::Unknown
+            }
+            Instruction::Wait { .. } | Instruction::WaitUntil(_) | Instruction::Send(_) => {
+                Field::Unknown
+            }
+            Instruction::Branch(condition, otherwise) => {
+                for (next, outcome) in [(at + 1, true), (usize::from(*otherwise), false)] {
+                    todo.push((
+                        next,
+                        if means_free(condition, outcome, lock) {
+                            Field::Free
+                        } else {
+                            field
+                        },
+                    ));
+                }
+                continue;
+            }
+            _ => field,
+        };
+        todo.extend(successors(lines, at).into_iter().map(|next| (next, after)));
+    }
+    true
+}
+
+fn is_field(place: &Place, lock: LockId) -> bool {
+    place.ty == Type::Grant(lock) && place.path.is_empty()
+}
+
+fn means_free(condition: &Expr, outcome: bool, lock: LockId) -> bool {
+    match (condition, outcome) {
+        (Expr::Not(inner), _) => means_free(inner, !outcome, lock),
+        (Expr::And(a, b), true) | (Expr::Or(a, b), false) => {
+            means_free(a, outcome, lock) || means_free(b, outcome, lock)
+        }
+        (Expr::Is(a, b), true) => {
+            matches!((&**a, &**b), (Expr::Load(place), Expr::Value(Literal::None)) if is_field(place, lock))
+        }
+        _ => false,
+    }
+}

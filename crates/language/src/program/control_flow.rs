@@ -1,0 +1,71 @@
+//! The control-flow graph of a routine.
+
+use crate::program::{Code, Expr, Instruction, Literal, Pc};
+
+impl Code {
+    /// The duration of the wait at a thread's entry point, or 0. That wait has not started yet.
+    #[must_use]
+    pub fn waits_first(&self) -> u16 {
+        match self.lines.get(usize::from(self.rests_first())) {
+            Some(Instruction::Wait {
+                least: Expr::Value(Literal::Number(ticks)),
+                ..
+            }) => u16::try_from(*ticks).unwrap_or(0),
+            _ => 0,
+        }
+    }
+
+    /// A thread's initial yield point.
+    #[must_use]
+    pub fn rests_first(&self) -> Pc {
+        let mut at = 0;
+        for _ in 0..self.lines.len() {
+            match self.lines.get(usize::from(at)) {
+                Some(Instruction::Jump(to)) => at = *to,
+                _ => break,
+            }
+        }
+        at
+    }
+}
+
+/// Whether execution can continue with the next line.
+pub(crate) fn falls_through(line: &Instruction) -> bool {
+    !matches!(
+        line,
+        Instruction::Jump(_)
+            | Instruction::Either(_)
+            | Instruction::Refuse
+            | Instruction::NoAnswer
+            | Instruction::Return(_)
+            | Instruction::Stop
+            | Instruction::End
+    )
+}
+
+/// The lines that can follow a line.
+pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
+    let line = &lines[at];
+    let next = (falls_through(line) && at + 1 < lines.len()).then_some(at + 1);
+    next.into_iter()
+        .chain(line.targets().map(usize::from))
+        .collect()
+}
+
+/// For each line, whether a path leads there from an opening line without passing a closing one.
+pub(crate) fn reach(
+    lines: &[Instruction],
+    opens: &dyn Fn(&Instruction) -> bool,
+    closes: &dyn Fn(&Instruction) -> bool,
+) -> Vec<bool> {
+    let mut reached = vec![false; lines.len()];
+    let mut todo: Vec<usize> = (0..lines.len()).filter(|at| opens(&lines[*at])).collect();
+    while let Some(at) = todo.pop() {
+        for next in successors(lines, at) {
+            if !std::mem::replace(&mut reached[next], true) && !closes(&lines[next]) {
+                todo.push(next);
+            }
+        }
+    }
+    reached
+}

@@ -1,0 +1,100 @@
+//! Network partitions: the possible two-way splits, and which machines they can separate.
+
+use crate::program::{Adversary, CodeId, Machine, PartitionRule, Program, ServiceId, ThreadId};
+
+/// The maximum number of separable machines, since every split is explored.
+pub const MOST_APART: usize = 8;
+
+impl PartitionRule {
+    /// All splits, each given by its smaller side, in order of size. An even split is listed once
+    /// for each side.
+    #[must_use]
+    pub fn ways(&self) -> Vec<Vec<Machine>> {
+        let members = 0..self.of.len();
+        let side = |set: u32| -> Vec<Machine> {
+            let is_in = |at: &usize| set >> at & 1 == 1;
+            members
+                .clone()
+                .filter(is_in)
+                .map(|at| self.of[at])
+                .collect()
+        };
+        let mut ways: Vec<Vec<Machine>> = (1..1_u32 << self.of.len().min(MOST_APART))
+            .map(side)
+            .filter(|side| side.len() * 2 <= self.of.len())
+            .collect();
+        ways.sort_by_key(Vec::len);
+        ways
+    }
+}
+
+impl Adversary {
+    /// The rule about partitions, if there can be any.
+    #[must_use]
+    pub fn partitions(&self) -> Option<&PartitionRule> {
+        self.partition.as_ref().filter(|rule| rule.count != Some(0))
+    }
+
+    /// Whether these two can be separated.
+    #[must_use]
+    pub fn can_separate(&self, one: Machine, other: Machine) -> bool {
+        let has = |rule: &PartitionRule| rule.of.contains(&one) && rule.of.contains(&other);
+        one != other && self.partitions().is_some_and(has)
+    }
+}
+
+impl Program {
+    /// The machine where a thread runs or a message was sent.
+    #[must_use]
+    pub fn home(&self, thread: ThreadId) -> Machine {
+        self.origin(self.sent_by(thread))
+    }
+
+    /// Whether the code is a service-wide action or fault of a service with several servers.
+    #[must_use]
+    pub fn is_of_all_servers(&self, service: ServiceId, code: CodeId) -> bool {
+        let known = &self.services[usize::from(service)];
+        let mut acts = known.acts.iter();
+        let mut faults = known.faults.iter();
+        known.servers > 1
+            && (acts.any(|act| act.code == code && !act.of_each_server)
+                || faults.any(|fault| fault.code == code && !fault.of_each_server))
+    }
+
+    /// Whether a partition can have servers of one service on both sides.
+    #[must_use]
+    pub fn can_be_split(&self, service: ServiceId) -> bool {
+        let [one, other] = [0, 1].map(|server| Machine::Server(service, server));
+        self.adversary.can_separate(one, other)
+    }
+
+    /// Whether a partition can separate a client from this service.
+    #[must_use]
+    pub fn can_be_cut_off(&self, service: ServiceId) -> bool {
+        let nodes = (0..).take(self.nodes.len()).map(Machine::Node);
+        let mut nodes = nodes.into_iter();
+        nodes.any(|node| {
+            self.adversary
+                .can_separate(node, Machine::Server(service, 0))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn splits_list_their_smaller_side() {
+        let [a, b, lock] = [Machine::Node(0), Machine::Node(1), Machine::Server(0, 0)];
+        let rule = |of: &[Machine]| PartitionRule {
+            of: of.to_vec(),
+            count: Some(1),
+            length: None,
+        };
+        assert_eq!(rule(&[a, b, lock]).ways(), [[a], [b], [lock]]);
+        // Four machines: each alone, and the six pairs.
+        let store = Machine::Server(1, 0);
+        assert_eq!(rule(&[a, b, lock, store]).ways().len(), 4 + 6);
+    }
+}

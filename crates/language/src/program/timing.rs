@@ -1,0 +1,61 @@
+//! The durations of a timed program: one that sets `time.step` and runs in continuous time.
+//!
+//! Wherever a tick program has a number of ticks, a timed program has an index into [`Timing::durations`].
+
+pub use crate::document::duration::{MAX_DURATION, Nanos};
+use crate::document::wording::counted;
+use crate::program::{Program, Ticks, Type};
+
+/// The highest index of a duration.
+pub const MAX_DURATIONS: Ticks = 200;
+
+/// The step bound and the duration table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Timing {
+    /// The longest time that a ready thread takes for its next step. Positive.
+    pub step: Nanos,
+    /// The distinct durations of the program. The first is 0.
+    pub durations: Vec<Nanos>,
+}
+
+impl Timing {
+    /// A timing with these durations, of which only the first is 0.
+    pub fn new(step: Nanos, durations: Vec<Nanos>) -> Timing {
+        Timing { step, durations }
+    }
+
+    /// The duration at an index.
+    pub fn duration(&self, index: Ticks) -> Nanos {
+        self.durations[usize::from(index)]
+    }
+}
+
+/// The key of the step bound. The resolver receives it as a parameter of this name.
+pub const STEP_KEY: &str = "time.step";
+
+/// The upper bound of a [`Type::Number`] that holds the index of a duration. No ordinary number can have it.
+pub(crate) const DURATION_BOUND: i32 = 30_001;
+
+impl Type {
+    /// Whether its values are indexes into [`Timing::durations`].
+    pub fn is_duration(&self) -> bool {
+        matches!(
+            self,
+            Type::Number {
+                high: DURATION_BOUND,
+                ..
+            }
+        )
+    }
+}
+
+impl Program {
+    /// One of its times in words: `3 ticks` or `30 s`.
+    pub fn describe_time(&self, time: Ticks) -> String {
+        match &self.timing {
+            Some(timing) => crate::document::duration::format(timing.duration(time)),
+            None => counted(time, "tick"),
+        }
+    }
+}

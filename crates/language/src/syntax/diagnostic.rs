@@ -1,0 +1,46 @@
+//! Diagnostics for code, with spans relative to the code text. The loader maps them to files.
+
+use crate::syntax::ast::Span;
+
+/// An error in a code text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Diagnostic {
+    /// The underlined bytes.
+    pub span: Span,
+    /// The one-line message.
+    pub title: String,
+    /// The label under the span; may be empty.
+    pub label: String,
+    /// Explanations and lists of allowed values.
+    pub notes: Vec<String>,
+    /// Suggested fixes.
+    pub help: Vec<String>,
+}
+
+impl Diagnostic {
+    /// An error at this span.
+    #[must_use]
+    pub fn new(span: Span, title: impl Into<String>, label: impl Into<String>) -> Diagnostic {
+        Diagnostic {
+            span,
+            title: title.into(),
+            label: label.into(),
+            notes: Vec::new(),
+            help: Vec::new(),
+        }
+    }
+
+    /// Adds an explanation.
+    #[must_use]
+    pub fn note(mut self, note: impl Into<String>) -> Diagnostic {
+        self.notes.push(note.into());
+        self
+    }
+
+    /// Adds suggested fixes.
+    #[must_use]
+    pub fn help(mut self, help: impl IntoIterator<Item = String>) -> Diagnostic {
+        self.help.extend(help);
+        self
+    }
+}

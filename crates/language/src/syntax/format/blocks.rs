@@ -1,0 +1,335 @@
+//! Recovers the block structure of code and computes indentation and label alignment.
+
+use std::collections::{HashMap, HashSet};
+
+use super::rows::{Comment, Row};
+use super::spacing::spaced;
+use crate::syntax::parse::block::label_body_indent;
+use crate::syntax::parse::token::{Lexeme, Line, Token};
+
+const INDENT: usize = 2;
+
+/// The kind of block that a line introduces.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum BlockKind {
+    /// Labels may align with those of the enclosing block.
+    Block,
+    /// Starts a new alignment group.
+    NewGroup,
+    Fields,
+}
+
+type BlockId = usize;
+
+#[derive(Debug)]
+struct Block {
+    /// The original indentation.
+    written: usize,
+    below: Parent,
+    /// Blocks in one group may align their labels.
+    group: usize,
+    /// The indentation relative to the group.
+    relative_indent: usize,
+    has_fields: bool,
+    names: Names,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Parent {
+    Margin,
+    Line(BlockId),
+    /// The block starts on the line of a label in that block.
+    Label(BlockId),
+}
+
+/// The names in front of the colons of a block: labels, or declared variables.
+#[derive(Debug, Default)]
+struct Names {
+    /// The widest name, including its colon and a space.
+    needed: usize,
+    /// The original width, if it is the same for all names.
+    original_width: Option<usize>,
+    /// Whether any name was followed by several spaces.
+    has_gap: bool,
+}
+
+impl Names {
+    fn add(&mut self, lexemes: &[Lexeme]) {
+        let (name, colon, rest) = (&lexemes[0].span, &lexemes[1].span, &lexemes[2].span);
+        let written = rest.start - name.start;
+        self.original_width = match self.needed {
+            0 => Some(written),
+            _ => self
+                .original_width
+                .filter(|original_width| *original_width == written),
+        };
+        self.needed = self.needed.max(name.len() + ": ".len());
+        self.has_gap |= rest.start - colon.end > 1;
+    }
+}
+
+/// A label or a statement of a line, with its block.
+#[derive(Clone, Debug)]
+struct Part {
+    block: BlockId,
+    lexemes: std::ops::Range<usize>,
+}
+
+#[derive(Debug)]
+struct LineLayout {
+    parts: Vec<Part>,
+    /// The enclosing blocks, outermost first.
+    within: Vec<BlockId>,
+    opens: BlockKind,
+}
+
+#[derive(Debug)]
+pub(super) struct Layout {
+    blocks: Vec<Block>,
+    indents: Vec<usize>,
+    /// The width of each block's name column.
+    widths: Vec<usize>,
+    placed: Vec<LineLayout>,
+}
+
+impl Layout {
+    /// `heads` maps the start offset of each declaration to its block kind.
+    pub(super) fn of(
+        rows: &[Row<'_>],
+        lines: &[Line],
+        heads: &HashMap<usize, BlockKind>,
+    ) -> Layout {
+        let margin = lines.first().map(|line| line.indent);
+        let mut builder = Builder {
+            heads,
+            blocks: Vec::new(),
+            within: Vec::new(),
+            opens: BlockKind::Block,
+            groups: 0,
+        };
+        let mut placed = Vec::new();
+        for row in rows {
+            match row {
+                Row::Code { line, .. } => {
+                    placed.push(builder.line(line, &lines[placed.len() + 1..]));
+                }
+                Row::Comment(comment) if comment.is_heading() => {
+                    let next = lines.get(placed.len()).map(|line| line.indent);
+                    if next == margin {
+                        builder.within.clear();
+                    }
+                }
+                _ => {}
+            }
+        }
+        let widths = widths(&builder.blocks);
+        Layout {
+            indents: indents(&builder.blocks, &widths),
+            blocks: builder.blocks,
+            widths,
+            placed,
+        }
+    }
+
+    /// The formatted text of code line `number`.
+    pub(super) fn written(&self, code: &str, line: &Line, number: usize) -> String {
+        let mut text = String::new();
+        for part in &self.placed[number].parts {
+            let indent = self.indents[part.block];
+            let lexemes = &line.lexemes[part.lexemes.clone()];
+            text = format!("{text:indent$}{}", self.part(code, part.block, lexemes));
+        }
+        text
+    }
+
+    fn part(&self, code: &str, block: BlockId, lexemes: &[Lexeme]) -> String {
+        if !self.blocks[block].has_fields {
+            return spaced(code, lexemes);
+        }
+        let (name, ty) = lexemes.split_at(lexemes.len().min(2));
+        let width = self.widths[block];
+        format!("{:width$} {}", spaced(code, name), spaced(code, ty))
+    }
+
+    /// A standalone comment is indented like its enclosing block, or else like the next line.
+    pub(super) fn of_comment(&self, comment: &Comment<'_>, lines_above: usize) -> usize {
+        let above = lines_above.checked_sub(1).map(|last| &self.placed[last]);
+        let next = self.placed.get(lines_above).map(|next| next.parts[0].block);
+        let ends_at = next.map_or(0, |next| self.blocks[next].written);
+        if let Some(indent) = above.and_then(|above| self.in_empty_block(above, comment, ends_at)) {
+            return indent;
+        }
+        let within = above.map_or(&[][..], |above| &above.within);
+        let is_in = |number: &&BlockId| {
+            let written = self.blocks[**number].written;
+            ends_at <= written && written <= comment.column
+        };
+        let block = match next {
+            Some(next) if self.blocks[next].written == comment.column => Some(next),
+            _ => within.iter().rev().find(is_in).copied().or(next),
+        };
+        block.map_or(0, |block| self.indents[block])
+    }
+
+    /// The indentation of a comment that is a declaration's only content.
+    fn in_empty_block(
+        &self,
+        above: &LineLayout,
+        comment: &Comment<'_>,
+        ends_at: usize,
+    ) -> Option<usize> {
+        let innermost = *above.within.last()?;
+        let written = self.blocks[innermost].written;
+        let is_alone = above.opens != BlockKind::Block && ends_at <= written;
+        (is_alone && written < comment.column).then(|| self.indents[innermost] + INDENT)
+    }
+}
+
+struct Builder<'a> {
+    heads: &'a HashMap<usize, BlockKind>,
+    blocks: Vec<Block>,
+    /// The enclosing blocks, outermost first.
+    within: Vec<BlockId>,
+    opens: BlockKind,
+    groups: usize,
+}
+
+impl Builder<'_> {
+    fn line(&mut self, line: &Line, following: &[Line]) -> LineLayout {
+        let mut parts = Vec::new();
+        let mut from = 0;
+        let mut depth = line.indent;
+        let mut block = self.block_at(depth);
+        loop {
+            let lexemes = &line.lexemes[from..];
+            self.opens = self.opens_of(lexemes, block);
+            let has_name = begins_with_name(lexemes) && lexemes.len() > 2;
+            let is_label = has_name && !self.blocks[block].has_fields;
+            if has_name {
+                self.blocks[block].names.add(lexemes);
+            }
+            let end = if is_label {
+                from + 2
+            } else {
+                line.lexemes.len()
+            };
+            parts.push(Part {
+                block,
+                lexemes: from..end,
+            });
+            if !is_label {
+                break;
+            }
+            from = end;
+            let below = following
+                .iter()
+                .take_while(|next| next.indent > depth)
+                .count();
+            depth = label_body_indent(depth, lexemes, &following[..below]);
+            block = self.begin(depth, Parent::Label(block), BlockKind::NewGroup);
+        }
+        LineLayout {
+            parts,
+            within: self.within.clone(),
+            opens: self.opens,
+        }
+    }
+
+    fn block_at(&mut self, depth: usize) -> BlockId {
+        while let Some(&last) = self.within.last() {
+            let written = self.blocks[last].written;
+            let ends_label = matches!(self.blocks[last].below, Parent::Label(label) if depth <= self.blocks[label].written);
+            if written == depth && !ends_label {
+                return last;
+            }
+            if written < depth {
+                return self.begin(depth, Parent::Line(last), self.opens);
+            }
+            self.within.pop();
+            self.opens = BlockKind::Block;
+        }
+        self.begin(depth, Parent::Margin, BlockKind::NewGroup)
+    }
+
+    fn begin(&mut self, written: usize, below: Parent, opens: BlockKind) -> BlockId {
+        let (group, relative_indent) = match below {
+            Parent::Line(above) if opens == BlockKind::Block => {
+                let above = &self.blocks[above];
+                (above.group, above.relative_indent + INDENT)
+            }
+            _ => {
+                self.groups += 1;
+                (self.groups, 0)
+            }
+        };
+        self.blocks.push(Block {
+            written,
+            below,
+            group,
+            relative_indent,
+            has_fields: opens == BlockKind::Fields,
+            names: Names::default(),
+        });
+        let number = self.blocks.len() - 1;
+        self.within.push(number);
+        number
+    }
+
+    fn opens_of(&self, lexemes: &[Lexeme], block: BlockId) -> BlockKind {
+        let is_label = begins_with_name(lexemes) && !self.blocks[block].has_fields;
+        if is_label {
+            return BlockKind::NewGroup;
+        }
+        let head = self.heads.get(&lexemes[0].span.start);
+        head.copied().unwrap_or(BlockKind::Block)
+    }
+}
+
+fn begins_with_name(lexemes: &[Lexeme]) -> bool {
+    let mut tokens = lexemes.iter().map(|lexeme| &lexeme.token);
+    matches!(
+        (tokens.next(), tokens.next()),
+        (Some(Token::Word(_)), Some(Token::Symbol(":")))
+    )
+}
+
+/// The width of each block's name column.
+fn widths(blocks: &[Block]) -> Vec<usize> {
+    let with_labels = || {
+        let blocks = blocks.iter();
+        blocks.filter(|block| !block.has_fields && block.names.needed > 0)
+    };
+    let in_width: HashSet<_> = with_labels()
+        .map(|block| (block.group, block.names.needed))
+        .collect();
+    let in_column: HashSet<_> = with_labels()
+        .map(|block| (block.group, block.relative_indent + block.names.needed))
+        .collect();
+    let width = |block: &Block| {
+        let needed = block.names.needed;
+        if block.has_fields {
+            return if block.names.has_gap { needed - 1 } else { 0 };
+        }
+        let in_line = |width: &usize| {
+            let group = block.group;
+            *width > needed
+                && (in_width.contains(&(group, *width))
+                    || in_column.contains(&(group, block.relative_indent + width)))
+        };
+        block.names.original_width.filter(in_line).unwrap_or(needed)
+    };
+    blocks.iter().map(width).collect()
+}
+
+/// Relies on parents preceding their children.
+fn indents(blocks: &[Block], widths: &[usize]) -> Vec<usize> {
+    let mut indents: Vec<usize> = Vec::new();
+    for block in blocks {
+        indents.push(match block.below {
+            Parent::Margin => 0,
+            Parent::Line(above) => indents[above] + INDENT,
+            Parent::Label(above) => indents[above] + widths[above],
+        });
+    }
+    indents
+}

@@ -1,0 +1,85 @@
+//! The formatter's rules for spacing between tokens.
+
+use crate::syntax::parse::formula::is_assertion;
+use crate::syntax::parse::token::{Lexeme, Token};
+
+pub(super) fn spaced(code: &str, lexemes: &[Lexeme]) -> String {
+    let mut text = String::new();
+    for (at, lexeme) in lexemes.iter().enumerate() {
+        if at > 0 && has_space(lexemes, at) {
+            text.push(' ');
+        }
+        // Words come from the token, which turns `==` into `is`.
+        text.push_str(word(lexeme).unwrap_or(&code[lexeme.span.clone()]));
+    }
+    text
+}
+
+/// Whether a space precedes token `at`, which must not be the first.
+fn has_space(lexemes: &[Lexeme], at: usize) -> bool {
+    match (&lexemes[at - 1].token, &lexemes[at].token) {
+        (Token::Symbol("(" | "[" | "." | ".."), _)
+        | (_, Token::Symbol(")" | "]" | "[" | "," | ":" | "." | "..")) => false,
+        (Token::Symbol("-"), _) => !is_unary_minus(lexemes, at - 1),
+        (_, Token::Symbol("(")) => !is_called(lexemes, at - 1),
+        (_, Token::Symbol("/")) => !is_yes_no(lexemes, at - 1),
+        (Token::Symbol("/"), _) => at < 2 || !is_yes_no(lexemes, at - 2),
+        _ => true,
+    }
+}
+
+/// Whether the minus is unary.
+fn is_unary_minus(lexemes: &[Lexeme], at: usize) -> bool {
+    let Some(before) = at.checked_sub(1) else {
+        return true;
+    };
+    match lexemes[before].token {
+        Token::Number(_) | Token::Duration(_) | Token::Symbol(")" | "]") => false,
+        Token::Word(_) => joins(lexemes, before),
+        Token::Symbol(_) => true,
+    }
+}
+
+fn is_called(lexemes: &[Lexeme], at: usize) -> bool {
+    matches!(lexemes[at].token, Token::Word(_)) && !joins(lexemes, at)
+}
+
+fn is_yes_no(lexemes: &[Lexeme], at: usize) -> bool {
+    let word_at = |at: usize| lexemes.get(at).and_then(word);
+    word_at(at) == Some("yes") && word_at(at + 2) == Some("no")
+}
+
+/// Whether the word is a keyword that precedes an expression.
+fn joins(lexemes: &[Lexeme], at: usize) -> bool {
+    let Some(word_here) = word(&lexemes[at]) else {
+        return false;
+    };
+    if (at == 0 || word_here == "implies") && is_assertion(lexemes) {
+        return true;
+    }
+    match at.checked_sub(1).map(|before| &lexemes[before].token) {
+        None => BEFORE_EXPRESSION.contains(&word_here),
+        Some(Token::Symbol(".")) => false,
+        Some(Token::Word(first)) if at == 1 && BEFORE_NAME.contains(&first.as_str()) => false,
+        Some(_) => INFIX.contains(&word_here),
+    }
+}
+
+fn word(lexeme: &Lexeme) -> Option<&str> {
+    match &lexeme.token {
+        Token::Word(word) => Some(word),
+        _ => None,
+    }
+}
+
+/// Leading keywords followed by an expression.
+const BEFORE_EXPRESSION: [&str; 5] = ["if", "when", "repeat", "return", "wait"];
+
+/// Leading keywords followed by a name.
+const BEFORE_NAME: [&str; 5] = ["operation", "procedure", "fault", "send", "retry"];
+
+/// Other keywords followed by an expression.
+const INFIX: [&str; 23] = [
+    "and", "or", "not", "if", "else", "is", "in", "unless", "while", "until", "where", "when",
+    "with", "for", "to", "from", "at", "within", "most", "promised", "of", "by", "every",
+];

@@ -1,0 +1,96 @@
+//! Hints that translate syntax from other programming languages, for error messages.
+
+/// A leading C-style operator and its equivalent keywords.
+pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static str])> {
+    const OPERATORS: [(&str, &[&str]); 5] = [
+        ("==", &["is"]),
+        ("!=", &["is", "not"]),
+        ("&&", &["and"]),
+        ("||", &["or"]),
+        ("!", &["not"]),
+    ];
+    OPERATORS
+        .into_iter()
+        .find(|(sign, _)| text.starts_with(sign))
+}
+
+pub(crate) fn instead_of(word: &str) -> Option<&'static str> {
+    Some(match word {
+        "true" => "write `yes`",
+        "false" => "write `no`",
+        "null" | "nil" | "undefined" => "write `none`",
+        "bool" | "boolean" => "write `yes/no`",
+        "number" | "int" | "integer" | "nat" | "uint" => "a number has bounds: `0..9`",
+        "elif" | "elsif" | "elseif" => "write `else if`",
+        "goto" => "write `go to`",
+        "while" => "use `loop` with `break`, or `wait until`",
+        "then" | "do" | "begin" | "end" => "leave it out: blocks are marked by indentation",
+        "sleep" => "write `wait`",
+        "exit" => "write `stop`",
+        "let" | "var" | "const" => "leave it out: assignment declares a variable",
+        "def" | "func" | "function" | "fn" | "method" => {
+            "a service has an `operation`; code that is used twice is a `procedure`"
+        }
+        _ => return None,
+    })
+}
+
+/// The hint for `ttl-1`, which is a name with a hyphen in it, if its parts are known.
+pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<String> {
+    let is_value = |part: &str| is_known(part) || part.parse::<u32>().is_ok();
+    let hyphens = name.match_indices('-').map(|(at, _)| at);
+    let parts = hyphens.map(|at| (&name[..at], &name[at + 1..]));
+    let (one, other) = parts
+        .into_iter()
+        .find(|(one, other)| is_known(one) && is_value(other))?;
+    Some(format!("subtraction needs spaces: `{one} - {other}`"))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::parse;
+
+    fn hints(line: &str) -> Vec<String> {
+        let (_, errors) = parse(&format!("operation x\n  {line}\n    return\n"));
+        errors.into_iter().flat_map(|error| error.help).collect()
+    }
+
+    #[test]
+    fn foreign_syntax_gets_a_hint() {
+        let pairs = [
+            ("if a && b", "write `and`"),
+            ("if a || b", "write `or`"),
+            ("if !a", "write `not`"),
+            ("if a = b", "`=` assigns; to compare, write `is`"),
+            (
+                "if a:",
+                "leave out the colon: blocks are marked by indentation",
+            ),
+            ("loop:", "leave out the colon"),
+            ("if a // why", "a comment begins with `#`"),
+            ("while a", "use `loop` with `break`, or `wait until`"),
+        ];
+        for (line, hint) in pairs {
+            assert_eq!(
+                hints(line).first().map(String::as_str),
+                Some(hint),
+                "{line}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_minus_without_spaces_gets_a_hint() {
+        let known = |part: &str| ["ttl", "retry-period", "drift"].contains(&part);
+        let hint = |name| super::minus(name, known);
+        assert_eq!(
+            hint("ttl-1").as_deref(),
+            Some("subtraction needs spaces: `ttl - 1`")
+        );
+        assert_eq!(
+            hint("retry-period-drift").as_deref(),
+            Some("subtraction needs spaces: `retry-period - drift`")
+        );
+        assert_eq!(hint("time-to-live"), None);
+    }
+}

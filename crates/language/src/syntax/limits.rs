@@ -1,0 +1,169 @@
+//! Size limits of programs, documented in `docs/limits.md`.
+//!
+//! They bound the recursion depth of later passes, and keep counts within the 8- and 16-bit indexes of
+//! a resolved program.
+
+use crate::document::wording::grouped;
+use crate::syntax::ast::Span;
+use crate::syntax::diagnostic::Diagnostic;
+
+/// An inclusive upper bound, with the text of its error.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Limit {
+    pub max: usize,
+    what: &'static str,
+    help: &'static str,
+}
+
+impl Limit {
+    /// Fails if `count` is above the limit.
+    pub(crate) fn check(self, count: usize, span: &Span) -> Result<(), Diagnostic> {
+        if count <= self.max {
+            Ok(())
+        } else {
+            Err(self.error(span))
+        }
+    }
+
+    pub(crate) fn error(self, span: &Span) -> Diagnostic {
+        let title = format!("more than {} {}", grouped(self.max), self.what);
+        Diagnostic::new(span.clone(), title, "limit exceeded here")
+            .note("the limits are listed in docs/limits.md")
+            .help([self.help.to_string()])
+    }
+}
+
+const INLINE_LESS: &str = "procedures, `repeat` and `for each` are inlined: nest fewer of them";
+
+pub(crate) const OPERANDS: Limit = Limit {
+    max: 3_500,
+    what: "operands in one chain of operators",
+    help: "assign parts of the expression to variables",
+};
+
+pub(crate) const EXPRESSION_DEPTH: Limit = Limit {
+    max: 256,
+    what: "levels of operators, indexes and fields in one expression",
+    help: "assign parts of the expression to variables",
+};
+
+pub(crate) const INLINED_DEPTH: Limit = Limit {
+    max: 3_500,
+    what: "nested blocks and procedure calls",
+    help: "shorten the chain of procedures",
+};
+
+pub(crate) const EXPANSIONS: Limit = Limit {
+    max: 5_000,
+    what: "procedure calls and unrolled iterations in one routine",
+    help: INLINE_LESS,
+};
+
+pub(crate) const INSTRUCTIONS_BEFORE_EXPANSION: Limit = Limit {
+    max: 20_000,
+    what: "instructions before a procedure call or unrolled iteration",
+    help: INLINE_LESS,
+};
+
+pub(crate) const INSTRUCTIONS: Limit = Limit {
+    max: 60_000,
+    what: "instructions or branch targets in one routine",
+    help: "shorten the code, for example with a table instead of branches",
+};
+
+pub(crate) const LABELS: Limit = Limit {
+    max: 10_000,
+    what: "labels in one routine",
+    help: "use `loop` instead of repeating steps",
+};
+
+pub(crate) const CODE_SIZE: Limit = Limit {
+    max: 1_000_000,
+    what: "statements and expression nodes after inlining",
+    help: INLINE_LESS,
+};
+
+pub(crate) const TYPE_SIZE: Limit = Limit {
+    max: 60_000,
+    what: "values in one variable",
+    help: "use smaller tables, queues, sets or records",
+};
+
+pub(crate) const STATE_SIZE: Limit = Limit {
+    max: 60_000,
+    what: "values in the state of the model",
+    help: "use smaller variables, or fewer servers, clients or messages in flight",
+};
+
+pub(crate) const DIMENSIONS: Limit = Limit {
+    max: 256,
+    what: "`per` clauses on one variable",
+    help: "use fewer dimensions",
+};
+
+pub(crate) const RECORD_DEPTH: Limit = Limit {
+    max: 16,
+    what: "records nested through queues and sets",
+    help: "make sure that the record does not contain itself",
+};
+
+pub(crate) const FIELDS: Limit = Limit {
+    max: 256,
+    what: "fields in one record",
+    help: "split the record",
+};
+
+pub(crate) const WORDS: Limit = Limit {
+    max: 255,
+    what: "words in one choice",
+    help: "use a range of numbers instead",
+};
+
+pub(crate) const ARGUMENTS: Limit = Limit {
+    max: 254,
+    what: "arguments of one operation",
+    help: "group the arguments in a record",
+};
+
+pub(crate) const DECLARATIONS: Limit = Limit {
+    max: 254,
+    what: "operations, `when` rules or faults (each) in one service",
+    help: "merge similar ones with an argument or `for any`",
+};
+
+pub(crate) const NAMES: Limit = Limit {
+    max: 254,
+    what: "effects or notices (each) in the model",
+    help: "use one name with a value",
+};
+
+pub(crate) const BINDINGS: Limit = Limit {
+    max: 65_536,
+    what: "combinations of `for any` values in one rule",
+    help: "use fewer or smaller ranges",
+};
+
+/// Events hold each value's position in one byte.
+pub(crate) const BINDER_VALUES: Limit = Limit {
+    max: 256,
+    what: "values of one `for any` variable",
+    help: "use a smaller range, or two variables",
+};
+
+pub(crate) const QUANTIFIED: Limit = Limit {
+    max: 5_000,
+    what: "values of quantifiers in one condition or routine",
+    help: "quantifiers are unrolled: nest fewer of them, or use smaller ranges",
+};
+
+pub(crate) const INSTANCES: Limit = Limit {
+    max: 20,
+    what: "values of `for-each`",
+    help: "split the range over several properties",
+};
+
+pub(crate) const PROPERTIES: Limit = Limit {
+    max: 254,
+    what: "`[property]` tables",
+    help: "combine invariants with `and`",
+};

@@ -1,0 +1,97 @@
+//! Groups lines into blocks by indentation (the off-side rule).
+
+use super::cursor::Cursor;
+use super::token::{Lexeme, Line, Token};
+use crate::syntax::diagnostic::Diagnostic;
+
+/// A line and the lines indented under it.
+#[derive(Clone, Debug)]
+pub(super) struct Tree<'a> {
+    pub(super) indent: usize,
+    pub(super) lexemes: &'a [Lexeme],
+    pub(super) below: &'a [Line],
+}
+
+/// Splits a block into trees. Inconsistently indented lines are reported and skipped.
+pub(super) fn trees<'a>(lines: &'a [Line], errors: &mut Vec<Diagnostic>) -> Vec<Tree<'a>> {
+    let mut trees: Vec<Tree<'a>> = Vec::new();
+    let Some(indent) = lines.first().map(|line| line.indent) else {
+        return trees;
+    };
+    let mut at = 0;
+    while at < lines.len() {
+        let line = &lines[at];
+        let end = lines[at + 1..]
+            .iter()
+            .position(|other| other.indent <= line.indent)
+            .map_or(lines.len(), |offset| at + 1 + offset);
+        if line.indent == indent {
+            trees.push(Tree {
+                indent,
+                lexemes: &line.lexemes,
+                below: &lines[at + 1..end],
+            });
+            at = end;
+        } else {
+            errors.push(inconsistent_indent(line, indent));
+            at += 1;
+        }
+    }
+    trees
+}
+
+/// The indentation of the block that starts on the line of a label.
+///
+/// `pieces` are the label, its colon and the first statement; `indent` is the label's indentation, and
+/// `below` are the deeper lines that follow. They need not be aligned with the first statement.
+pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line]) -> usize {
+    let column = indent + (lexemes[2].span.start - lexemes[0].span.start);
+    let Some(next) = below.first() else {
+        return column;
+    };
+    let least = below
+        .iter()
+        .map(|line| line.indent)
+        .fold(next.indent, usize::min);
+    let statement = Cursor::new(&lexemes[2..]);
+    if statement.ahead(1) == Some(&Token::Symbol(":")) {
+        return column.min(least); // A second label, whose own block may follow.
+    }
+    let opens_block = matches!(
+        statement.peek_word(),
+        Some("if" | "loop" | "repeat" | "either")
+    ) || statement.is_at(&["for", "each"]);
+    if !opens_block {
+        return next.indent;
+    }
+    // The next line starts the statement's own block. Where the alignment suggests something else,
+    // returning `column` makes the parser report it.
+    if least < next.indent {
+        let has_even_steps = least - indent == next.indent - least;
+        if has_even_steps || next.has_tabs {
+            least
+        } else {
+            column.min(least)
+        }
+    } else if next.indent == column && !next.has_tabs {
+        column
+    } else {
+        column.min(next.indent - 1)
+    }
+}
+
+fn inconsistent_indent(line: &Line, indent: usize) -> Diagnostic {
+    let span = line
+        .lexemes
+        .first()
+        .map_or(0..0, |lexeme| lexeme.span.clone());
+    Diagnostic::new(
+        span,
+        format!(
+            "this line belongs to no block: it has {} spaces before it",
+            line.indent
+        ),
+        format!("expected {indent}"),
+    )
+    .note("all lines of a block must have the same indentation")
+}

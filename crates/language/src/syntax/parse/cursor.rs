@@ -1,0 +1,218 @@
+//! A cursor over the tokens of one line, with lookahead, depth limits and "expected …" errors.
+
+use super::reserved::is_reserved;
+use super::token::{Lexeme, Token};
+use crate::syntax::ast::{Name, Span, Spanned};
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::hints;
+use crate::syntax::limits;
+
+/// The maximum nesting of expressions and blocks.
+pub(super) const MAX_DEPTH: usize = 64;
+
+pub(super) type ParseResult<T> = Result<T, Diagnostic>;
+
+pub(super) struct Cursor<'a> {
+    lexemes: &'a [Lexeme],
+    at: usize,
+    pub(super) depth: usize,
+    /// The most levels of operators, indexes and fields in any operand of the current chain.
+    pub(super) height: usize,
+    /// Whether the operators of properties and assertions are keywords.
+    pub(super) in_formula: bool,
+}
+
+impl<'a> Cursor<'a> {
+    pub(super) fn new(lexemes: &'a [Lexeme]) -> Cursor<'a> {
+        Cursor {
+            lexemes,
+            at: 0,
+            depth: 0,
+            height: 0,
+            in_formula: false,
+        }
+    }
+
+    pub(super) fn ahead(&self, by: usize) -> Option<&'a Token> {
+        self.lexemes.get(self.at + by).map(|lexeme| &lexeme.token)
+    }
+
+    pub(super) fn is_at_end(&self) -> bool {
+        self.at >= self.lexemes.len()
+    }
+
+    pub(super) fn rest(&self) -> &'a [Lexeme] {
+        &self.lexemes[self.at..]
+    }
+
+    /// The span of the next token, or the end of the line.
+    pub(super) fn here(&self) -> Span {
+        match self.lexemes.get(self.at) {
+            Some(lexeme) => lexeme.span.clone(),
+            None => {
+                let end = self.lexemes.last().map_or(0, |lexeme| lexeme.span.end);
+                end..end
+            }
+        }
+    }
+
+    pub(super) fn start(&self) -> usize {
+        self.here().start
+    }
+
+    /// The span from `start` to the last consumed token.
+    pub(super) fn since(&self, start: usize) -> Span {
+        let end = self
+            .at
+            .checked_sub(1)
+            .map_or(start, |last| self.lexemes[last].span.end);
+        start..end.max(start)
+    }
+
+    pub(super) fn peek_word(&self) -> Option<&'a str> {
+        self.word_ahead(0)
+    }
+
+    pub(super) fn word_ahead(&self, by: usize) -> Option<&'a str> {
+        match self.ahead(by) {
+            Some(Token::Word(word)) => Some(word),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_at(&self, words: &[&str]) -> bool {
+        (0..)
+            .zip(words)
+            .all(|(by, word)| self.word_ahead(by) == Some(word))
+    }
+
+    /// Takes these words if they are next.
+    pub(super) fn take(&mut self, words: &[&str]) -> bool {
+        let is = self.is_at(words);
+        if is {
+            self.at += words.len();
+        }
+        is
+    }
+
+    pub(super) fn is_at_symbol(&self, symbol: &str) -> bool {
+        matches!(self.ahead(0), Some(Token::Symbol(next)) if *next == symbol)
+    }
+
+    pub(super) fn eat_symbol(&mut self, symbol: &str) -> bool {
+        let is = self.is_at_symbol(symbol);
+        if is {
+            self.at += 1;
+        }
+        is
+    }
+
+    pub(super) fn advance(&mut self) {
+        self.at += 1;
+    }
+
+    pub(super) fn expect(&mut self, words: &[&str]) -> ParseResult<()> {
+        if self.take(words) {
+            return Ok(());
+        }
+        Err(self.unexpected(&format!("`{}`", words.join(" "))))
+    }
+
+    pub(super) fn expect_symbol(&mut self, symbol: &'static str) -> ParseResult<()> {
+        if self.eat_symbol(symbol) {
+            return Ok(());
+        }
+        Err(self.unexpected(&format!("`{symbol}`")))
+    }
+
+    /// Parses an identifier; `what` describes it in errors.
+    pub(super) fn name(&mut self, what: &str) -> ParseResult<Name> {
+        match self.ahead(0) {
+            Some(Token::Word(word)) => {
+                let span = self.here();
+                if is_reserved(word) {
+                    return Err(Diagnostic::new(
+                        span,
+                        format!("`{word}` is a reserved word"),
+                        format!("expected {what}"),
+                    )
+                    .help([format!("choose another name, for example `the-{word}`")]));
+                }
+                self.at += 1;
+                Ok(Spanned {
+                    node: word.clone(),
+                    span,
+                })
+            }
+            _ => Err(self.unexpected(what)),
+        }
+    }
+
+    /// Expects the end of the line.
+    pub(super) fn end(&self) -> ParseResult<()> {
+        if self.is_at_end() {
+            return Ok(());
+        }
+        Err(self.unexpected("the end of the line"))
+    }
+
+    pub(super) fn unexpected(&self, expected: &str) -> Diagnostic {
+        let found = match self.ahead(0) {
+            Some(Token::Word(word)) => format!("`{word}`"),
+            Some(Token::Duration(text)) => format!("`{text}`"),
+            Some(Token::Number(number)) => format!("`{number}`"),
+            Some(Token::Symbol(symbol)) => format!("`{symbol}`"),
+            None => "the end of the line".to_string(),
+        };
+        let title = format!("expected {expected}, found {found}");
+        Diagnostic::new(self.here(), title, "unexpected").help(self.hint())
+    }
+
+    /// A hint for a commonly misplaced token.
+    fn hint(&self) -> Option<String> {
+        let hint = match self.ahead(0)? {
+            Token::Symbol("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
+            Token::Symbol(":") if self.ahead(1).is_none() => {
+                "leave out the colon: blocks are marked by indentation"
+            }
+            Token::Word(word) => hints::instead_of(word)?,
+            _ => return None,
+        };
+        Some(hint.to_string())
+    }
+
+    /// Accounts for tree levels that a loop builds above the operands parsed so far.
+    pub(super) fn add_height(&mut self, levels: usize) -> ParseResult<()> {
+        self.height += levels;
+        limits::EXPRESSION_DEPTH.check(self.height, &self.here())
+    }
+
+    /// Runs `read` one nesting level deeper, enforcing the limit.
+    pub(super) fn nested<T>(
+        &mut self,
+        read: impl FnOnce(&mut Cursor<'a>) -> ParseResult<T>,
+    ) -> ParseResult<T> {
+        if self.depth >= MAX_DEPTH {
+            return Err(Diagnostic::new(
+                self.here(),
+                format!("an expression that is more than {MAX_DEPTH} levels deep"),
+                "too deep",
+            )
+            .help(["assign part of it to a variable".to_string()]));
+        }
+        self.depth += 1;
+        let result = stacker::maybe_grow(256 << 10, 4 << 20, || read(self));
+        self.depth -= 1;
+        result
+    }
+}
+
+impl Cursor<'_> {
+    pub(super) fn mark(&self) -> usize {
+        self.at
+    }
+
+    pub(super) fn rewind(&mut self, mark: usize) {
+        self.at = mark;
+    }
+}

@@ -1,0 +1,357 @@
+//! The parser: recursive descent over indentation-structured lines.
+//!
+//! Error recovery is per line, so a syntax error does not mask those on other lines. This module
+//! parses top-level declarations.
+
+pub(super) mod block;
+mod chain;
+mod cursor;
+mod expr;
+pub(crate) mod formula;
+pub(super) mod indent;
+mod reserved;
+mod stmt;
+pub(crate) mod token;
+mod types;
+
+use self::block::{Tree, trees};
+use self::cursor::{Cursor, ParseResult};
+use self::expr::at;
+use self::stmt::Parser;
+use self::token::{Line, Token};
+use crate::syntax::ast::{Binder, Code, Declaration, Domain, Item, Name, Spanned, StateKind};
+use crate::syntax::diagnostic::Diagnostic;
+
+/// Parses code into a syntax tree and all syntax errors, in source order.
+#[must_use]
+pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
+    let (lines, errors) = token::lines(text);
+    let mut parser = Parser::new();
+    let code = items(&lines, &mut parser);
+    let mut all = errors;
+    all.extend(parser.errors);
+    all.sort_by_key(|error| (error.span.start, error.span.end));
+    all.dedup();
+    (code, all)
+}
+
+fn items(lines: &[Line], parser: &mut Parser) -> Code {
+    let trees = trees(lines, &mut parser.errors);
+    let mut code = Code::default();
+    let mut at = 0;
+    while at < trees.len() {
+        let tree = &trees[at];
+        let begins_item = begins_item(tree);
+        if begins_item {
+            code.items.extend(item(tree, parser));
+            at += 1;
+            continue;
+        }
+        // Top-level statements form the client's only thread.
+        let end = trees[at..]
+            .iter()
+            .position(self::begins_item)
+            .map_or(trees.len(), |offset| at + offset);
+        let first = tree.lexemes[0].span.start;
+        let from = lines_of(lines, tree);
+        let to = trees
+            .get(end)
+            .map_or(lines.len(), |tree| lines_of(lines, tree));
+        let body = parser.block(&lines[from..to]);
+        let last = lines[from..to]
+            .iter()
+            .rev()
+            .find_map(|line| line.lexemes.last());
+        let span = first..last.map_or(first, |lexeme| lexeme.span.end);
+        let thread = Item::Thread {
+            name: None,
+            stopped: false,
+            body,
+        };
+        code.items.push(self::expr::at(thread, span));
+        at = end;
+    }
+    code
+}
+
+fn lines_of(lines: &[Line], tree: &Tree<'_>) -> usize {
+    let start = tree.lexemes[0].span.start;
+    lines.partition_point(|line| line.lexemes[0].span.start < start)
+}
+
+fn begins_item(tree: &Tree<'_>) -> bool {
+    let line = Cursor::new(tree.lexemes);
+    let heads: [&[&str]; 13] = [
+        &["state"],
+        &["volatile", "state"],
+        &["durable", "state"],
+        &["shared"],
+        &["record"],
+        &["operation"],
+        &["procedure"],
+        &["when"],
+        &["for", "any"],
+        &["fault"],
+        &["thread"],
+        &["on", "notice"],
+        &["on", "restart"],
+    ];
+    let is_rule = line.is_at(&["rule"]) && line.word_ahead(1).is_some();
+    let is_head = is_rule || heads.iter().any(|head| line.is_at(head));
+    // `state = 3` or `record: …` are statements of a client that has such names.
+    is_head && !matches!(line.ahead(1), Some(Token::Symbol("=" | ":" | ".")))
+}
+
+fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
+    let mut line = Cursor::new(tree.lexemes);
+    let start = line.start();
+    match head(&mut line) {
+        Ok(head) => {
+            let span = line.since(start);
+            Some(at(with_body(head, tree, parser), span))
+        }
+        Err(error) => {
+            parser.errors.push(error);
+            None
+        }
+    }
+}
+
+enum Head {
+    State(StateKind),
+    Record(Name),
+    /// Any other declaration, with its body still empty.
+    Code(Item),
+}
+
+fn head(line: &mut Cursor<'_>) -> ParseResult<Head> {
+    let kinds: [(&[&str], StateKind); 4] = [
+        (&["state"], StateKind::State),
+        (&["volatile", "state"], StateKind::Volatile),
+        (&["durable", "state"], StateKind::Durable),
+        (&["shared"], StateKind::Shared),
+    ];
+    for (words, kind) in kinds {
+        if line.take(words) {
+            line.end()?;
+            return Ok(Head::State(kind));
+        }
+    }
+    if line.take(&["record"]) {
+        let name = line.name("the name of the record")?;
+        line.end()?;
+        return Ok(Head::Record(name));
+    }
+    let item = code_head(line)?;
+    line.end()?;
+    Ok(Head::Code(item))
+}
+
+fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
+    let body = Vec::new();
+    if line.take(&["operation"]) {
+        let name = line.name("the name of the operation")?;
+        return Ok(Item::Operation {
+            name,
+            params: line.params()?,
+            body,
+        });
+    }
+    if line.take(&["procedure"]) {
+        let name = line.name("the name of the procedure")?;
+        return Ok(Item::Procedure {
+            name,
+            params: line.params()?,
+            body,
+        });
+    }
+    if line.take(&["thread"]) {
+        let name = Some(line.name("the name of the thread")?);
+        let stopped = line.eat_symbol(",") && {
+            line.expect(&["stopped"])?;
+            true
+        };
+        return Ok(Item::Thread {
+            name,
+            stopped,
+            body,
+        });
+    }
+    if line.take(&["on", "restart"]) {
+        return Ok(Item::OnRestart(body));
+    }
+    if line.take(&["on", "notice"]) {
+        let name = line.name("the name of a notice")?;
+        let value = if line.take(&["with"]) {
+            Some(line.name("a name for its value")?)
+        } else {
+            None
+        };
+        return Ok(Item::OnNotice { name, value, body });
+    }
+    if line.take(&["fault"]) {
+        let name = line.name("the name of the fault")?;
+        line.eat_symbol(",");
+        let binders = binders(line)?;
+        let condition = if line.take(&["when"]) {
+            Some(line.or()?)
+        } else {
+            None
+        };
+        return Ok(Item::Fault {
+            name,
+            binders,
+            condition,
+            body,
+        });
+    }
+    if line.take(&["rule"]) {
+        // The released `Item::When` has no field for the name. See `InternalAction::given_name`.
+        line.name("the name of the rule")?;
+        line.eat_symbol(",");
+    }
+    let binders = binders(line)?;
+    line.expect(&["when"])?;
+    let condition = line.or()?;
+    let within = if line.take(&["within"]) {
+        Some(line.sum()?)
+    } else {
+        None
+    };
+    Ok(Item::When {
+        binders,
+        condition,
+        within,
+        body,
+    })
+}
+
+/// `for any client c, for any j in jobs,`, or nothing.
+fn binders(line: &mut Cursor<'_>) -> ParseResult<Vec<Binder>> {
+    let mut binders = Vec::new();
+    while line.take(&["for", "any"]) {
+        binders.push(binder(line)?);
+        line.eat_symbol(",");
+    }
+    Ok(binders)
+}
+
+/// `client c`, `0..2 v`, `j in jobs`.
+fn binder(line: &mut Cursor<'_>) -> ParseResult<Binder> {
+    if line.word_ahead(1) == Some("in") {
+        let name = line.name("a name")?;
+        line.advance();
+        return Ok(Binder {
+            name,
+            over: line.domain()?,
+        });
+    }
+    let over = line.domain()?;
+    let over = match over {
+        // `for any state s`: the name of a type that the author gave.
+        Domain::Members(of) => match of.node {
+            crate::syntax::ast::Expr::Name(name) => {
+                Domain::Type(at(crate::syntax::ast::TypeExpr::Named(name), of.span))
+            }
+            _ => Domain::Members(of),
+        },
+        typed @ Domain::Type(_) => typed,
+    };
+    let name = line.name("a name")?;
+    Ok(Binder { name, over })
+}
+
+fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
+    let block = match head {
+        Head::State(kind) => {
+            return Item::State {
+                kind,
+                fields: declarations(tree, parser),
+            };
+        }
+        Head::Record(name) => {
+            return Item::Record {
+                name,
+                fields: declarations(tree, parser),
+            };
+        }
+        Head::Code(item) => item,
+    };
+    if tree.below.is_empty() && !matches!(block, Item::Operation { .. }) {
+        let span = tree.lexemes[0].span.clone();
+        parser.errors.push(
+            Diagnostic::new(
+                span,
+                "a declaration without a block",
+                "expected an indented block",
+            )
+            .help(["indent its body by two spaces".to_string()]),
+        );
+    }
+    let new = parser.block(tree.below);
+    match block {
+        Item::Operation { name, params, .. } => Item::Operation {
+            name,
+            params,
+            body: new,
+        },
+        Item::Procedure { name, params, .. } => Item::Procedure {
+            name,
+            params,
+            body: new,
+        },
+        Item::Thread { name, stopped, .. } => Item::Thread {
+            name,
+            stopped,
+            body: new,
+        },
+        Item::OnRestart(_) => Item::OnRestart(new),
+        Item::OnNotice { name, value, .. } => Item::OnNotice {
+            name,
+            value,
+            body: new,
+        },
+        Item::Fault {
+            name,
+            binders,
+            condition,
+            ..
+        } => Item::Fault {
+            name,
+            binders,
+            condition,
+            body: new,
+        },
+        Item::When {
+            binders,
+            condition,
+            within,
+            ..
+        } => Item::When {
+            binders,
+            condition,
+            within,
+            body: new,
+        },
+        other => other,
+    }
+}
+
+fn declarations(tree: &Tree<'_>, parser: &mut Parser) -> Vec<Declaration> {
+    let mut fields = Vec::new();
+    for line in trees(tree.below, &mut parser.errors) {
+        match Cursor::new(line.lexemes).declaration() {
+            Ok(field) => fields.push(field),
+            Err(error) => parser.errors.push(error),
+        }
+        if let Some(deeper) = line.below.first() {
+            let span = deeper.lexemes[0].span.clone();
+            parser.errors.push(Diagnostic::new(
+                span,
+                "a declaration takes no block",
+                "expected the same indentation as the line above",
+            ));
+        }
+    }
+    fields
+}

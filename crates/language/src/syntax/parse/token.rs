@@ -1,0 +1,189 @@
+//! The lexer: splits code into non-empty lines of tokens with their indentation, dropping comments.
+
+use winnow::ascii::digit1;
+use winnow::combinator::{alt, repeat};
+use winnow::prelude::*;
+use winnow::token::{one_of, take_while};
+
+use super::indent::{Levels, width};
+use crate::document::duration;
+use crate::syntax::ast::Span;
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::hints;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Token {
+    /// Letters, digits, `_` and inner hyphens.
+    Word(String),
+    Number(i64),
+    /// A number with a unit, not yet validated.
+    Duration(String),
+    Symbol(&'static str),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Lexeme {
+    pub(crate) token: Token,
+    pub(crate) span: Span,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Line {
+    /// The column of its first token.
+    pub(crate) indent: usize,
+    /// Whether its indentation contains a tab.
+    pub(crate) has_tabs: bool,
+    /// Never empty.
+    pub(crate) lexemes: Vec<Lexeme>,
+}
+
+/// Ordered for longest match.
+const SYMBOLS: [&str; 17] = [
+    "..", "<=", ">=", "(", ")", "[", "]", ",", ":", ".", "+", "-", "*", "/", "<", ">", "=",
+];
+
+pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
+    let mut lines = Vec::new();
+    let mut errors = Vec::new();
+    let mut levels = Levels::default();
+    let mut start = 0;
+    for line in text.split_inclusive('\n') {
+        let content = line.trim_end_matches(['\n', '\r']);
+        if let Some(line) = self::line(content, start, &mut errors) {
+            let first = &line.lexemes[0].span;
+            if !levels.enter(indentation(content)) {
+                errors.push(mixed_indentation(first.clone()));
+            }
+            lines.push(line);
+        }
+        start += line.len();
+    }
+    (lines, errors)
+}
+
+fn indentation(content: &str) -> &str {
+    &content[..content.len() - content.trim_start_matches([' ', '\t']).len()]
+}
+
+fn mixed_indentation(span: Span) -> Diagnostic {
+    Diagnostic::new(
+        span,
+        "inconsistent use of tabs and spaces",
+        "the block of this line depends on the width of a tab",
+    )
+    .help(["indent this line and those above it with only tabs or only spaces".to_string()])
+}
+
+fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Line> {
+    let indent = indentation(content);
+    let mut lexemes = Vec::new();
+    let mut rest = content;
+    loop {
+        rest = rest.trim_start_matches([' ', '\t']);
+        if rest.is_empty() || rest.starts_with('#') {
+            break;
+        }
+        let at = start + content.len() - rest.len();
+        if rest.starts_with("//") {
+            let comment =
+                Diagnostic::new(at..at + 2, "`//` does not start a comment", "unexpected");
+            errors.push(comment.help(["a comment begins with `#`".to_string()]));
+            break;
+        }
+        if let Some((symbol, words)) = hints::operator(rest) {
+            let span = at..at + symbol.len();
+            if !matches!(symbol, "==" | "!=") {
+                let title = format!("`{symbol}` has no meaning");
+                let help = format!("write `{}`", words.join(" "));
+                errors.push(Diagnostic::new(span.clone(), title, "unexpected").help([help]));
+            }
+            lexemes.extend(words.iter().map(|word| Lexeme {
+                token: Token::Word((*word).to_string()),
+                span: span.clone(),
+            }));
+            rest = &rest[symbol.len()..];
+            continue;
+        }
+        match token.parse_next(&mut rest) {
+            Ok(token) => {
+                let end = start + content.len() - rest.len();
+                lexemes.push(Lexeme {
+                    token,
+                    span: at..end,
+                });
+            }
+            Err(_) => {
+                let wrong = rest.chars().next().unwrap_or(' ');
+                errors.push(unexpected_character(wrong, at));
+                rest = &rest[wrong.len_utf8()..];
+            }
+        }
+    }
+    (!lexemes.is_empty()).then_some(Line {
+        indent: width(indent),
+        has_tabs: indent.contains('\t'),
+        lexemes,
+    })
+}
+
+fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
+    let span = at..at + wrong.len_utf8();
+    if wrong == '"' || wrong == '\'' {
+        return Diagnostic::new(span, "a quotation mark", "unexpected")
+            .note("the language has no strings; write words without quotes");
+    }
+    if let '{' | '}' | ';' = wrong {
+        return Diagnostic::new(span, format!("`{wrong}` has no meaning"), "unexpected").help([
+            "leave it out: newlines end statements, and indentation marks blocks".to_string(),
+        ]);
+    }
+    let shown: String = wrong.escape_debug().collect();
+    Diagnostic::new(
+        span,
+        format!("the character `{shown}` has no meaning"),
+        "unexpected",
+    )
+}
+
+fn token(input: &mut &str) -> ModalResult<Token> {
+    alt((word, number, symbol)).parse_next(input)
+}
+
+fn word(input: &mut &str) -> ModalResult<Token> {
+    let is_inner = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let more = ('-', take_while(1.., is_inner));
+    let first = one_of(|c: char| c.is_ascii_alphabetic() || c == '_');
+    let word = (
+        first,
+        take_while(0.., is_inner),
+        repeat::<_, _, (), _, _>(0.., more),
+    )
+        .take();
+    word.map(|word: &str| Token::Word(word.to_string()))
+        .parse_next(input)
+}
+
+fn number(input: &mut &str) -> ModalResult<Token> {
+    let (literal, rest) = input.split_at(duration::literal_len(input));
+    let suffix = literal.trim_start_matches(|c: char| c.is_ascii_digit());
+    if duration::has_unit(literal) && !super::reserved::is_reserved(suffix) {
+        *input = rest;
+        return Ok(Token::Duration(literal.to_string()));
+    }
+    // Overflow saturates, and every later range check rejects the result.
+    digit1
+        .map(|digits: &str| Token::Number(digits.parse().unwrap_or(i64::MAX)))
+        .parse_next(input)
+}
+
+fn symbol(input: &mut &str) -> ModalResult<Token> {
+    for symbol in SYMBOLS {
+        if let Some(rest) = input.strip_prefix(symbol) {
+            *input = rest;
+            return Ok(Token::Symbol(symbol));
+        }
+    }
+    Err(winnow::error::ErrMode::Backtrack(
+        winnow::error::ContextError::new(),
+    ))
+}

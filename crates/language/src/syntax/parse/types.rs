@@ -1,0 +1,185 @@
+//! Parser for types, variable declarations and parameter lists.
+
+use super::cursor::{Cursor, ParseResult};
+use super::expr::at;
+use super::token::Token;
+use crate::syntax::ast::{Declaration, Param, Spanned, TypeExpr};
+use crate::syntax::limits;
+
+const TYPE_WORDS: [&str; 12] = [
+    "yes", "client", "server", "id", "counter", "timer", "instant", "grant", "data", "copy",
+    "queue", "set",
+];
+
+impl Cursor<'_> {
+    pub(super) fn is_type_word(&self) -> bool {
+        self.peek_word()
+            .is_some_and(|word| TYPE_WORDS.contains(&word))
+    }
+
+    pub(super) fn type_(&mut self) -> ParseResult<Spanned<TypeExpr>> {
+        if self.is_type_word() {
+            return self.simple_type();
+        }
+        let start = self.start();
+        let is_choice =
+            matches!(self.ahead(0), Some(Token::Word(_))) && self.word_ahead(1) == Some("or");
+        if is_choice {
+            let mut words = vec![self.name("a word to choose")?];
+            while self.take(&["or"]) {
+                limits::WORDS.check(words.len() + 1, &self.here())?;
+                words.push(self.name("a word to choose")?);
+            }
+            return Ok(at(TypeExpr::Choice(words), self.since(start)));
+        }
+        self.simple_type()
+    }
+
+    /// A type that is not a choice of words.
+    pub(super) fn simple_type(&mut self) -> ParseResult<Spanned<TypeExpr>> {
+        self.nested(|line| {
+            let start = line.start();
+            let ty = line.type_by_word()?;
+            Ok(at(ty, line.since(start)))
+        })
+    }
+
+    fn type_by_word(&mut self) -> ParseResult<TypeExpr> {
+        if self.take(&["yes"]) {
+            self.expect_symbol("/")?;
+            self.expect(&["no"])?;
+            return Ok(TypeExpr::YesNo);
+        }
+        if self.take(&["copy"]) {
+            self.expect(&["of"])?;
+            return Ok(TypeExpr::Copy(Box::new(self.place()?)));
+        }
+        if self.take(&["server"]) {
+            let of = if self.take(&["of"]) {
+                Some(self.name("the name of a service")?)
+            } else {
+                None
+            };
+            return Ok(TypeExpr::Server(of));
+        }
+        if self.is_at(&["queue", "of"]) || self.is_at(&["set", "of"]) {
+            let is_queue = self.take(&["queue"]);
+            if !is_queue {
+                self.advance();
+            }
+            self.expect(&["of"])?;
+            let of = Box::new(self.simple_type()?);
+            let most = match self.take(&["at", "most"]) {
+                true => Some(Box::new(self.sum()?)),
+                false => None,
+            };
+            return Ok(match is_queue {
+                true => TypeExpr::Queue(of, most),
+                false => TypeExpr::Set(of, most),
+            });
+        }
+        if self.take(&["shared", "grant"]) {
+            let permits = match self.take(&["at", "most"]) {
+                true => Some(Box::new(self.sum()?)),
+                false => None,
+            };
+            let excluding = match self.take(&["excluding"]) {
+                true => Some(self.name("the name of a grant")?),
+                false => None,
+            };
+            return Ok(TypeExpr::SharedGrant { permits, excluding });
+        }
+        let plain = [
+            ("client", TypeExpr::Client),
+            ("id", TypeExpr::Id),
+            ("counter", TypeExpr::Counter),
+            ("timer", TypeExpr::Timer),
+            ("instant", TypeExpr::Instant),
+            ("grant", TypeExpr::Grant),
+            ("data", TypeExpr::Data),
+        ];
+        for (word, ty) in plain {
+            if self.take(&[word]) {
+                return Ok(ty);
+            }
+        }
+        self.range_or_name()
+    }
+
+    fn range_or_name(&mut self) -> ParseResult<TypeExpr> {
+        let is_lone_word = matches!(self.ahead(0), Some(Token::Word(_)))
+            && !matches!(
+                self.ahead(1),
+                Some(Token::Symbol(".." | "+" | "-" | "*" | "/" | "(" | "."))
+            );
+        if is_lone_word && !self.is_at(&["now"]) {
+            let name = self.name("a type")?;
+            return Ok(TypeExpr::Named(name.node));
+        }
+        if self.is_at_end() {
+            return Err(self.unexpected("a type").note(ALLOWED));
+        }
+        let low = self.sum().map_err(|error| error.note(ALLOWED))?;
+        if !self.eat_symbol("..") {
+            return Err(self.unexpected("`..` and the highest number").note(ALLOWED));
+        }
+        let high = self.sum()?;
+        Ok(TypeExpr::Range(Box::new(low), Box::new(high)))
+    }
+
+    /// `name: type [per client] [guarded by lock] [= initial]`.
+    pub(super) fn declaration(&mut self) -> ParseResult<Declaration> {
+        let name = self.name("the name of a variable")?;
+        self.expect_symbol(":")?;
+        let ty = self.type_()?;
+        let mut per = Vec::new();
+        while self.take(&["per"]) {
+            limits::DIMENSIONS.check(per.len() + 1, &self.here())?;
+            per.push(self.type_()?);
+        }
+        let guarded_by = match self.take(&["guarded", "by"]) {
+            true => Some(self.place()?),
+            false => None,
+        };
+        let initial = match self.eat_symbol("=") {
+            true if self.is_at(&["any"]) && self.ahead(1).is_none() => {
+                let span = self.here();
+                self.advance();
+                Some(at(crate::syntax::ast::Expr::Name("any".to_string()), span))
+            }
+            true => Some(self.expr()?),
+            false => None,
+        };
+        self.end()?;
+        Ok(Declaration {
+            name,
+            ty,
+            per,
+            guarded_by,
+            initial,
+        })
+    }
+
+    /// `(v: id, rest-of: 0..ttl)`, or nothing.
+    pub(super) fn params(&mut self) -> ParseResult<Vec<Param>> {
+        let mut params = Vec::new();
+        if !self.eat_symbol("(") {
+            return Ok(params);
+        }
+        while !self.is_at_symbol(")") {
+            let name = self.name("the name of an argument")?;
+            self.expect_symbol(":")?;
+            let ty = self.type_()?;
+            params.push(Param { name, ty });
+            if !self.eat_symbol(",") {
+                break;
+            }
+        }
+        self.expect_symbol(")")?;
+        Ok(params)
+    }
+}
+
+const ALLOWED: &str = "types are yes/no, bounds such as 0..9, words such as `waiting or done`, client, \
+                       server, id, counter, timer, instant, grant, data, `copy of store.value`, `queue of \
+                       T at most n`, `set of T at most n`, and records";

@@ -1,0 +1,21 @@
+//! A program with the abstractions of its values switched off, for the interpreter's concrete mode.
+
+use crate::program::{Program, Ticks, Type};
+use crate::transform::rewrite::Part;
+
+impl Program {
+    /// The same program with real version numbers, unbounded counters and instants of any age.
+    pub fn concrete(&self) -> Program {
+        let mut program = self.clone();
+        program.count_versions();
+        for class in &mut program.classes {
+            (class.ranks, class.bound) = (false, u16::MAX - 1);
+        }
+        program.rewrite(&mut |part| {
+            if let Part::Type(Type::Instant { past, ahead }) = part {
+                (*past, *ahead) = (Ticks::MAX, Ticks::MAX);
+            }
+        });
+        program
+    }
+}

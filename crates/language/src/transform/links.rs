@@ -1,0 +1,85 @@
+//! Applies the network settings to a resolved program: delays its notifications and allocates its links.
+
+use crate::analysis::capacity;
+use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
+
+impl Program {
+    /// Adds each service's message delay to its notifications.
+    pub(crate) fn delay_notifications(&mut self) {
+        for (service, known) in (0..).zip(&self.services) {
+            let Some(delay) = self.network.delay(service) else {
+                continue;
+            };
+            for code in known.codes() {
+                for line in &mut self.codes[usize::from(code)].lines {
+                    if let Instruction::Notify { within, .. } = line {
+                        *within += delay.most;
+                    }
+                }
+            }
+        }
+    }
+
+    /// Allocates message slots: first for threads, then for servers sending on their behalf.
+    ///
+    /// # Errors
+    /// If the slots do not fit in a [`ThreadId`].
+    pub fn make_links(&mut self) -> Result<(), String> {
+        let own = self.all_threads().map(Sender::of);
+        let mut senders: Vec<Sender> = own.collect();
+        for (service, known) in (0..).zip(&self.services) {
+            let servers = (0..known.servers).map(|server| Some((service, server)));
+            senders.extend(servers.flat_map(|server| {
+                self.all_threads()
+                    .map(move |thread| Sender { thread, server })
+            }));
+        }
+        let mut links = Vec::new();
+        let mut next = self.threads.len();
+        for from in senders {
+            for (service, known) in (0..).zip(&self.services) {
+                let room = capacity::of(self, from, service);
+                for server in (0..known.servers).filter(|_| room > 0) {
+                    if from.server == Some((service, server)) && !self.sends_to_itself(service) {
+                        continue;
+                    }
+                    links.push(Link {
+                        from,
+                        service,
+                        server,
+                        first: ThreadId::try_from(next).map_err(|_| too_many())?,
+                        room,
+                    });
+                    next += usize::from(room);
+                }
+            }
+        }
+        if next > usize::from(ThreadId::MAX) {
+            return Err(too_many());
+        }
+        self.network.links = links;
+        Ok(())
+    }
+
+    fn sends_to_itself(&self, service: ServiceId) -> bool {
+        let operations = &self.services[usize::from(service)].operations;
+        let mut codes = operations
+            .iter()
+            .map(|operation| &self.codes[usize::from(operation.code)]);
+        codes.any(|code| {
+            code.lines.iter().any(|line| {
+                matches!(line, Instruction::Send(call)
+                    if call.service == service && !matches!(call.to, CallTarget::Others))
+            })
+        })
+    }
+
+    fn all_threads(&self) -> impl Iterator<Item = ThreadId> + use<> {
+        (0..).take(self.threads.len())
+    }
+}
+
+fn too_many() -> String {
+    "more than 250 messages can be in flight at once: shorten the delay, or use fewer servers or clients"
+        .to_string()
+}

@@ -1,0 +1,9 @@
+//! Passes that complete a resolved [`Program`](crate::program::Program), or derive another from it.
+
+mod concrete;
+pub mod instants;
+mod links;
+pub mod notifications;
+pub(crate) mod rewrite;
+mod untimed;
+mod versions;
