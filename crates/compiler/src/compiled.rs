@@ -119,15 +119,18 @@ impl Compiled {
     /// and the search must restart with [`Compiled::bounded`].
     #[must_use]
     pub fn has_lagged(&self) -> bool {
-        self.findings.lags.iter().any(|it| it.load(Relaxed))
+        self.findings
+            .inexact_ranks
+            .iter()
+            .any(|it| it.load(Relaxed))
     }
 
-    /// The program with bounded integers instead of ranks for the counter classes that have lagged.
+    /// The program with bounded integers instead of ranks for the counter classes whose ranks were inexact.
     #[must_use]
     pub fn bounded(&self, program: &Program) -> Program {
         let mut bounded = program.clone();
-        for (class, lagged) in bounded.classes.iter_mut().zip(&self.findings.lags) {
-            class.ranks &= !lagged.load(Relaxed);
+        for (class, is_inexact) in bounded.classes.iter_mut().zip(&self.findings.inexact_ranks) {
+            class.ranks &= !is_inexact.load(Relaxed);
         }
         bounded
     }
@@ -144,7 +147,7 @@ impl Compiled {
         (0..u64::BITS).zip(
             [&self.findings.underived]
                 .into_iter()
-                .chain(&self.findings.lags),
+                .chain(&self.findings.inexact_ranks),
         )
     }
 

@@ -22,7 +22,7 @@ pub fn all() -> PropertySet {
 }
 
 /// Compares up to `max_states` states, and returns their number or the first difference with its path.
-/// Like a search, it restarts with bounded counters if one lags.
+/// Like a search, it restarts with bounded counters if ranks are inexact.
 pub fn lockstep(
     program: &Arc<Program>,
     asked: PropertySet,

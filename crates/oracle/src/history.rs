@@ -88,8 +88,8 @@ impl<'a> History<'a> {
             Observation::Wanted(client, lock) => {
                 self.wants.insert((client, lock, at));
             }
-            Observation::Sent { letter, .. } | Observation::Doubled { copy: letter, .. } => {
-                in_flight.insert(letter, at);
+            Observation::Sent { letter: slot, .. } | Observation::Doubled { copy: slot, .. } => {
+                in_flight.insert(slot, at);
             }
             Observation::Renumbered { from, to } => {
                 in_flight.insert(to, in_flight[&from]);
@@ -147,14 +147,14 @@ impl<'a> History<'a> {
     /// The link of a message, and its place in the order of sending. A duplicate follows its original directly.
     pub(super) fn route(&self, message: Position) -> (Option<usize>, (Position, Position)) {
         let record = &self.records[message];
-        let (letter, sent) = match record.what {
-            What::Seen(Observation::Sent { letter, .. }) => (*letter, message),
+        let (slot, sent) = match record.what {
+            What::Seen(Observation::Sent { letter: slot, .. }) => (*slot, message),
             What::Seen(Observation::Doubled { copy, .. }) => {
                 (*copy, record.message.unwrap_or(message))
             }
             _ => unreachable!("a message is identified by its `Sent` or `Doubled`"),
         };
-        (self.program.network.link_of(letter), (sent, message))
+        (self.program.network.link_of(slot), (sent, message))
     }
 
     pub(super) fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
@@ -239,7 +239,9 @@ fn actor(seen: &Observation) -> Option<ThreadId> {
         | Observation::Wrote { thread, .. }
         | Observation::WriteRefused(thread, _)
         | Observation::Sent { thread, .. } => Some(thread),
-        Observation::Heard { letter, .. } | Observation::Doubled { letter, .. } => Some(letter),
+        Observation::Heard { letter: slot, .. } | Observation::Doubled { letter: slot, .. } => {
+            Some(slot)
+        }
         _ => None,
     }
 }

@@ -1,4 +1,4 @@
-//! The liveness properties, judged on a prefix and a loop that repeats for ever.
+//! The liveness properties, evaluated on a prefix and a loop that repeats for ever.
 
 mod starvation;
 
@@ -140,7 +140,7 @@ impl<'a> Cycle<'a> {
             (!is_stuck || is_waiter((client, held)))
                 && !self
                     .locks()
-                    .any(|other| self.tries_in_vain(client, held, other))
+                    .any(|other| self.asks_without_success(client, held, other))
         };
         !holders().all(is_waiter) && holders().all(is_live)
     }
@@ -299,7 +299,7 @@ impl<'a> Cycle<'a> {
     }
 
     /// A holder of `held` asks for a lock for ever, and neither is granted it nor holds it.
-    fn tries_in_vain(&self, client: ClientId, held: LockId, lock: LockId) -> bool {
+    fn asks_without_success(&self, client: ClientId, held: LockId, lock: LockId) -> bool {
         let holds = |seen: &Observation| matches!(*seen, Observation::Held { client: c, lock: l, .. } if (c, l) == (client, lock));
         let is_served = self.grantees(lock).any(|it| it == client) || self.seen().any(holds);
         let wants_again = self.wants(lock).chain(self.acquires(lock)).any(|(at, it)| {

@@ -316,8 +316,8 @@ impl<'a> Analysis<'a> {
                 let (observation, _) = event
                     .observation(operand)
                     .expect("other events are observations");
-                let touched = monitors.touches(&observation);
-                (touched.reads, touched.writes)
+                let footprint = monitors.touches(&observation);
+                (footprint.reads, footprint.writes)
             }
         };
         let first = self.system.monitor_slots.start;

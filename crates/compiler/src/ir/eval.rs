@@ -23,7 +23,7 @@ pub(crate) struct Findings {
     pub(crate) coverage: Coverage,
     pub(crate) cutoffs: Cutoffs,
     /// For each counter class, whether [`Stmt::Lag`] was executed.
-    pub(crate) lags: Vec<AtomicBool>,
+    pub(crate) inexact_ranks: Vec<AtomicBool>,
     /// Whether a derived slot differed from its definition.
     pub(crate) underived: AtomicBool,
 }
@@ -33,7 +33,7 @@ impl Findings {
         Findings {
             coverage: Coverage::new(program),
             cutoffs: Cutoffs::default(),
-            lags: program.classes.iter().map(|_| false.into()).collect(),
+            inexact_ranks: program.classes.iter().map(|_| false.into()).collect(),
             underived: false.into(),
         }
     }
@@ -239,7 +239,7 @@ impl<'a> Evaluator<'a> {
                     return Err(Exit::Discard);
                 }
                 Stmt::Lag(class) => {
-                    self.findings.lags[usize::from(*class)].store(true, Ordering::Relaxed);
+                    self.findings.inexact_ranks[usize::from(*class)].store(true, Ordering::Relaxed);
                 }
                 Stmt::Line(code, pc) => {
                     self.lines += 1;
@@ -317,7 +317,7 @@ impl<'a> Evaluator<'a> {
     fn observe(&mut self, event: &Event) {
         let monitors = &self.system.monitors;
         match event {
-            Event::Fixed(observation) => self.judge(observation, false),
+            Event::Fixed(observation) => self.run_monitors(observation, false),
             Event::Tick(part) => monitors.tick_part(*part, self.monitor_state()),
             Event::Call(site, stage) => {
                 self.kind.marks |= monitors.call_marks(self.monitor_state(), *site, *stage);
@@ -331,13 +331,13 @@ impl<'a> Evaluator<'a> {
             }
             _ => {
                 if let Some((observation, is_new)) = event.observation(|it| self.value(it)) {
-                    self.judge(&observation, is_new);
+                    self.run_monitors(&observation, is_new);
                 }
             }
         }
     }
 
-    fn judge(&mut self, observation: &Observation, is_new: bool) {
+    fn run_monitors(&mut self, observation: &Observation, is_new: bool) {
         let verdict = self
             .system
             .monitors

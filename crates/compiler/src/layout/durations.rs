@@ -41,7 +41,10 @@ pub(super) fn max_leases(program: &Program) -> Result<Vec<u16>, String> {
 /// The longest wait or timeout in some code.
 pub(super) fn max_wait(program: &Program, code: &Code) -> Result<u16, String> {
     let durations = code.lines.iter().flat_map(|line| match line {
-        Instruction::Wait { least, most } => [Some(least), most.as_ref()],
+        Instruction::Wait {
+            least: min,
+            most: max,
+        } => [Some(min), max.as_ref()],
         Instruction::Await { within, .. } => [within.as_ref(), None],
         Instruction::Call(call) => [call.within.as_ref(), None],
         _ => [None, None],

@@ -75,8 +75,8 @@ impl Layout {
         }
     }
 
-    pub(crate) fn variables_of(&self, home: VariableOwner) -> &[Storage] {
-        match home {
+    pub(crate) fn variables_of(&self, owner: VariableOwner) -> &[Storage] {
+        match owner {
             VariableOwner::Service(service) => &self.shared[usize::from(service)],
             VariableOwner::Server(service, server) => {
                 &self.servers[usize::from(service)][usize::from(server)]

@@ -37,7 +37,7 @@ impl Builder<'_> {
                 b.emit(Stmt::call(procedure));
                 b.assign(Var::Slot(slot), raised.plus(1));
             } else {
-                b.check_lag(class, &value);
+                b.check_ranks(class, &value);
                 b.store(counter, &Value::number(raised, fresh, last));
             }
         });
@@ -45,19 +45,19 @@ impl Builder<'_> {
 
     /// Fills in the checks, once all code is lowered. None is needed if only one counter of a class is
     /// raised and nothing else writes it: all others are then copies of it.
-    pub(super) fn define_lag_checks(&mut self) {
+    pub(super) fn define_rank_checks(&mut self) {
         for (class, counters) in std::mem::take(&mut self.out.raised) {
             for &slot in counters.iter().flatten() {
                 if counters.len() > 1 || self.out.assigned.contains(&slot) {
                     let (index, _) = self.out.memo[&Key::CheckLag(class, slot)];
                     self.out.procedures[index] =
-                        self.procedure(|b| b.check_lag(class, &b.get(slot).minus(1)));
+                        self.procedure(|b| b.check_ranks(class, &b.get(slot).minus(1)));
                 }
             }
         }
     }
 
-    fn check_lag(&mut self, class: ClassId, value: &Expr) {
+    fn check_ranks(&mut self, class: ClassId, value: &Expr) {
         let higher = (0..)
             .zip(&self.layout.slots)
             .filter_map(|(slot, it)| match it.meaning {

@@ -85,12 +85,12 @@ impl Builder<'_> {
         }
     }
 
-    fn reset_volatile(&mut self, home: VariableOwner) {
+    fn reset_volatile(&mut self, owner: VariableOwner) {
         let variables = self
             .program
-            .variables_of(home)
+            .variables_of(owner)
             .iter()
-            .zip(self.layout.variables_of(home));
+            .zip(self.layout.variables_of(owner));
         self.reset(
             variables
                 .filter(|(it, _)| !it.survives)

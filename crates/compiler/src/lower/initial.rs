@@ -32,9 +32,12 @@ impl Builder<'_> {
     }
 
     pub(super) fn choose_values(&mut self, variables: &[(VariableOwner, usize)]) {
-        for &(home, index) in variables {
-            let value = self.any_value(&self.program.variables_of(home)[index].ty);
-            self.store(&Address::of(&self.layout.variables_of(home)[index]), &value);
+        for &(owner, index) in variables {
+            let value = self.any_value(&self.program.variables_of(owner)[index].ty);
+            self.store(
+                &Address::of(&self.layout.variables_of(owner)[index]),
+                &value,
+            );
         }
     }
 

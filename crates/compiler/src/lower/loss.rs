@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn subsets_are_complete_or_too_many_to_choose_from() {
+    fn subsets_are_all_listed_or_exceed_the_choice_limit() {
         for count in 2..=64 {
             let listed = crate::layout::to_i32(spared_subsets(count).len());
             assert!(

@@ -362,7 +362,7 @@ impl<'a> Builder<'a> {
             .map(|row| row.iter().map(|it| self.variable(it)).collect())
             .collect();
         let read = |row: &[Var]| row.iter().map(|it| it.get()).collect::<Vec<_>>();
-        let (changed, spare) = (self.variable(true), self.local());
+        let (changed, temporary) = (self.variable(true), self.local());
         self.repeat_while(changed.get(), |b| {
             b.assign(changed, false);
             for (left, right) in rows.iter().zip(&rows[1..]) {
@@ -377,9 +377,9 @@ impl<'a> Builder<'a> {
                 b.when(right[0].get().and(swap), |b| {
                     b.assign(changed, true);
                     for (left, right) in left.iter().zip(right) {
-                        b.assign(spare, *left);
+                        b.assign(temporary, *left);
                         b.assign(*left, *right);
-                        b.assign(*right, spare);
+                        b.assign(*right, temporary);
                     }
                 });
             }

@@ -68,7 +68,7 @@ pub fn lower(
         out: Output::default(),
     };
     builder.commands();
-    builder.define_lag_checks();
+    builder.define_rank_checks();
     let deadlines = builder.deadline_updates();
     let status_update = builder.status_update();
     let mut system = System {

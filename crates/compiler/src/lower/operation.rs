@@ -131,8 +131,8 @@ impl<'a> Builder<'a> {
                             let scope = b.read_only_scope(state.code, actor, &[]);
                             b.condition(&scope, condition)
                         }
-                        Some(Instruction::Wait { most, .. }) => {
-                            (!urgently || most.is_some()).into()
+                        Some(Instruction::Wait { most: max, .. }) => {
+                            (!urgently || max.is_some()).into()
                         }
                         _ => FALSE,
                     }
@@ -236,8 +236,8 @@ impl<'a> Builder<'a> {
                 )
             });
             for (data, done, refusal) in reads.chain(writes) {
-                let home = self.program.data[usize::from(data)].server;
-                let is_here = home.is_none() || home == actor.server.map(|it| it.1);
+                let stored_at = self.program.data[usize::from(data)].server;
+                let is_here = stored_at.is_none() || stored_at == actor.server.map(|it| it.1);
                 let ended = outcome.get().lt(status::WAITING).or(!declared.waits);
                 self.when(ended.and(is_here).and(self.flag(done).not()), |b| {
                     b.observe(refusal);
@@ -257,7 +257,10 @@ impl<'a> Builder<'a> {
 
     fn suspend(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
         let ticks = match line {
-            Instruction::Wait { least, most } => self.wait_length(scope, least, most.as_ref()),
+            Instruction::Wait {
+                least: min,
+                most: max,
+            } => self.wait_length(scope, min, max.as_ref()),
             _ => 0.into(),
         };
         let code = &self.program.codes[usize::from(scope.code)];

@@ -238,10 +238,10 @@ impl<'a> Builder<'a> {
 
     fn end_reads(&mut self, caller: Actor, call: &Call, replies: &[Reply]) {
         for data in self.instant_reads(caller, call) {
-            let home = self.program.data[usize::from(*data)].server;
+            let stored_at = self.program.data[usize::from(*data)].server;
             let relevant = (0..)
                 .zip(replies)
-                .filter(|(server, _)| home.is_none_or(|it| it == *server));
+                .filter(|(server, _)| stored_at.is_none_or(|it| it == *server));
             self.event(Event::ReadEnds(
                 caller.thread(self.program),
                 *data,

@@ -249,8 +249,11 @@ impl<'a> Builder<'a> {
                 Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
                     b.yield_at(thread, point.pc, ZERO);
                 }
-                Instruction::Wait { least, most } => {
-                    let ticks = b.wait_length(scope, least, most.as_ref());
+                Instruction::Wait {
+                    least: min,
+                    most: max,
+                } => {
+                    let ticks = b.wait_length(scope, min, max.as_ref());
                     // `wait 1` means the next tick, however the node's clock runs.
                     let clocks = &b.program.adversary.clocks;
                     let drifts = clocks

@@ -104,10 +104,10 @@ impl Program {
             if !(is_retry || repeats || blocks) {
                 continue;
             }
-            let is_meant = |lock: &&LockId| {
+            let is_wanted = |lock: &&LockId| {
                 !has_want || reach(lines, &|line| *line == Instruction::Want(**lock), &closes)[at]
             };
-            match locks.iter().filter(is_meant).collect::<Vec<_>>()[..] {
+            match locks.iter().filter(is_wanted).collect::<Vec<_>>()[..] {
                 [&lock] => found.known.push(Acquisition {
                     site,
                     lock,

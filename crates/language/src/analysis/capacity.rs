@@ -184,9 +184,9 @@ fn longest_at_server(
     }
     let stays = |line: &Instruction| match line {
         Instruction::Wait {
-            most: Some(Expr::Value(Literal::Number(most))),
+            most: Some(Expr::Value(Literal::Number(max))),
             ..
-        } => Ticks::try_from(*most).unwrap_or(ESTIMATED_WAIT),
+        } => Ticks::try_from(*max).unwrap_or(ESTIMATED_WAIT),
         Instruction::Wait { .. } | Instruction::WaitUntil(_) => ESTIMATED_WAIT,
         _ => 0,
     };
@@ -200,7 +200,7 @@ fn longest_at_server(
             own => clocks.set_back().saturating_add(own),
         };
         let of_service = clocks.all.iter().filter(|clock| clock.of.is_of(*service));
-        let rates = of_service.flat_map(|clock| clock.beats.iter().map(|beat| beat.rate));
+        let rates = of_service.flat_map(|clock| clock.beats.iter().map(|phase| phase.rate));
         rates.map(|rate| rate.lasts(own)).max().unwrap_or(own)
     });
     each.max().unwrap_or(0)
@@ -218,8 +218,8 @@ fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> 
         Expr::Value(Literal::Number(ticks)) if keeps_time => Ticks::try_from(*ticks).unwrap_or(1),
         _ => 1,
     };
-    let least = match line {
-        Some(Instruction::Wait { least, .. }) => length(least),
+    let min = match line {
+        Some(Instruction::Wait { least: min, .. }) => length(min),
         // A round trip, unless the quorum is unreachable from the start.
         Some(Instruction::Call(call))
             if (1..=min_targets(program, call)).contains(&call.enough) =>
@@ -230,7 +230,7 @@ fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> 
         }
         _ => 1,
     };
-    least.max(1)
+    min.max(1)
 }
 
 /// The minimum number of servers called.
@@ -253,14 +253,14 @@ fn max_sent(
 ) -> u8 {
     let code = program.threads[usize::from(thread)].code;
     let code = &program.codes[usize::from(code)];
-    let pcs: Vec<Pc> = code.rests.iter().map(|rest| rest.pc).collect();
+    let pcs: Vec<Pc> = code.rests.iter().map(|point| point.pc).collect();
     let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
     let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
     // `sent[t][pc]`: the maximum sent from yield point `pc` within `t` ticks.
     let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new()];
     for left in 1..=usize::from(ticks) {
-        let later = |pc: Pc, rests: Ticks| {
-            let then = left.checked_sub(rests.into());
+        let later = |pc: Pc, points: Ticks| {
+            let then = left.checked_sub(points.into());
             let known = then.and_then(|left| sent[left].get(&pc));
             known.copied().unwrap_or(0)
         };
@@ -283,14 +283,14 @@ fn max_sent(
 }
 
 /// The possible ends of a step, each with the maximum weight sent on a path to it.
-fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
+fn step(code: &Code, points: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
     // (instruction, whether resuming from it, whether the step has acted or passed a label)
     type Place = (usize, bool, bool);
-    let mut most: BTreeMap<Place, u8> = BTreeMap::from([((usize::from(from), true, false), 0)]);
-    let mut todo: Vec<Place> = most.keys().copied().collect();
+    let mut max: BTreeMap<Place, u8> = BTreeMap::from([((usize::from(from), true, false), 0)]);
+    let mut todo: Vec<Place> = max.keys().copied().collect();
     if from == code.rests_first() {
         // Nothing has been called yet.
-        most.insert((usize::from(from), false, false), 0);
+        max.insert((usize::from(from), false, false), 0);
         todo.push((usize::from(from), false, false));
     }
     let mut ends = BTreeMap::new();
@@ -299,15 +299,15 @@ fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, 
         let Some(line) = code.lines.get(at) else {
             continue;
         };
-        let sent = most[&place];
+        let sent = max[&place];
         let pc = Pc::try_from(at).unwrap_or(Pc::MAX);
         let sends = if is_leaving { 0 } else { weight(line, weights) };
         let sent = capped(usize::from(sent) + sends);
-        let rests_here = match line {
+        let yields_here = match line {
             Instruction::Step => is_busy,
-            _ => rests.contains(&pc) && !is_leaving,
+            _ => points.contains(&pc) && !is_leaving,
         };
-        if rests_here || matches!(line, Instruction::Stop | Instruction::End) {
+        if yields_here || matches!(line, Instruction::Stop | Instruction::End) {
             let end = ends.entry(pc).or_insert(0);
             *end = sent.max(*end);
             continue;
@@ -316,8 +316,8 @@ fn step(code: &Code, rests: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, 
         let is_busy = is_busy || !(goes_on || is_leaving && !matches!(line, Instruction::Step));
         for next in successors(&code.lines, at) {
             let next = (next, false, is_busy);
-            if most.get(&next).is_none_or(|known| *known < sent) {
-                most.insert(next, sent);
+            if max.get(&next).is_none_or(|known| *known < sent) {
+                max.insert(next, sent);
                 todo.push(next);
             }
         }

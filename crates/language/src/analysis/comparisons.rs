@@ -11,8 +11,8 @@ impl Type {
     pub fn count(&self, is_kind: fn(&Type) -> bool, program: &Program) -> usize {
         use crate::program::Domain;
         match self {
-            Type::Queue(of, most) | Type::Set(of, most) => {
-                usize::from(*most).saturating_mul(of.count(is_kind, program))
+            Type::Queue(of, max) | Type::Set(of, max) => {
+                usize::from(*max).saturating_mul(of.count(is_kind, program))
             }
             Type::Table(domain, of) => of.count(is_kind, program).saturating_mul(match domain {
                 Domain::Client => program.clients.len(),
@@ -38,12 +38,12 @@ impl Program {
             expressions.for_each(|expr| visit(code, expr));
         }
         for service in &self.services {
-            let acts = service.acts.iter().map(|it| (it.code, &it.condition));
+            let actions = service.acts.iter().map(|it| (it.code, &it.condition));
             let faults = service
                 .faults
                 .iter()
                 .filter_map(|it| Some((it.code, it.condition.as_ref()?)));
-            for (code, condition) in acts.chain(faults) {
+            for (code, condition) in actions.chain(faults) {
                 condition
                     .subexpressions()
                     .for_each(|expr| visit(code, expr));

@@ -142,7 +142,7 @@ impl Program {
             .chain(kind.other_codes());
         let is_interrupted = codes.any(|code| {
             let lines = &self.codes[usize::from(code)].lines;
-            let rests = |line: &Instruction| {
+            let yields = |line: &Instruction| {
                 matches!(
                     line,
                     Instruction::Step
@@ -155,7 +155,7 @@ impl Program {
                 )
             };
             let begins = |line: &Instruction| {
-                rests(line) || opens(line) || *line == lines[0] && !closes(line)
+                yields(line) || opens(line) || *line == lines[0] && !closes(line)
             };
             lines[0] == stop
                 || lines

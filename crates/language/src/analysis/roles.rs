@@ -73,8 +73,8 @@ impl Program {
         let mut needed = code
             .rests
             .iter()
-            .filter(|rest| !rest.forget.reads.contains(&data));
-        let touches = |other| {
+            .filter(|point| !point.forget.reads.contains(&data));
+        let accesses = |other| {
             self.lines_of(other).any(|line| {
                 let (Instruction::Call(call) | Instruction::Send(call)) = line else {
                     return false;
@@ -88,10 +88,10 @@ impl Program {
             })
         };
         self.borrows_reads(thread, data) && needed.clone().next().is_some()
-            || needed.any(|rest| rest.pc == code.rests_first())
+            || needed.any(|point| point.pc == code.rests_first())
                 && self
                     .siblings(thread)
-                    .any(|other| other != thread && touches(other))
+                    .any(|other| other != thread && accesses(other))
     }
 
     /// Whether a call writes nothing. On the instant network its reads then count even if it is a `send`.

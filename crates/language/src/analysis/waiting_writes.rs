@@ -1,8 +1,8 @@
-//! Finds writes that wait on the instant network and cannot be judged exactly.
+//! Finds writes that wait on the instant network and cannot be checked exactly.
 
 use crate::program::{Expr, Instruction, Literal, Program, ThreadId, Type};
 
-/// Whether the rest of a client can change what a thread's write is judged by while it waits on the instant network.
+/// Whether the rest of a client can change what a thread's write is checked against while it waits on the instant network.
 /// Only a message in flight remembers the grant and the read that it was issued with.
 pub fn has_disturbed_write(program: &Program, thread: ThreadId) -> bool {
     let siblings = program.siblings(thread);

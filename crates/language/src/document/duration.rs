@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spellings_are_equivalent() {
+    fn all_spellings_of_a_duration_parse_to_the_same_value() {
         for text in ["30 s", "30s", "0.5m", "30000ms", "29s 1000ms"] {
             assert_eq!(parse(text), Ok(30_000_000_000), "{text}");
         }

@@ -58,8 +58,8 @@ impl<'a> Fields<'a> {
         let unknown = table.entries.iter().filter(|entry| !fields.allows(entry));
         fields.misspelled = unknown
             .map(|entry| {
-                let meant = nearest(&entry.key, names(&fields.allowed));
-                (meant, fields.unknown(entry))
+                let suggestion = nearest(&entry.key, names(&fields.allowed));
+                (suggestion, fields.unknown(entry))
             })
             .collect();
         let errors = fields.misspelled.iter().map(|(_, error)| error.clone());
@@ -95,7 +95,7 @@ impl<'a> Fields<'a> {
     pub fn required(&self, key: &str) -> Result<Field<'a>, SpecError> {
         let typo = || {
             let mut typos = self.misspelled.iter();
-            let typo = typos.find(|(meant, _)| *meant == Some(key))?;
+            let typo = typos.find(|(suggestion, _)| *suggestion == Some(key))?;
             Some(typo.1.clone())
         };
         self.optional(key)

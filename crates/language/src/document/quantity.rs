@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whole_keys_and_short_names_stand_for_the_same() {
+    fn short_names_resolve_to_full_keys() {
         for (short, key) in [
             ("ttl", "lock.ttl"),
             ("servers", "lock.servers"),

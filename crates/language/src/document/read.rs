@@ -81,7 +81,7 @@ mod tests {
             error.to_string().contains("is it a list of hosts?"),
             "{error}"
         );
-        let most = io::repeat(b'a').take(MAX_FILE_BYTES);
-        assert_eq!(text_of(Ok(most), "x", "the text").unwrap().len(), 1 << 20);
+        let max = io::repeat(b'a').take(MAX_FILE_BYTES);
+        assert_eq!(text_of(Ok(max), "x", "the text").unwrap().len(), 1 << 20);
     }
 }

@@ -148,13 +148,13 @@ mod tests {
     }
 
     #[test]
-    fn a_place_stays_in_the_text_and_on_whole_characters() {
+    fn locations_are_clamped_to_the_text_and_to_character_boundaries() {
         assert_eq!(place("é", 1..9).span(), 0..2);
         assert_eq!(place("", 5..7).span(), 0..0);
     }
 
     #[test]
-    fn harmless_text_is_as_long_and_has_the_same_lines() {
+    fn sanitising_preserves_length_and_lines() {
         let text = "a\x1b[31m\u{9b}1m\u{202e}b\r\nc\rd\te\u{e0041}";
         let shown = harmless(text);
         assert_eq!(shown, "a?[31m\u{b7}1m\u{fffd}b\r\nc?d\te\u{1fbc4}");

@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn every_key_and_value_knows_its_place() {
+    fn keys_and_values_have_source_locations() {
         let content = "a = 1\n[b]\nc = { d = \"x\" }\n[[e]]\nf = [ 2 ]\n";
         let root = parsed(content);
         let a = root.entry("a").unwrap();

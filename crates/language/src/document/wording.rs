@@ -65,7 +65,7 @@ pub fn nearest<S: AsRef<str>>(word: &str, candidates: impl IntoIterator<Item = S
     }
     let word = word.to_lowercase();
     // A third of the word may be wrong, but not all of a short one.
-    let most = (length / 3).max(1).min(length.saturating_sub(1));
+    let max = (length / 3).max(1).min(length.saturating_sub(1));
     candidates
         .into_iter()
         .map(|candidate| {
@@ -74,7 +74,7 @@ pub fn nearest<S: AsRef<str>>(word: &str, candidates: impl IntoIterator<Item = S
                 candidate,
             )
         })
-        .filter(|(distance, _)| *distance <= most)
+        .filter(|(distance, _)| *distance <= max)
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, candidate)| candidate)
 }
@@ -93,21 +93,21 @@ mod tests {
 
     #[test]
     fn counts_are_pluralised() {
-        let said = [0, 1, 2, 10_000].map(|number| counted(grouped(number), "state"));
-        assert_eq!(said, ["0 states", "1 state", "2 states", "10,000 states"]);
+        let texts = [0, 1, 2, 10_000].map(|number| counted(grouped(number), "state"));
+        assert_eq!(texts, ["0 states", "1 state", "2 states", "10,000 states"]);
         assert_eq!(counted(2, "process"), "2 processes");
         assert_eq!(counted(1_000, "tick"), "1000 ticks");
     }
 
     #[test]
-    fn lists_read_like_a_sentence() {
+    fn lists_are_joined_with_commas_and_a_conjunction() {
         assert_eq!(listed::<&str>([], "or"), "");
         assert_eq!(listed(["a"], "or"), "`a`");
         assert_eq!(listed(["a", "b", "c"], "and"), "`a`, `b` and `c`");
     }
 
     #[test]
-    fn a_typo_finds_its_word_and_nonsense_finds_none() {
+    fn only_close_words_are_suggested() {
         assert_eq!(nearest("tll", ["servers", "ttl"]), Some("ttl"));
         assert_eq!(nearest("ON", ["off", "on"]), Some("on"));
         assert_eq!(nearest("banana", ["servers", "ttl"]), None);
@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quote_is_one_short_harmless_line() {
+    fn quoted_text_is_truncated_to_one_sanitised_line() {
         assert_eq!(quoted("a\nb\x1b[2J"), "`a b?[2J`");
         assert_eq!(quoted(&"x".repeat(50)), format!("`{}…`", "x".repeat(40)));
     }

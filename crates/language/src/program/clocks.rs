@@ -117,7 +117,7 @@ impl Clocks {
     #[must_use]
     pub fn have_to_be_set(&self) -> bool {
         let is_right = |clock: &Clock| {
-            let is_steady = clock.beats.iter().all(|beat| beat.rate == Rate::TRUE);
+            let is_steady = clock.beats.iter().all(|phase| phase.rate == Rate::TRUE);
             is_steady && clock.ahead == [0]
         };
         !self.all.iter().all(is_right)
@@ -146,7 +146,7 @@ impl Clocks {
         let is_steady = self.all[clock]
             .beats
             .iter()
-            .all(|beat| beat.rate == Rate::TRUE);
+            .all(|phase| phase.rate == Rate::TRUE);
         is_steady && self.jumps_of(clock).next().is_none()
     }
 
@@ -184,14 +184,14 @@ impl Clocks {
     pub fn range(&self, clock: usize) -> (i32, i32) {
         let ahead = &self.all[clock].ahead;
         let (low, high) = (ahead.iter().min(), ahead.iter().max());
-        let (mut back, mut forth) = (0, 0);
+        let (mut back, mut forward) = (0, 0);
         for rule in self.jumps_of(clock) {
             let times = i32::from(rule.times.unwrap_or(1));
             back += i32::from(rule.back) * times;
-            forth += i32::from(rule.ahead) * times;
+            forward += i32::from(rule.ahead) * times;
         }
         let at = |ahead: Option<&i16>| ahead.copied().map_or(0, i32::from);
-        (at(low) - back, at(high) + forth)
+        (at(low) - back, at(high) + forward)
     }
 }
 
@@ -266,7 +266,7 @@ mod tests {
 
     /// Seven differences, from -3 to 3.
     #[test]
-    fn only_how_far_clocks_are_apart_matters() {
+    fn only_relative_clock_offsets_matter() {
         let clocks = apart(&[3, 3], true);
         let all = (0..=3).flat_map(|one| (0..=3).map(move |other| [one, other]));
         assert_eq!(all.filter(|ahead| clocks.go_together(ahead)).count(), 7);

@@ -39,28 +39,28 @@ impl Program {
     /// All variable owners, in initialisation order.
     #[must_use]
     pub fn homes(&self) -> Vec<VariableOwner> {
-        let mut homes = Vec::new();
+        let mut owners = Vec::new();
         for (number, service) in (0..).zip(&self.services) {
-            homes.push(VariableOwner::Service(number));
-            homes.extend((0..service.servers).map(|server| VariableOwner::Server(number, server)));
+            owners.push(VariableOwner::Service(number));
+            owners.extend((0..service.servers).map(|server| VariableOwner::Server(number, server)));
         }
-        homes.extend(
+        owners.extend(
             (0..)
                 .zip(&self.nodes)
                 .map(|(node, _)| VariableOwner::Node(node)),
         );
-        homes.extend(
+        owners.extend(
             (0..)
                 .zip(&self.clients)
                 .map(|(client, _)| VariableOwner::Client(client)),
         );
-        homes
+        owners
     }
 
     /// The variables chosen nondeterministically each time a machine restarts.
     #[must_use]
     pub fn open_after_restart(&self, machine: Machine) -> Vec<(VariableOwner, usize)> {
-        let homes = match machine {
+        let owners = match machine {
             Machine::Server(service, server) => vec![VariableOwner::Server(service, server)],
             Machine::Node(node) => {
                 let clients = self.inhabitants(node).map(VariableOwner::Client);
@@ -69,15 +69,15 @@ impl Program {
                     .collect()
             }
         };
-        let mut open = self.open_variables(&homes);
-        open.retain(|(home, at)| !self.variables_of(*home)[*at].survives);
+        let mut open = self.open_variables(&owners);
+        open.retain(|(owner, at)| !self.variables_of(*owner)[*at].survives);
         open
     }
 
     /// The variables of an owner.
     #[must_use]
-    pub fn variables_of(&self, home: VariableOwner) -> &[Variable] {
-        match home {
+    pub fn variables_of(&self, owner: VariableOwner) -> &[Variable] {
+        match owner {
             VariableOwner::Service(service) => &self.services[usize::from(service)].shared,
             VariableOwner::Server(service, _) => &self.services[usize::from(service)].state,
             VariableOwner::Node(node) => &self.nodes[usize::from(node)].state,
@@ -90,14 +90,14 @@ impl Program {
 
     /// The indexes of the variables declared `= any`.
     #[must_use]
-    pub fn open_variables(&self, homes: &[VariableOwner]) -> Vec<(VariableOwner, usize)> {
-        let of = |home: &VariableOwner| {
-            let home = *home;
-            let variables = self.variables_of(home).iter().enumerate();
+    pub fn open_variables(&self, owners: &[VariableOwner]) -> Vec<(VariableOwner, usize)> {
+        let of = |owner: &VariableOwner| {
+            let owner = *owner;
+            let variables = self.variables_of(owner).iter().enumerate();
             let open = variables.filter(|(_, variable)| variable.is_open());
-            open.map(move |(at, _)| (home, at))
+            open.map(move |(at, _)| (owner, at))
         };
-        homes.iter().flat_map(of).collect()
+        owners.iter().flat_map(of).collect()
     }
 
     /// The values that `= any` ranges over, which exclude `none`.

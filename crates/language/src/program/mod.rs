@@ -911,10 +911,10 @@ pub struct Delay {
 impl Delay {
     /// A bounded delay with in-order delivery.
     #[must_use]
-    pub fn new(least: Ticks, most: Ticks) -> Delay {
+    pub fn new(min: Ticks, max: Ticks) -> Delay {
         Delay {
-            least,
-            most,
+            least: min,
+            most: max,
             endless: false,
             reorders: false,
             under_way: None,

@@ -3,7 +3,7 @@
 //! With a delay, requests and replies are messages. A caller continues once it has a quorum or
 //! times out; its remaining messages stay in flight. Each message slot has a [`ThreadId`] after
 //! those of the real threads. Monitors treat it as a thread of the sending client, so a late write
-//! is judged by the state in which it was sent.
+//! is checked against the state in which it was sent.
 
 use crate::program::{
     ClientId, Delay, Link, Machine, Network, Program, Sender, ServerId, ServiceId, ThreadId,

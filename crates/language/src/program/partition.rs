@@ -19,12 +19,12 @@ impl PartitionRule {
                 .map(|at| self.of[at])
                 .collect()
         };
-        let mut ways: Vec<Vec<Machine>> = (1..1_u32 << self.of.len().min(MOST_APART))
+        let mut splits: Vec<Vec<Machine>> = (1..1_u32 << self.of.len().min(MOST_APART))
             .map(side)
             .filter(|side| side.len() * 2 <= self.of.len())
             .collect();
-        ways.sort_by_key(Vec::len);
-        ways
+        splits.sort_by_key(Vec::len);
+        splits
     }
 }
 
@@ -54,10 +54,10 @@ impl Program {
     #[must_use]
     pub fn is_of_all_servers(&self, service: ServiceId, code: CodeId) -> bool {
         let known = &self.services[usize::from(service)];
-        let mut acts = known.acts.iter();
+        let mut actions = known.acts.iter();
         let mut faults = known.faults.iter();
         known.servers > 1
-            && (acts.any(|act| act.code == code && !act.of_each_server)
+            && (actions.any(|act| act.code == code && !act.of_each_server)
                 || faults.any(|fault| fault.code == code && !fault.of_each_server))
     }
 
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn splits_list_their_smaller_side() {
+    fn a_partition_is_listed_by_its_smaller_side() {
         let [a, b, lock] = [Machine::Node(0), Machine::Node(1), Machine::Server(0, 0)];
         let rule = |of: &[Machine]| PartitionRule {
             of: of.to_vec(),

@@ -402,9 +402,9 @@ impl Lower<'_, '_> {
             Quorum::Any => Some(Some(1)),
             Quorum::Number(expr) => {
                 let number = self.constant(expr)?;
-                let most = asked.unwrap_or(servers);
+                let max = asked.unwrap_or(servers);
                 match u8::try_from(number) {
-                    Ok(number) if (1..=most).contains(&number) => Some(Some(number)),
+                    Ok(number) if (1..=max).contains(&number) => Some(Some(number)),
                     _ => {
                         let span = if expr.span.is_empty() {
                             span
@@ -416,7 +416,7 @@ impl Lower<'_, '_> {
                             format!(
                                 "cannot require {} from {}",
                                 counted(number, "answer"),
-                                counted(most, "server")
+                                counted(max, "server")
                             ),
                         );
                         None
@@ -473,8 +473,8 @@ impl Lower<'_, '_> {
             }
         }
         // A snapshot added to the reply for another caller is a plain yes for this one.
-        let said = &self.env.services[service].operations[prepared.operation];
-        let values = if said.kept { Vec::new() } else { values };
+        let callee = &self.env.services[service].operations[prepared.operation];
+        let values = if callee.kept { Vec::new() } else { values };
         if targets > 1 && targets != values.len() {
             let has = match values.len() {
                 0 => "no values".to_string(),
@@ -518,9 +518,9 @@ impl Lower<'_, '_> {
         name: &str,
     ) -> Option<(ReplyMode, Vec<Option<Type>>)> {
         let servers = self.env.services[usize::from(prepared.service)].servers;
-        let most = i32::from(prepared.asked.unwrap_or(servers));
+        let max = i32::from(prepared.asked.unwrap_or(servers));
         if gather.node == Aggregate::Count {
-            return Some((ReplyMode::Count, vec![Some(number(0, most))]));
+            return Some((ReplyMode::Count, vec![Some(number(0, max))]));
         }
         let Some(values) = values else {
             return Some((ReplyMode::Same, vec![None]));
@@ -570,7 +570,7 @@ impl Lower<'_, '_> {
             Aggregate::Highest => (ReplyMode::Highest, vec![Some(optional(&value))]),
             Aggregate::Lowest => (ReplyMode::Lowest, vec![Some(optional(&value))]),
             Aggregate::Same => (ReplyMode::Same, vec![Some(optional(&value))]),
-            Aggregate::Count => (ReplyMode::Count, vec![Some(number(0, most))]),
+            Aggregate::Count => (ReplyMode::Count, vec![Some(number(0, max))]),
             Aggregate::Each => {
                 let domain = Domain::Server(prepared.service);
                 let table = Type::Table(domain, Box::new(value));

@@ -292,9 +292,10 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
     let is_short =
         |expr: &Expr| matches!(expr, Expr::Value(Literal::Number(ticks)) if *ticks <= pace);
     let waits = |line: &Instruction| match line {
-        Instruction::Wait { least, most } => {
-            !is_short(least) || most.as_ref().is_some_and(|most| !is_short(most))
-        }
+        Instruction::Wait {
+            least: min,
+            most: max,
+        } => !is_short(min) || max.as_ref().is_some_and(|max| !is_short(max)),
         Instruction::Await { within, .. } => within.is_some(),
         // A timeout matters only with a message delay.
         Instruction::Call(call) => {

@@ -95,9 +95,10 @@ impl Emitter {
         let has_to_ask = match &first.line {
             Instruction::Call(_) => true,
             Instruction::Await { within, .. } => within.is_some(),
-            Instruction::Wait { least, most } => {
-                !matches!(least, Expr::Value(_)) || most.as_ref().is_some_and(|most| most != least)
-            }
+            Instruction::Wait {
+                least: min,
+                most: max,
+            } => !matches!(min, Expr::Value(_)) || max.as_ref().is_some_and(|max| max != min),
             _ => false,
         };
         if !has_to_ask {

@@ -239,11 +239,11 @@ impl Env<'_> {
     }
 
     /// Whether a server can be down, or partitioned from the majority.
-    pub(super) fn can_seem_down(&self, service: usize) -> bool {
+    pub(super) fn can_be_seen_as_down(&self, service: usize) -> bool {
         let is_it = |machine: &Machine| matches!(machine, Machine::Server(of, _) if usize::from(*of) == service);
         let partition = self.partition.iter().filter(|rule| rule.count != Some(0));
-        let mut parted = partition.filter(|_| self.services[service].servers > 1);
-        if parted.any(|rule| rule.of.iter().any(is_it)) {
+        let mut partitions = partition.filter(|_| self.services[service].servers > 1);
+        if partitions.any(|rule| rule.of.iter().any(is_it)) {
             return true;
         }
         let mut rules = self.crashes.iter();
@@ -506,11 +506,11 @@ impl Counters {
                 Type::Counter(self.find(*one))
             }
             (Type::Timer(one), Type::Timer(other)) => Type::Timer(*one.max(other)),
-            (Type::Queue(one, most), Type::Queue(other, _)) => {
-                Type::Queue(Box::new(self.merged(one, other, declared)), *most)
+            (Type::Queue(one, max), Type::Queue(other, _)) => {
+                Type::Queue(Box::new(self.merged(one, other, declared)), *max)
             }
-            (Type::Set(one, most), Type::Set(other, _)) => {
-                Type::Set(Box::new(self.merged(one, other, declared)), *most)
+            (Type::Set(one, max), Type::Set(other, _)) => {
+                Type::Set(Box::new(self.merged(one, other, declared)), *max)
             }
             (Type::Table(domain, one), Type::Table(_, other)) => {
                 Type::Table(domain.clone(), Box::new(self.merged(one, other, declared)))

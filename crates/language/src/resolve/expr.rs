@@ -61,8 +61,8 @@ impl Lower<'_, '_> {
             ast::Expr::LeftOf(of) => self.left_of(of),
             ast::Expr::VersionOf(of) => self.version_of(of),
             ast::Expr::LengthOf(of) => match self.collection(of) {
-                Some((place, _, most)) => {
-                    Typed::new(Expr::LengthOf(place), number(0, i32::from(most)))
+                Some((place, _, max)) => {
+                    Typed::new(Expr::LengthOf(place), number(0, i32::from(max)))
                 }
                 None => Typed::unknown(),
             },
@@ -130,14 +130,14 @@ impl Lower<'_, '_> {
             }
             Ty::Is(Type::Number { low, high, .. }) => {
                 let Type::Number {
-                    low: least,
-                    high: most,
+                    low: min,
+                    high: max,
                     ..
                 } = expected
                 else {
                     return true;
                 };
-                if high < least || low > most {
+                if high < min || low > max {
                     let value = if low == high {
                         low.to_string()
                     } else {
@@ -145,7 +145,7 @@ impl Lower<'_, '_> {
                     };
                     self.report.error(
                         &expr.span,
-                        format!("this is {value}, which is never within {least}..{most}"),
+                        format!("this is {value}, which is never within {min}..{max}"),
                     );
                     return false;
                 }
@@ -487,14 +487,14 @@ impl Lower<'_, '_> {
                 Typed::new(added(one.expr, other, plus), ty)
             }
             Type::Number {
-                low: least,
-                high: most,
+                low: min,
+                high: max,
                 ..
             } => {
                 let (low, high) = if plus { (low, high) } else { (-high, -low) };
-                let (least, most) = (
-                    i64::from(*least) + i64::from(low),
-                    i64::from(*most) + i64::from(high),
+                let (min, max) = (
+                    i64::from(*min) + i64::from(low),
+                    i64::from(*max) + i64::from(high),
                 );
                 if let (Expr::Value(Literal::Number(a)), Expr::Value(Literal::Number(b))) =
                     (&one.expr, &other)
@@ -506,7 +506,7 @@ impl Lower<'_, '_> {
                 let within = |value: i64| i32::try_from(value.clamp(-30_000, 30_000)).unwrap_or(0);
                 Typed::new(
                     added(one.expr, other, plus),
-                    number(within(least), within(most)),
+                    number(within(min), within(max)),
                 )
             }
             Type::Counter(_) => {
@@ -617,7 +617,7 @@ impl Lower<'_, '_> {
         let Some(server) = self.expected(of, &Type::Server(to_id(service))) else {
             return Typed::unknown();
         };
-        Typed::yes_no(match self.env.can_seem_down(service) {
+        Typed::yes_no(match self.env.can_be_seen_as_down(service) {
             true => Expr::IsUp(Box::new(server.expr)),
             false if server.expr == Expr::MeServer => Expr::Value(Literal::YesNo(true)),
             false => {
@@ -665,8 +665,8 @@ impl Lower<'_, '_> {
         let found = self.place(of)?;
         self.reads(&found);
         match found.ty {
-            Ty::Is(Type::Queue(member, most) | Type::Set(member, most)) => {
-                Some((found.place, *member, most))
+            Ty::Is(Type::Queue(member, max) | Type::Set(member, max)) => {
+                Some((found.place, *member, max))
             }
             Ty::Is(ty) if self.env.sharing.holders_of(&ty).is_some() => {
                 Some((found.place, Type::Client, to_id(self.env.clients.len())))
@@ -708,12 +708,12 @@ impl Lower<'_, '_> {
                 "start a second, shorter timer and test it with `is over`",
             );
         }
-        let (most, endless) = match &found.ty {
-            Ty::Is(Type::Timer(most)) => (Some(*most), false),
+        let (max, endless) = match &found.ty {
+            Ty::Is(Type::Timer(max)) => (Some(*max), false),
             Ty::Is(Type::Grant(lock)) => {
                 let known = self.env.lengths.get(usize::from(*lock));
-                let (most, endless) = known.copied().unwrap_or_default();
-                (Some(most), endless)
+                let (max, endless) = known.copied().unwrap_or_default();
+                (Some(max), endless)
             }
             Ty::Unknown | Ty::None => (None, false),
             Ty::Is(ty) => {
@@ -722,10 +722,10 @@ impl Lower<'_, '_> {
                 (None, false)
             }
         };
-        match most {
-            Some(most) => {
-                let most = most.saturating_add(clocks::max_backward_jump(self.env.decl));
-                let ty = number(0, i32::from(most));
+        match max {
+            Some(max) => {
+                let max = max.saturating_add(clocks::max_backward_jump(self.env.decl));
+                let ty = number(0, i32::from(max));
                 let ty = if endless { optional(&ty) } else { ty };
                 Typed::new(Expr::LeftOf(found.place), ty)
             }

@@ -183,11 +183,11 @@ impl Lower<'_, '_> {
             format!("{} is not known here", quoted(name))
         };
         names.extend(words.iter().cloned());
-        let meant = hints::minus(name, |part| names.iter().any(|known| known == part))
+        let suggestion = hints::minus(name, |part| names.iter().any(|known| known == part))
             .or_else(|| hints::instead_of(name).map(str::to_string));
         let error = self.report.error(&expr.span, title);
-        let error = match meant {
-            Some(meant) => error.help(meant),
+        let error = match suggestion {
+            Some(suggestion) => error.help(suggestion),
             None => error.nearest(name, &names),
         };
         if !words.is_empty() {

@@ -31,24 +31,24 @@ struct ProgramBuilder<'e, 'p, 'r> {
 pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     let decl = env.decl;
     env.code_size = 0;
-    let mut made = ProgramBuilder {
+    let mut built = ProgramBuilder {
         env,
         report,
         codes: Vec::new(),
         contexts: Vec::new(),
         bounded: Vec::new(),
     };
-    let services: Vec<Service> = (0..made.env.services.len())
-        .map(|service| made.service(service))
+    let services: Vec<Service> = (0..built.env.services.len())
+        .map(|service| built.service(service))
         .collect();
-    let kinds: Vec<ClientKind> = (0..made.env.kinds.len())
-        .map(|kind| made.kind(kind))
+    let kinds: Vec<ClientKind> = (0..built.env.kinds.len())
+        .map(|kind| built.kind(kind))
         .collect();
     let restarts: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).collect();
-    made.check(&services, &restarts);
+    built.check(&services, &restarts);
     let ProgramBuilder {
         env, report, codes, ..
-    } = made;
+    } = built;
     let (clients, threads) = clients(env, &kinds);
     adversary::check_faults(decl, &services, report);
     let adversary = adversary::adversary(decl, env, &services, &threads, report);
@@ -174,7 +174,7 @@ impl ProgramBuilder<'_, '_, '_> {
         let decl = self.env.decl;
         let source = self.env.services[service].text.source;
         let items = decl.items(source);
-        let mut made = Service {
+        let mut built = Service {
             name: self.env.services[service].name.to_string(),
             servers: self.env.services[service].servers,
             state: Vec::new(),
@@ -186,28 +186,28 @@ impl ProgramBuilder<'_, '_, '_> {
         };
         for item in items {
             match &item.node {
-                Item::When { .. } => self.internal_action(service, &mut made, item),
+                Item::When { .. } => self.internal_action(service, &mut built, item),
                 Item::Fault {
                     name,
                     binders,
                     condition,
                     body,
-                } => self.fault(service, &mut made, name, binders, condition.as_ref(), body),
+                } => self.fault(service, &mut built, name, binders, condition.as_ref(), body),
                 Item::OnRestart(body) => {
-                    made.on_restart = self.on_restart(Context::Action(service), &made.name, body);
+                    built.on_restart = self.on_restart(Context::Action(service), &built.name, body);
                 }
                 _ => {}
             }
-            let rules = made.acts.len().max(made.faults.len());
+            let rules = built.acts.len().max(built.faults.len());
             if !self.report.within(limits::DECLARATIONS, rules, &item.span) {
                 break;
             }
         }
         self.check_single_restart(items, source);
         let known = &self.env.services[service];
-        made.state = known.state.iter().map(variable).collect();
-        made.shared = known.shared.iter().map(variable).collect();
-        made
+        built.state = known.state.iter().map(variable).collect();
+        built.shared = known.shared.iter().map(variable).collect();
+        built
     }
 
     fn operation(&mut self, service: usize, operation: usize) -> Operation {
@@ -274,7 +274,7 @@ impl ProgramBuilder<'_, '_, '_> {
         }
     }
 
-    fn internal_action(&mut self, service: usize, made: &mut Service, item: &Spanned<Item>) {
+    fn internal_action(&mut self, service: usize, built: &mut Service, item: &Spanned<Item>) {
         let Item::When {
             binders,
             condition,
@@ -292,39 +292,39 @@ impl ProgramBuilder<'_, '_, '_> {
             name = "when".to_string();
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
-        let full = format!("{}: {name}", made.name);
+        let full = format!("{}: {name}", built.name);
         let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
             head = lower.action_header(binders, Some(condition), within);
             lower.block(body);
         });
         let (domains, condition, within) = head;
         self.check_bindings(&domains, &item.span);
-        let code_made = &self.codes[usize::from(code)];
+        let routine = &self.codes[usize::from(code)];
         let known = Service {
             state: self.env.services[service]
                 .state
                 .iter()
                 .map(variable)
                 .collect(),
-            ..empty_service(made.servers)
+            ..empty_service(built.servers)
         };
         let action = InternalAction {
             name,
             binders: domains,
-            of_each_server: summary::is_of_each_server(Some(&condition), code_made, &known),
+            of_each_server: summary::is_of_each_server(Some(&condition), routine, &known),
             condition,
             within,
             code,
             span: item.span.start..end,
         };
         if let Some(name) = action.given_name()
-            && made.acts.iter().any(|it| it.given_name() == Some(name))
+            && built.acts.iter().any(|it| it.given_name() == Some(name))
         {
             self.report
                 .error(&action.span, format!("two rules are named `{name}`"))
                 .help("rename one of them");
         }
-        made.acts.push(action);
+        built.acts.push(action);
     }
 
     fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
@@ -341,14 +341,14 @@ impl ProgramBuilder<'_, '_, '_> {
     fn fault(
         &mut self,
         service: usize,
-        made: &mut Service,
+        built: &mut Service,
         name: &ast::Name,
         binders: &[ast::Binder],
         condition: Option<&ast::SpannedExpr>,
         body: &ast::Block,
     ) {
         self.report.source = Some(self.env.services[service].text.source);
-        if made.faults.iter().any(|fault| fault.name == name.node) {
+        if built.faults.iter().any(|fault| fault.name == name.node) {
             let title = format!("there are two faults named {}", quoted(&name.node));
             self.report.error(&name.span, title);
         }
@@ -360,7 +360,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 .help("give this one another name, such as `fault forget`");
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
-        let full = format!("{}: fault {}", made.name, name.node);
+        let full = format!("{}: fault {}", built.name, name.node);
         let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
             head = lower.action_header(binders, condition, None);
             lower.block(body);
@@ -374,15 +374,15 @@ impl ProgramBuilder<'_, '_, '_> {
                 .iter()
                 .map(variable)
                 .collect(),
-            ..empty_service(made.servers)
+            ..empty_service(built.servers)
         };
-        let code_made = &self.codes[usize::from(code)];
-        made.faults.push(Fault {
+        let routine = &self.codes[usize::from(code)];
+        built.faults.push(Fault {
             name: name.node.clone(),
             binders: head.0,
-            of_each_server: summary::is_of_each_server(condition.as_ref(), code_made, &known),
+            of_each_server: summary::is_of_each_server(condition.as_ref(), routine, &known),
             condition,
-            budget: adversary::budget(self.env.decl, &made.name, &name.node),
+            budget: adversary::budget(self.env.decl, &built.name, &name.node),
             code,
             span: name.span.clone(),
         });
@@ -527,8 +527,8 @@ impl ProgramBuilder<'_, '_, '_> {
             let first = code.rests_first();
             let lines = &code.lines;
             code.rests
-                .retain(|rest| match &lines[usize::from(rest.pc)] {
-                    Instruction::Call(call) if rest.pc != first => {
+                .retain(|point| match &lines[usize::from(point.pc)] {
+                    Instruction::Call(call) if point.pc != first => {
                         let service = &services[usize::from(call.service)];
                         service.operations[usize::from(call.operation)].waits
                     }
@@ -645,7 +645,7 @@ fn yield_points(
     labels: &[Option<std::rc::Rc<str>>],
     is_thread: bool,
 ) -> Vec<YieldPoint> {
-    let mut rests: Vec<YieldPoint> = Vec::new();
+    let mut points: Vec<YieldPoint> = Vec::new();
     let first = if is_thread {
         Some(code.rests_first())
     } else {
@@ -664,14 +664,14 @@ fn yield_points(
             _ => first == Some(pc),
         };
         if yields {
-            rests.push(YieldPoint {
+            points.push(YieldPoint {
                 pc,
                 label: label(code, labels, position),
                 forget: DeadVariables::default(),
             });
         }
     }
-    rests
+    points
 }
 
 /// The next step's label: the one immediately following, or else the enclosing one.

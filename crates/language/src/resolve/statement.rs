@@ -110,7 +110,10 @@ impl Lower<'_, '_> {
             Stmt::Break => self.leave(span, true),
             Stmt::Continue => self.leave(span, false),
             Stmt::GoTo(name) => self.go_to(name, span),
-            Stmt::Wait { least, most } => self.wait(least, most.as_ref(), span),
+            Stmt::Wait {
+                least: min,
+                most: max,
+            } => self.wait(min, max.as_ref(), span),
             Stmt::WaitUntil(condition) => self.wait_until(condition, span),
             Stmt::WaitAny => self.wait_any(span),
             Stmt::Want(lock) => self.want_or_drop(lock.as_ref(), "want", Instruction::Want, span),
@@ -284,11 +287,11 @@ impl Lower<'_, '_> {
             return;
         };
         match (&found.ty, ticks) {
-            (Ty::Is(Type::Timer(known)), Some((value, most))) => {
-                if most > *known && !self.dead {
+            (Ty::Is(Type::Timer(known)), Some((value, max))) => {
+                if max > *known && !self.dead {
                     self.env.growing = Some((None, self.report.source, length.span.clone()));
                 }
-                self.infer(&found, &Ty::Is(Type::Timer(most)));
+                self.infer(&found, &Ty::Is(Type::Timer(max)));
                 self.emit
                     .line(Instruction::StartTimer(found.place, value), span);
             }

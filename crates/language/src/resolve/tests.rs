@@ -158,12 +158,12 @@ fn program(decl: &ModelDecl) -> Program {
 fn shown(decl: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
     let mut text = String::new();
     for one in found {
-        let said = &one.diagnostic;
-        text += &format!("error: {}\n", said.title);
+        let diagnostic = &one.diagnostic;
+        text += &format!("error: {}\n", diagnostic.title);
         if let Some(source) = one.source {
             let code = &decl.sources[usize::from(source)].text;
             let words = |span: &std::ops::Range<usize>| code.get(span.clone()).unwrap_or("?");
-            text += &format!("  at `{}` {}\n", words(&said.span), said.label);
+            text += &format!("  at `{}` {}\n", words(&diagnostic.span), diagnostic.label);
             if let Some((span, label)) = &one.beside {
                 text += &format!("  beside `{}` {label}\n", words(span));
             }
@@ -172,10 +172,12 @@ fn shown(decl: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
             let known = decl.parameters.iter().find(|one| one.place == place);
             text += &format!("  at parameter {:?}\n", known.map(|one| &one.name));
         }
-        said.notes
+        diagnostic
+            .notes
             .iter()
             .for_each(|note| text += &format!("  note: {note}\n"));
-        said.help
+        diagnostic
+            .help
             .iter()
             .for_each(|help| text += &format!("  help: {help}\n"));
     }
@@ -215,13 +217,13 @@ fn reading_room(looks_at: &str) -> ModelDecl {
     )
 }
 
-fn rest<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint {
+fn yield_point<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint {
     let code = &program.codes[usize::from(program.threads[thread].code)];
-    let found = code.rests.iter().find(|rest| {
-        rest.label.as_deref() == Some(label)
-            && code.lines[usize::from(rest.pc)] == Instruction::Step
+    let found = code.rests.iter().find(|point| {
+        point.label.as_deref() == Some(label)
+            && code.lines[usize::from(point.pc)] == Instruction::Step
     });
-    found.unwrap_or_else(|| panic!("no rest {label}: {:?}", code.rests))
+    found.unwrap_or_else(|| panic!("no yield point {label}: {:?}", code.rests))
 }
 
 #[test]
@@ -229,9 +231,9 @@ fn token_and_snapshot_are_dead_after_the_write() {
     for looks_at in ["nothing", "entries", "everything"] {
         let program = program(&reading_room(looks_at));
         let (read, write, release) = (
-            rest(&program, 0, "open"),
-            rest(&program, 0, "enter"),
-            rest(&program, 0, "leave"),
+            yield_point(&program, 0, "open"),
+            yield_point(&program, 0, "enter"),
+            yield_point(&program, 0, "leave"),
         );
         assert!(
             read.forget.state.is_empty(),
@@ -248,7 +250,7 @@ fn token_and_snapshot_are_dead_after_the_write() {
 }
 
 #[test]
-fn parameters_are_folded_and_counters_that_meet_are_one_class() {
+fn parameters_are_folded_and_compared_counters_share_a_class() {
     let off = program(&reading_room("nothing"));
     assert_eq!(off.codes[2].lines.len(), 2, "{:?}", off.codes[2].lines);
     assert_eq!(off.classes.len(), 2);
@@ -278,11 +280,11 @@ fn a_lease_shorter_than_the_work_resolves() {
         &[("ship", &["A", "B"], piece(SHORT_MOORING, "[client.ship]"))],
     );
     let program = program(&decl);
-    let sign = rest(&program, 0, "sign");
+    let sign = yield_point(&program, 0, "sign");
     assert!(sign.forget.reads.is_empty());
     // A read that cannot fail kills the previous one, even if its reply is ignored.
-    assert_eq!(rest(&program, 0, "inspect").forget.reads, [0]);
-    assert_eq!(rest(&program, 0, "leave").forget.reads, [0]);
+    assert_eq!(yield_point(&program, 0, "inspect").forget.reads, [0]);
+    assert_eq!(yield_point(&program, 0, "leave").forget.reads, [0]);
 }
 
 #[test]
@@ -311,16 +313,16 @@ fn an_in_flight_write_resolves() {
         let pending = thread
             .rests
             .iter()
-            .find(|rest| matches!(thread.lines[usize::from(rest.pc)], Instruction::Call(_)));
+            .find(|point| matches!(thread.lines[usize::from(point.pc)], Instruction::Call(_)));
         assert_eq!(
-            pending.and_then(|rest| rest.label.as_deref()),
+            pending.and_then(|point| point.label.as_deref()),
             Some("order")
         );
     }
 }
 
 #[test]
-fn code_of_examples_that_need_messages_resolves_without_them() {
+fn examples_with_message_delays_also_resolve_on_the_instant_network() {
     let taxi_rank = decl(
         vec![
             number("patience", 6),
@@ -344,7 +346,7 @@ fn code_of_examples_that_need_messages_resolves_without_them() {
 }
 
 #[test]
-fn threads_that_renew_and_work_resolve() {
+fn a_client_with_renewal_and_worker_threads_resolves() {
     let decl = decl(
         vec![number("watch", 6), number("faith", 4), number("turn", 1)],
         &[
@@ -365,11 +367,11 @@ fn threads_that_renew_and_work_resolve() {
     );
     assert!(kind.threads[1].stopped);
     // The first thread's belief depends on this timer, so it stays live.
-    let read = rest(&program, 0, "read");
+    let read = yield_point(&program, 0, "read");
     assert!(!read.forget.state.contains(&3));
     assert_eq!(read.forget.state, [4], "an attempt is measured anew");
     // The second thread can be restarted, and reads the same timer.
-    assert!(!rest(&program, 1, "open").forget.state.contains(&3));
+    assert!(!yield_point(&program, 1, "open").forget.state.contains(&3));
     let locals = &program.codes[usize::from(program.threads[0].code)].locals;
     let locals: Vec<&str> = locals.iter().map(|one| one.name.as_str()).collect();
     assert_eq!(locals, ["new", "who"]);
@@ -416,15 +418,15 @@ fn procedures_are_inlined_with_their_labels() {
     let labels: Vec<&str> = code
         .rests
         .iter()
-        .filter(|rest| code.lines[usize::from(rest.pc)] == Instruction::Step)
-        .filter_map(|rest| rest.label.as_deref())
+        .filter(|point| code.lines[usize::from(point.pc)] == Instruction::Step)
+        .filter_map(|point| point.label.as_deref())
         .collect();
     assert_eq!(labels, ["one", "two", "one", "two"]);
     assert!(code.locals.is_empty(), "constants need no variable");
 }
 
 #[test]
-fn repeat_needs_no_counter() {
+fn repeat_is_unrolled_without_a_counter() {
     let lines = lines(
         "
         loop
@@ -450,7 +452,7 @@ fn repeat_needs_no_counter() {
 }
 
 #[test]
-fn a_call_in_a_condition_is_made_before_it() {
+fn a_call_in_a_condition_is_hoisted() {
     let lines = lines(
         "
         state
@@ -471,7 +473,7 @@ fn a_call_in_a_condition_is_made_before_it() {
 }
 
 #[test]
-fn a_snapshot_is_kept_where_a_copy_is_declared() {
+fn a_reply_carries_a_snapshot_if_its_target_is_a_copy() {
     let decl = decl(
         vec![],
         &[(
@@ -589,7 +591,7 @@ fn collections_choices_and_several_locks_resolve() {
 }
 
 #[test]
-fn copies_with_parameters_of_their_own_are_kinds_of_their_own() {
+fn copies_with_different_parameters_get_separate_kinds() {
     let mut decl = decl(
         vec![],
         &[],
@@ -1296,22 +1298,22 @@ const SERVICES: &[(&str, &str)] = &[
 
 #[test]
 fn client_diagnostics() {
-    let said = CLIENTS
+    let texts = CLIENTS
         .iter()
         .map(|(name, code)| format!("== {name}\n{}\n", client_errors(code)));
-    insta::assert_snapshot!(said.collect::<String>());
+    insta::assert_snapshot!(texts.collect::<String>());
 }
 
 #[test]
 fn service_diagnostics() {
-    let said = SERVICES
+    let texts = SERVICES
         .iter()
         .map(|(name, code)| format!("== {name}\n{}\n", service_errors(code)));
-    insta::assert_snapshot!(said.collect::<String>());
+    insta::assert_snapshot!(texts.collect::<String>());
 }
 
 #[test]
-fn a_timer_of_a_table_is_stopped() {
+fn stop_accepts_a_timer_in_a_table() {
     let code = "state\n  quiet: timer per client\n\noperation ping\n  start quiet[caller] for 3\n\n\
                 operation leave\n  stop quiet[caller]\n\noperation ask\n  refuse if quiet[caller] is over\n";
     assert_eq!(service_errors(code), "no errors\n");

@@ -144,15 +144,15 @@ pub(super) fn type_of(
         }
         TypeExpr::Data => Some(Type::Data(0)),
         TypeExpr::Copy(of) => named_data(env, owner, of, report).map(Type::Copy),
-        TypeExpr::Queue(member, most) => {
-            let most = at_most(env, owner, ty, most.as_deref(), "queue", report);
+        TypeExpr::Queue(member, max) => {
+            let max = at_most(env, owner, ty, max.as_deref(), "queue", report);
             let member = type_of(env, owner, member, name, report)?;
-            Some(Type::Queue(Box::new(member), most?))
+            Some(Type::Queue(Box::new(member), max?))
         }
-        TypeExpr::Set(member, most) => {
-            let most = at_most(env, owner, ty, most.as_deref(), "set", report);
+        TypeExpr::Set(member, max) => {
+            let max = at_most(env, owner, ty, max.as_deref(), "set", report);
             let member = type_of(env, owner, member, name, report)?;
-            Some(Type::Set(Box::new(member), most?))
+            Some(Type::Set(Box::new(member), max?))
         }
         TypeExpr::Named(word) => record(env, owner, ty, word, name, report),
     }?;
@@ -209,23 +209,23 @@ fn at_most(
     env: &mut Env<'_>,
     owner: &Owner,
     ty: &Spanned<TypeExpr>,
-    most: Option<&SpannedExpr>,
+    max: Option<&SpannedExpr>,
     what: &str,
     report: &mut Diagnostics,
 ) -> Option<u8> {
-    let Some(most) = most else {
+    let Some(max) = max else {
         report
             .error(&ty.span, format!("this {what} has no bound"))
             .help(format!("give its capacity: `{what} of … at most 3`"));
         return None;
     };
-    let number = constant_number(env, owner, most, report)?;
+    let number = constant_number(env, owner, max, report)?;
     let bound = u8::try_from(number)
         .ok()
         .filter(|bound| (1..=64).contains(bound));
     if bound.is_none() {
         report
-            .error(&most.span, format!("a {what} holds at most 64"))
+            .error(&max.span, format!("a {what} holds at most 64"))
             .label("has to be from 1 to 64");
     }
     bound
@@ -242,8 +242,8 @@ fn record(
     let fields = text(env, owner).and_then(|text| text.records.get(word).copied());
     let Some(fields) = fields else {
         let error = report.error(&ty.span, format!("there is no type {}", quoted(word)));
-        if let Some(meant) = hints::instead_of(word) {
-            error.help(meant);
+        if let Some(suggestion) = hints::instead_of(word) {
+            error.help(suggestion);
             return None;
         }
         let known = [

@@ -38,8 +38,8 @@ impl Program {
         let mut next = self.threads.len();
         for from in senders {
             for (service, known) in (0..).zip(&self.services) {
-                let room = capacity::of(self, from, service);
-                for server in (0..known.servers).filter(|_| room > 0) {
+                let slots = capacity::of(self, from, service);
+                for server in (0..known.servers).filter(|_| slots > 0) {
                     if from.server == Some((service, server)) && !self.sends_to_itself(service) {
                         continue;
                     }
@@ -48,9 +48,9 @@ impl Program {
                         service,
                         server,
                         first: ThreadId::try_from(next).map_err(|_| too_many())?,
-                        room,
+                        room: slots,
                     });
-                    next += usize::from(room);
+                    next += usize::from(slots);
                 }
             }
         }

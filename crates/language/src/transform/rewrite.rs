@@ -69,7 +69,9 @@ impl Code {
         };
         let targets = self.lines.iter_mut().flat_map(Instruction::targets_mut);
         targets.for_each(follow);
-        self.rests.iter_mut().for_each(|rest| follow(&mut rest.pc));
+        self.rests
+            .iter_mut()
+            .for_each(|point| follow(&mut point.pc));
     }
 }
 

@@ -1,4 +1,4 @@
-//! `starvation`, judged on a loop that repeats forever.
+//! `starvation`, evaluated on a loop that repeats forever.
 
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_semantics::interpreter::signal::CallStage;

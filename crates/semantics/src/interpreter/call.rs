@@ -54,7 +54,7 @@ impl Run<'_> {
         servers: &[ServerId],
         sent: bool,
     ) -> Fallible<Vec<(ServerId, Outcome)>> {
-        let from = self.home_of(executor, code);
+        let from = self.machine_of(executor, code);
         let thread = super::update::thread_of(executor);
         let by_client = matches!(executor, Executor::Thread(_));
         let reached = match by_client {
@@ -104,9 +104,9 @@ impl Run<'_> {
             return;
         };
         for data in &self.program().callee(call).can_read {
-            let home = self.program().data[usize::from(*data)].server;
+            let stored_at = self.program().data[usize::from(*data)].server;
             let is_answered = outcomes.iter().any(|(server, outcome)| {
-                home.is_none_or(|home| home == *server)
+                stored_at.is_none_or(|stored_at| stored_at == *server)
                     && matches!(outcome, Outcome::Yes(_) | Outcome::No)
             });
             self.signal(Signal::ReadEnds(thread, *data, is_answered));

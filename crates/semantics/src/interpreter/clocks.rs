@@ -9,7 +9,7 @@ use fencepost_language::program::{
 };
 
 use super::Observation;
-use super::instance::acts;
+use super::instance::actions;
 use super::run::{Executor, Fallible, Run};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
 use super::time::{Elapsed, ExpiredField, pass};
@@ -36,9 +36,9 @@ impl Run<'_> {
                 None => 1,
                 Some(clock) => {
                     let state = &mut self.state.clocks.all[clock];
-                    let beat = clocks.all[clock].beats[usize::from(state.beat)];
-                    state.beat = beat.next;
-                    beat.moves.into()
+                    let phase = clocks.all[clock].beats[usize::from(state.beat)];
+                    state.beat = phase.next;
+                    phase.moves.into()
                 }
             };
             self.pass_on(
@@ -77,8 +77,8 @@ impl Run<'_> {
     }
 
     /// The upper bound of a timer, allowing for backward jumps.
-    pub(super) fn longest(&self, most: Ticks) -> Ticks {
-        most.saturating_add(self.program().adversary.clocks.set_back())
+    pub(super) fn longest(&self, max: Ticks) -> Ticks {
+        max.saturating_add(self.program().adversary.clocks.set_back())
     }
 
     /// Chooses each clock's rate and initial offset.
@@ -86,15 +86,15 @@ impl Run<'_> {
         let clocks = &self.program().adversary.clocks;
         let mut all_ahead = Vec::new();
         for (number, clock) in (0u8..).zip(&clocks.all) {
-            let beat = self.choose(clock.beats.len())?;
+            let phase = self.choose(clock.beats.len())?;
             let ahead = clock.ahead[self.choose(clock.ahead.len())?];
             let state = &mut self.state.clocks.all[usize::from(number)];
-            state.beat = u8::try_from(beat).unwrap_or(0);
+            state.beat = u8::try_from(phase).unwrap_or(0);
             state.ahead = ahead.into();
             all_ahead.push(ahead);
             self.emit(Observation::ClockSet {
                 clock: number,
-                rate: clock.beats[beat].rate,
+                rate: clock.beats[phase].rate,
                 ahead: ahead.into(),
             });
         }
@@ -108,9 +108,9 @@ impl Run<'_> {
         let it = &clocks.jumps[usize::from(rule)];
         let timing = self.program().timing.as_ref();
         // In continuous time a clock jumps the whole distance. The zone engine's proofs also cover shorter jumps.
-        let up_to = |most: u16| {
-            (1..=most)
-                .filter(move |by| timing.is_none() || *by == most)
+        let up_to = |max: u16| {
+            (1..=max)
+                .filter(move |by| timing.is_none() || *by == max)
                 .map(i32::from)
         };
         let distances: Vec<i32> = up_to(it.ahead)
@@ -161,7 +161,7 @@ impl Run<'_> {
         for (variable, value) in it.state.iter().zip(&mut state.servers[usize::from(server)]) {
             pass(&variable.ty, value, elapsed, &mut expired);
         }
-        for (countdown, act) in state.countdowns.iter_mut().zip(acts(program, service)) {
+        for (countdown, act) in state.countdowns.iter_mut().zip(actions(program, service)) {
             if it.acts[usize::from(act.number)].of_each_server && act.server == server {
                 *countdown = countdown.map(|countdown| elapsed.off(countdown));
             }
@@ -218,7 +218,7 @@ impl Run<'_> {
         for (variable, value) in it.shared.iter().zip(&mut state.shared) {
             pass(&variable.ty, value, elapsed, &mut expired);
         }
-        for (countdown, act) in state.countdowns.iter_mut().zip(acts(program, service)) {
+        for (countdown, act) in state.countdowns.iter_mut().zip(actions(program, service)) {
             if !it.acts[usize::from(act.number)].of_each_server {
                 *countdown = countdown.map(|countdown| elapsed.off(countdown));
             }

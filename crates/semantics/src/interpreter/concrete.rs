@@ -13,7 +13,7 @@ use super::{Event, Interpreter, ModelError, Observation, State};
 /// A concrete execution, which is extended step by step.
 #[derive(Clone, Debug)]
 pub struct Execution {
-    world: Interpreter,
+    interpreter: Interpreter,
     initial: State,
     /// The steps so far.
     pub steps: Vec<Step>,
@@ -40,20 +40,20 @@ pub struct Step {
 impl Execution {
     /// The empty execution of a program.
     pub fn new(program: &Program) -> Execution {
-        let world = Interpreter {
+        let interpreter = Interpreter {
             program: Arc::new(program.concrete()),
             keeps_everything: true,
         };
         Execution {
-            initial: world.initial(),
-            world,
+            initial: interpreter.initial(),
+            interpreter,
             steps: Vec::new(),
         }
     }
 
     /// The program as it is executed.
     pub fn program(&self) -> &Program {
-        &self.world.program
+        &self.interpreter.program
     }
 
     /// The initial state, then the state after each step.
@@ -70,7 +70,7 @@ impl Execution {
     /// The events that are enabled at the end of the execution.
     pub fn events(&self) -> Vec<Event> {
         let (state, program) = (self.state(), self.program());
-        let mut events = self.world.events(state, &[]);
+        let mut events = self.interpreter.events(state, &[]);
         if !state.has_begun || state.has_to_arrive(program) {
             return events;
         }
@@ -102,7 +102,7 @@ impl Execution {
         let mut seen = Vec::new();
         let mut latest_id = self.steps.last().map_or(0, |step| step.latest_id);
         let (successor, signals) =
-            self.world
+            self.interpreter
                 .execute(self.state(), event, &[], &mut latest_id, &mut seen)?;
         self.steps.push(Step {
             event: event.clone(),

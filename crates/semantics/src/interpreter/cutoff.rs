@@ -4,7 +4,7 @@
 
 use std::sync::atomic::{AtomicU16, Ordering};
 
-/// Why some executions were not explored, or not judged.
+/// Why some executions were not explored, or not checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cutoff {
     /// A counter reached its bound.

@@ -91,11 +91,12 @@ fn dead_variables<'a>(program: &'a Program, state: &State, id: ThreadId) -> Cow<
     if !thread.running {
         return Cow::Owned(program.forget_when_stopped(id));
     }
-    let rest = program
+    let point = program
         .thread_code(id)
         .rests
         .iter()
-        .find(|rest| rest.pc == thread.pc);
-    rest.map(|rest| Cow::Borrowed(&rest.forget))
+        .find(|point| point.pc == thread.pc);
+    point
+        .map(|point| Cow::Borrowed(&point.forget))
         .unwrap_or_default()
 }

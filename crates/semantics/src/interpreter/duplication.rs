@@ -22,12 +22,12 @@ impl Run<'_> {
         self.check_capacity(at)?;
         let program = self.program();
         let link = program.network.links[at];
-        let most = program.network.delay(link.service).map(|delay| delay.most);
+        let max = program.network.delay(link.service).map(|delay| delay.most);
         let mut copy = self.state.letters[at][number].clone();
         (copy.is_awaited, copy.is_last, copy.is_copy) = (false, false, true);
         copy.turn = 0;
         if let DeliveryStage::Asks { left, .. } = &mut copy.way {
-            *left = most.unwrap_or(*left);
+            *left = max.unwrap_or(*left);
         }
         for later in (number + 1..self.state.letters[at].len()).rev() {
             let (from, to) = (id(link, later), id(link, later + 1));

@@ -11,7 +11,7 @@ use fencepost_language::program::{
 
 use super::cutoff::Cutoffs;
 use super::event::{Choices, Event};
-use super::instance::{Instance, acts, faults};
+use super::instance::{Instance, actions, faults};
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::{Activity, Signal};
 use super::state::{BlockedOperation, Reply, State};
@@ -189,7 +189,7 @@ impl State {
         let known = &program.services[usize::from(service)];
         let code = known.operations[usize::from(operation)].code;
         match &program.codes[usize::from(code)].lines[usize::from(pending.pc)] {
-            Instruction::Wait { most, .. } => Some(most.is_some()),
+            Instruction::Wait { most: max, .. } => Some(max.is_some()),
             Instruction::WaitUntil(condition) => {
                 let executor = Executor::Server {
                     service,
@@ -287,7 +287,7 @@ impl Interpreter {
                 is_pruned,
                 chooser,
                 faults,
-                lagged,
+                inexact_class,
                 taken,
                 signals,
                 ..
@@ -298,7 +298,7 @@ impl Interpreter {
                         Successor {
                             state,
                             faults,
-                            lagged,
+                            lagged: inexact_class,
                             taken,
                         },
                         signals,
@@ -335,18 +335,18 @@ impl Interpreter {
         seen: &mut Vec<Observation>,
     ) -> Fallible<Executed> {
         let mut next = state.clone();
-        let (faults, lagged, taken, signals) = {
+        let (faults, inexact_class, taken, signals) = {
             let script = event.choices().cloned().unwrap_or_default();
             let mut run = Run::new(self, &mut next, seen, script, highest);
             run.latest_id = *latest_id;
             run.dispatch(event)?;
             *latest_id = run.latest_id;
-            (run.faults, run.lagged, run.taken, run.signals)
+            (run.faults, run.inexact_class, run.taken, run.signals)
         };
         let successor = Successor {
             state: next,
             faults,
-            lagged,
+            lagged: inexact_class,
             taken,
         };
         Ok((successor, signals))
@@ -389,8 +389,8 @@ impl Event {
                 server,
                 choices: chosen,
             },
-            Event::Deliver { letter, .. } => Event::Deliver {
-                letter,
+            Event::Deliver { letter: id, .. } => Event::Deliver {
+                letter: id,
                 choices: chosen,
             },
             Event::Handle {
@@ -457,7 +457,7 @@ impl Run<'_> {
                 }
             }
             Event::Proceed { thread, server, .. } => self.proceed(*thread, *server)?,
-            Event::Deliver { letter, .. } => self.deliver(*letter)?,
+            Event::Deliver { letter: id, .. } => self.deliver(*id)?,
             Event::Handle {
                 client, handler, ..
             } => self.handle(*client, *handler)?,
@@ -530,7 +530,7 @@ fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize
 struct EventList<'a> {
     /// `None` if choices are not enumerated.
     cutoffs: Option<&'a Cutoffs>,
-    world: &'a Interpreter,
+    interpreter: &'a Interpreter,
     state: &'a State,
     highest: &'a [u16],
     events: Vec<Event>,
@@ -541,13 +541,13 @@ struct EventList<'a> {
 
 impl<'a> EventList<'a> {
     fn new(
-        world: &'a Interpreter,
+        interpreter: &'a Interpreter,
         state: &'a State,
         highest: &'a [u16],
         cutoffs: Option<&'a Cutoffs>,
     ) -> Self {
         EventList {
-            world,
+            interpreter,
             cutoffs,
             state,
             highest,
@@ -564,7 +564,7 @@ impl<'a> EventList<'a> {
             });
             return;
         }
-        let due = self.due_acts();
+        let due = self.due_actions();
         if due.is_empty() && self.state.has_to_arrive(self.program()) {
             (0..)
                 .take(self.program().clients.len())
@@ -576,7 +576,7 @@ impl<'a> EventList<'a> {
         } else if due.is_empty() {
             self.clients();
             self.late_notices();
-            self.late_acts();
+            self.late_actions();
             self.faults();
             self.crashes();
             self.partitions();
@@ -592,7 +592,7 @@ impl<'a> EventList<'a> {
     }
 
     fn program(&self) -> &Program {
-        &self.world.program
+        &self.interpreter.program
     }
 
     /// Adds an event once per combination of its choices, except those that exceed a bound.
@@ -601,7 +601,7 @@ impl<'a> EventList<'a> {
             return self.events.push(event.clone());
         };
         // A failing event is listed like any other; applying it reports the error.
-        self.is_cut |= self.world.each_outcome(
+        self.is_cut |= self.interpreter.each_outcome(
             self.state,
             event,
             self.highest,
@@ -624,7 +624,7 @@ impl<'a> EventList<'a> {
         let mut scratch = self.scratch.borrow_mut();
         let mut seen = Vec::new();
         let mut run = Run::new(
-            self.world,
+            self.interpreter,
             scratch.get_or_insert_with(|| self.state.clone()),
             &mut seen,
             Choices::new(),
@@ -634,8 +634,8 @@ impl<'a> EventList<'a> {
     }
 
     /// The urgent internal actions.
-    fn due_acts(&self) -> Vec<Instance> {
-        let all = self.instances(|program, service| acts(program, service).collect());
+    fn due_actions(&self) -> Vec<Instance> {
+        let all = self.instances(|program, service| actions(program, service).collect());
         all.into_iter()
             .filter(|instance| self.is_due(instance))
             .collect()
@@ -650,7 +650,8 @@ impl<'a> EventList<'a> {
     }
 
     fn countdown(&self, instance: &Instance) -> Option<u16> {
-        let place = acts(self.program(), instance.service).position(|other| other == *instance)?;
+        let place =
+            actions(self.program(), instance.service).position(|other| other == *instance)?;
         self.state.services[usize::from(instance.service)].countdowns[place]
     }
 
@@ -732,7 +733,7 @@ impl<'a> EventList<'a> {
 
     fn handlers(&mut self, client: ClientId) {
         let kind = self.program().clients[usize::from(client)].kind;
-        let handlers = &self.world.program.kinds[usize::from(kind)].handlers;
+        let handlers = &self.interpreter.program.kinds[usize::from(kind)].handlers;
         for (handler, it) in (0..).zip(handlers) {
             if self.state.can_handle(self.program(), client, it.notice) {
                 self.with_choices(&Event::Handle {
@@ -771,13 +772,13 @@ impl<'a> EventList<'a> {
         let own = program.clients[usize::from(client)].threads.clone();
         let links = program.network.links.iter();
         let links = links.filter(|link| own.contains(&link.from.thread));
-        let letters: Vec<ThreadId> = links.flat_map(Link::letters).collect();
-        for letter in letters {
-            if self.state.can_deliver(self.program(), letter).is_some()
-                || self.state.can_ignore(self.program(), letter)
+        let ids: Vec<ThreadId> = links.flat_map(Link::letters).collect();
+        for id in ids {
+            if self.state.can_deliver(self.program(), id).is_some()
+                || self.state.can_ignore(self.program(), id)
             {
                 self.with_choices(&Event::Deliver {
-                    letter,
+                    letter: id,
                     choices: Choices::new(),
                 });
             }
@@ -808,8 +809,8 @@ impl<'a> EventList<'a> {
         self.with_choices(&event);
     }
 
-    fn late_acts(&mut self) {
-        let all = self.instances(|program, service| acts(program, service).collect());
+    fn late_actions(&mut self) {
+        let all = self.instances(|program, service| actions(program, service).collect());
         for instance in all {
             if self.countdown(&instance).is_some() {
                 self.serve(&instance);
@@ -872,7 +873,7 @@ impl<'a> EventList<'a> {
         if !self.state.nobody_has_acted() {
             return;
         }
-        let rules = self.world.program.adversary.clocks.jumps.iter();
+        let rules = self.interpreter.program.adversary.clocks.jumps.iter();
         for (rule, it) in (0..).zip(rules) {
             if self.state.clocks.jumps_left[usize::from(rule)] == Some(0) {
                 continue;
@@ -899,7 +900,7 @@ impl<'a> EventList<'a> {
             let servers = call.map_or(0, |call| call.replies.len());
             (0..servers).all(|at| self.state.can_proceed(program, thread, at) != Some(true))
         });
-        let nobody_hears = (0..).zip(&program.clients).all(|(client, it)| {
+        let no_handler_is_ready = (0..).zip(&program.clients).all(|(client, it)| {
             let handlers = &program.kinds[usize::from(it.kind)].handlers;
             handlers
                 .iter()
@@ -915,7 +916,7 @@ impl<'a> EventList<'a> {
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
         // In continuous time, threads and handlers have deadlines instead.
-        (program.timing.is_some() || nobody_is_due && nobody_hears)
+        (program.timing.is_some() || nobody_is_due && no_handler_is_ready)
             && nothing_proceeds
             && nothing_has_to_arrive
             && no_delivery_is_due

@@ -95,7 +95,7 @@ impl<'a> Run<'a> {
             Expr::IsStopped(number) => Value::YesNo(self.is_stopped(frame.executor, *number)),
             Expr::IsUp(of) => match (self.eval(frame, of)?, frame.executor) {
                 (Value::Server(server), Executor::Server { service, .. }) => {
-                    Value::YesNo(self.state.seems_up(self.program(), service, server))
+                    Value::YesNo(self.state.is_seen_as_up(self.program(), service, server))
                 }
                 _ => Value::YesNo(false), // `none` is never up.
             },
@@ -317,10 +317,10 @@ impl<'a> Run<'a> {
                     .map(|it| self.coerce(entry, it.clone(), is_local));
                 Ok(Value::Table(fitted.collect::<Fallible<_>>()?))
             }
-            (Type::Queue(member, most) | Type::Set(member, most), Value::List(values)) => {
-                if values.len() > usize::from(*most) {
+            (Type::Queue(member, max) | Type::Set(member, max), Value::List(values)) => {
+                if values.len() > usize::from(*max) {
                     return Err(self.error(format!(
-                        "{} members are stored where at most {most} fit",
+                        "{} members are stored where at most {max} fit",
                         values.len()
                     )));
                 }
@@ -342,10 +342,10 @@ impl<'a> Run<'a> {
                     .map(|((_, ty), value)| self.coerce(ty, value.clone(), is_local));
                 Ok(Value::Record(fitted.collect::<Fallible<_>>()?))
             }
-            (Type::Timer(most), Value::Timer(left))
-                if *left > self.longest(*most) && self.program().timing.is_none() =>
+            (Type::Timer(max), Value::Timer(left))
+                if *left > self.longest(*max) && self.program().timing.is_none() =>
             {
-                Err(self.error(format!("a timer of {left} ticks, where {most} is the most")))
+                Err(self.error(format!("a timer of {left} ticks, where {max} is the most")))
             }
             _ => Ok(value),
         }

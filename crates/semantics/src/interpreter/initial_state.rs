@@ -36,9 +36,9 @@ impl Run<'_> {
     /// Chooses the initial values of these variables.
     pub(super) fn choose_initial(&mut self, variables: &[(VariableOwner, usize)]) -> Fallible<()> {
         let program = self.program();
-        for (home, at) in variables {
-            let begins = self.any_value(&program.variables_of(*home)[*at].ty)?;
-            self.state.of_mut(*home)[*at] = begins;
+        for (owner, at) in variables {
+            let begins = self.any_value(&program.variables_of(*owner)[*at].ty)?;
+            self.state.of_mut(*owner)[*at] = begins;
         }
         Ok(())
     }

@@ -17,10 +17,13 @@ pub(super) struct Instance {
 }
 
 pub(super) fn countdowns(program: &Program, service: ServiceId) -> usize {
-    acts(program, service).count()
+    actions(program, service).count()
 }
 
-pub(super) fn acts(program: &Program, service: ServiceId) -> impl Iterator<Item = Instance> + '_ {
+pub(super) fn actions(
+    program: &Program,
+    service: ServiceId,
+) -> impl Iterator<Item = Instance> + '_ {
     let it = &program.services[usize::from(service)];
     (0..).zip(&it.acts).flat_map(move |(number, act)| {
         let servers = if act.of_each_server { it.servers } else { 1 };

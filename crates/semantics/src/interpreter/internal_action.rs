@@ -4,7 +4,7 @@ use fencepost_language::program::{Domain, Expr, Machine};
 
 use super::Observation;
 use super::eval::members;
-use super::instance::{Instance, acts};
+use super::instance::{Instance, actions};
 use super::run::{Executor, Fallible, Frame, Run};
 use super::state::Value;
 
@@ -68,7 +68,8 @@ impl Run<'_> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
         if self.program().timing.is_some()
-            && let Some(at) = acts(self.program(), instance.service).position(|it| it == *instance)
+            && let Some(at) =
+                actions(self.program(), instance.service).position(|it| it == *instance)
         {
             // An action that stays enabled gets a new deadline.
             self.state.services[usize::from(instance.service)].countdowns[at] = None;
@@ -109,7 +110,7 @@ impl Run<'_> {
             {
                 continue;
             }
-            for (at, instance) in acts(self.program(), id).enumerate() {
+            for (at, instance) in actions(self.program(), id).enumerate() {
                 let it = &self.program().services[service].acts[usize::from(instance.number)];
                 if it.within == 0 {
                     continue;

@@ -168,8 +168,8 @@ impl State {
 
     /// Whether an event discards a reply because its call is over.
     pub fn ignores_reply(&self, program: &Program, event: &Event) -> bool {
-        matches!(event, Event::Deliver { letter, choices } if self.can_ignore(program, *letter)
-            && (self.can_deliver(program, *letter).is_none() || choices.first() == Some(&1)))
+        matches!(event, Event::Deliver { letter: message, choices } if self.can_ignore(program, *message)
+            && (self.can_deliver(program, *message).is_none() || choices.first() == Some(&1)))
     }
 
     /// `Some(is_urgent)` if a message can advance now.
@@ -208,12 +208,12 @@ fn is_of(link: &Link, thread: ThreadId, call: &Call) -> bool {
 }
 
 /// Whether a request is first in its connection's FIFO order. Duplicates are unordered.
-fn is_next(letters: &[Message], number: usize) -> bool {
-    let earlier = letters[..number].iter().rev();
+fn is_next(messages: &[Message], number: usize) -> bool {
+    let earlier = messages[..number].iter().rev();
     let mut same = earlier
         .filter(|message| !message.is_copy)
         .take_while(|message| !message.is_last);
-    letters[number].is_copy || !same.any(Message::asks)
+    messages[number].is_copy || !same.any(Message::asks)
 }
 
 impl Run<'_> {
@@ -314,9 +314,9 @@ impl Run<'_> {
         let error = self.error(format!(
             "more than {number} {are} under way from {from} to a server of `{to}`, which is the most"
         ));
-        let way_out = "leave out executions that need more: `under-way = 12` beside its `delay`";
+        let remedy = "leave out executions that need more: `under-way = 12` beside its `delay`";
         Err(ModelError {
-            way_out: Some(way_out),
+            way_out: Some(remedy),
             ..error
         })
     }
@@ -350,10 +350,10 @@ impl Run<'_> {
         let Message {
             operation,
             is_copy,
-            way,
+            way: stage,
             ..
         } = self.state.letters[at][number].clone();
-        match way {
+        match stage {
             DeliveryStage::Asks { .. } if !self.arrives(Some(client), server) => {
                 self.emit_answered(id, link.service, operation, link.server, &Outcome::Silence);
                 self.record_outcome(at, number, Outcome::Silence)
@@ -491,13 +491,13 @@ impl Run<'_> {
 
     /// Stops awaiting the message on a link, and returns its outcome.
     fn take_reply(&mut self, at: usize, thread: ThreadId, gives_up: bool) -> Option<Outcome> {
-        let letters = &mut self.state.letters[at];
-        let number = letters.iter().position(|letter| letter.is_awaited)?;
-        let letter = &mut letters[number];
-        let outcome = match &letter.way {
+        let messages = &mut self.state.letters[at];
+        let number = messages.iter().position(|message| message.is_awaited)?;
+        let message = &mut messages[number];
+        let outcome = match &message.way {
             DeliveryStage::Asks { .. } | DeliveryStage::Works(_) => {
-                letter.is_awaited = false;
-                letter.is_last = gives_up && letter.asks();
+                message.is_awaited = false;
+                message.is_last = gives_up && message.asks();
                 return Some(Outcome::Silence);
             }
             DeliveryStage::Answers { .. } | DeliveryStage::Lost => Outcome::Silence,

@@ -102,11 +102,11 @@ impl State {
 
     pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
         let mut highest = vec![0; program.classes.len()];
-        if let [most] = &mut highest[..] {
+        if let [max] = &mut highest[..] {
             // With one class the types are not needed, nor a copy of the state.
             self.visit_values(&mut |value| {
                 if let Value::Counter(number) = value {
-                    *most = (*most).max(*number);
+                    *max = (*max).max(*number);
                 }
             });
         }
@@ -115,8 +115,8 @@ impl State {
         }
         self.clone().for_each(program, &mut |ty, value| {
             if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
-                let most = &mut highest[usize::from(*class)];
-                *most = (*most).max(*number);
+                let max = &mut highest[usize::from(*class)];
+                *max = (*max).max(*number);
             }
         });
         highest

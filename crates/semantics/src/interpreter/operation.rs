@@ -134,7 +134,7 @@ impl Run<'_> {
                 return Ok(Outcome::Yes(Vec::new()));
             };
             self.note_line(frame.code, pc)?;
-            let was_resting = std::mem::take(&mut leaving);
+            let was_suspended = std::mem::take(&mut leaving);
             match line {
                 Instruction::Step => {}
                 Instruction::Jump(to) => {
@@ -145,8 +145,8 @@ impl Run<'_> {
                     pc = self.branch(frame, pc, condition, *otherwise)?;
                     continue;
                 }
-                Instruction::Either(ways) => {
-                    pc = ways[self.choose(ways.len())?];
+                Instruction::Either(targets) => {
+                    pc = targets[self.choose(targets.len())?];
                     continue;
                 }
                 Instruction::Refuse => return Ok(Outcome::No),
@@ -161,9 +161,12 @@ impl Run<'_> {
                     let servers = self.targets(frame, call)?;
                     progress.sends.push((pc, call.clone(), args, servers));
                 }
-                Instruction::Wait { .. } | Instruction::WaitUntil(_) if was_resting => {}
-                Instruction::Wait { least, most } => {
-                    let left = self.length(frame, least, most.as_ref())?;
+                Instruction::Wait { .. } | Instruction::WaitUntil(_) if was_suspended => {}
+                Instruction::Wait {
+                    least: min,
+                    most: max,
+                } => {
+                    let left = self.length(frame, min, max.as_ref())?;
                     return Ok(Outcome::Waits(self.suspend(frame, pc, left)));
                 }
                 Instruction::WaitUntil(_) => return Ok(Outcome::Waits(self.suspend(frame, pc, 0))),
@@ -222,22 +225,22 @@ impl Run<'_> {
     pub(super) fn length(
         &mut self,
         frame: &mut Frame,
-        least: &fencepost_language::program::Expr,
-        most: Option<&fencepost_language::program::Expr>,
+        min: &fencepost_language::program::Expr,
+        max: Option<&fencepost_language::program::Expr>,
     ) -> Fallible<u16> {
-        let least = self.ticks(frame, least)?;
-        let Some(most) = most else {
-            return Ok(least);
+        let min = self.ticks(frame, min)?;
+        let Some(max) = max else {
+            return Ok(min);
         };
-        let most = self.ticks(frame, most)?;
-        if most < least {
+        let max = self.ticks(frame, max)?;
+        if max < min {
             return Err(self.error("a wait whose most is less than its least"));
         }
         if self.program().timing.is_some() {
-            return Ok(super::timed::interval(least, most));
+            return Ok(super::timed::interval(min, max));
         }
-        let choice = self.choose(usize::from(most - least) + 1)?;
-        Ok(least + u16::try_from(choice).unwrap_or(0))
+        let choice = self.choose(usize::from(max - min) + 1)?;
+        Ok(min + u16::try_from(choice).unwrap_or(0))
     }
 
     /// Emits a refusal for each value that the operation could have accessed here and did not.

@@ -20,7 +20,12 @@ impl State {
     }
 
     /// Whether a server is up and connected to a majority of its service.
-    pub(super) fn seems_up(&self, program: &Program, service: ServiceId, server: ServerId) -> bool {
+    pub(super) fn is_seen_as_up(
+        &self,
+        program: &Program,
+        service: ServiceId,
+        server: ServerId,
+    ) -> bool {
         let of = |server| Machine::Server(service, server);
         let servers = program.services[usize::from(service)].servers;
         let reaching = (0..servers).filter(|other| self.reaches(program, of(*other), of(server)));
@@ -41,8 +46,8 @@ impl Run<'_> {
         let Some(rule) = self.program().adversary.partitions() else {
             return Ok(());
         };
-        let mut ways = rule.ways();
-        let mut cut_off = ways.swap_remove(self.choose(ways.len())?);
+        let mut splits = rule.ways();
+        let mut cut_off = splits.swap_remove(self.choose(splits.len())?);
         cut_off.sort_unstable();
         for machine in &cut_off {
             self.emit(Observation::CutOff(*machine));
@@ -75,7 +80,7 @@ impl Run<'_> {
     }
 
     /// The machine that executes code; `None` for service-wide code, which reaches every machine.
-    pub(super) fn home_of(&self, executor: Executor, code: CodeId) -> Option<Machine> {
+    pub(super) fn machine_of(&self, executor: Executor, code: CodeId) -> Option<Machine> {
         match executor {
             Executor::Thread(thread) => Some(self.program().home(thread)),
             Executor::Server {

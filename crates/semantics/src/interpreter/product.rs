@@ -164,10 +164,10 @@ impl Product {
     /// On a run-time error in the model.
     pub fn told(&self, node: &ProductState, event: &Event) -> Result<ObservedStep, ModelError> {
         let triggered = self.triggered(node)?;
-        let mut told = self.judged(node, event, &mut Vec::new())?;
-        told.lines.extend(triggered);
-        self.rename(&mut told.node);
-        Ok(told)
+        let mut observed = self.monitored_step(node, event, &mut Vec::new())?;
+        observed.lines.extend(triggered);
+        self.rename(&mut observed.node);
+        Ok(observed)
     }
 
     /// The successor with real counters and ids, for traces. Appends the observations to `seen`.
@@ -181,11 +181,11 @@ impl Product {
         seen: &mut Vec<Observation>,
     ) -> Result<ObservedStep, ModelError> {
         self.triggered(node)?;
-        let mut told = self.judged(node, event, seen)?;
-        let ProductState { state, memory, .. } = &mut told.node;
+        let mut observed = self.monitored_step(node, event, seen)?;
+        let ProductState { state, memory, .. } = &mut observed.node;
         state.clear_dead_references(&self.world.program, memory, &self.meanings);
         self.monitors.sort(memory);
-        Ok(told)
+        Ok(observed)
     }
 
     /// The signals of an event, each with the number of observations before it.
@@ -205,7 +205,7 @@ impl Product {
     }
 
     /// The successor before normalisation.
-    fn judged(
+    fn monitored_step(
         &self,
         node: &ProductState,
         event: &Event,
@@ -234,14 +234,14 @@ impl Product {
             highest,
             cutoffs,
             &mut |event, executed, seen| {
-                let told = executed.and_then(|executed| {
-                    let mut told = self.monitor(node, &event, executed, seen, 0)?;
-                    told.lines.extend(self.triggered(node)?);
-                    told.lines.extend(self.triggered(&told.node)?);
-                    self.rename(&mut told.node);
-                    Ok(told)
+                let observed = executed.and_then(|executed| {
+                    let mut observed = self.monitor(node, &event, executed, seen, 0)?;
+                    observed.lines.extend(self.triggered(node)?);
+                    observed.lines.extend(self.triggered(&observed.node)?);
+                    self.rename(&mut observed.node);
+                    Ok(observed)
                 });
-                outcomes.push((event, told));
+                outcomes.push((event, observed));
             },
         );
         outcomes
@@ -283,15 +283,15 @@ impl Product {
             let Some(observation) = seen.get(at) else {
                 break;
             };
-            let judged = self.monitors.observe_with(&mut memory, observation, is_new);
-            violated = violated.union(judged.violated);
-            marks |= judged.marks;
+            let output = self.monitors.observe_with(&mut memory, observation, is_new);
+            violated = violated.union(output.violated);
+            marks |= output.marks;
             if let Some(timing) = &self.world.program.timing {
                 successor
                     .state
                     .track_promises(timing, &self.monitors, &memory, observation);
             }
-            if judged.is_full {
+            if output.is_full {
                 self.cutoffs.note(Cutoff::Jobs);
             }
         }
@@ -403,8 +403,8 @@ impl Product {
         let mut highest = node.state.highest(&self.world.program);
         for (slot, meaning) in node.memory.iter().zip(self.meanings.iter()) {
             if let SlotType::Rank(class, offset) = meaning {
-                let most = &mut highest[usize::from(*class)];
-                *most = (*most).max((slot + 1).saturating_sub(*offset));
+                let max = &mut highest[usize::from(*class)];
+                *max = (*max).max((slot + 1).saturating_sub(*offset));
             }
         }
         highest

@@ -94,7 +94,7 @@ pub(super) struct Run<'a> {
     /// The highest number of each class when the event began.
     pub(super) highest: Vec<u16>,
     pub(super) faults: u32,
-    pub(super) lagged: Option<ClassId>,
+    pub(super) inexact_class: Option<ClassId>,
     /// Whether the event exceeded a bound and must be discarded.
     pub(super) is_pruned: bool,
     pub(super) taken: ExecutedCode,
@@ -140,15 +140,15 @@ pub(super) enum Executor {
 
 impl<'a> Run<'a> {
     pub(super) fn new(
-        world: &'a Interpreter,
+        interpreter: &'a Interpreter,
         state: &'a mut State,
         seen: &'a mut Vec<Observation>,
         script: Choices,
         highest: &[u16],
     ) -> Run<'a> {
-        let run = Run::for_condition(&world.program, state, seen, highest);
+        let run = Run::for_condition(&interpreter.program, state, seen, highest);
         Run {
-            keeps_everything: world.keeps_everything,
+            keeps_everything: interpreter.keeps_everything,
             highest_ids: run.state.highest_ids(),
             chooser: Chooser {
                 script,
@@ -173,7 +173,7 @@ impl<'a> Run<'a> {
             chooser: Chooser::default(),
             highest: highest.to_vec(),
             faults: 0,
-            lagged: None,
+            inexact_class: None,
             is_pruned: false,
             taken: ExecutedCode::default(),
             depth: 0,

@@ -308,8 +308,8 @@ impl State {
 
     /// The variables of an owner.
     #[must_use]
-    pub fn of(&self, home: VariableOwner) -> &[Value] {
-        match home {
+    pub fn of(&self, owner: VariableOwner) -> &[Value] {
+        match owner {
             VariableOwner::Service(service) => &self.services[usize::from(service)].shared,
             VariableOwner::Server(service, server) => {
                 &self.services[usize::from(service)].servers[usize::from(server)]
@@ -319,8 +319,8 @@ impl State {
         }
     }
 
-    pub(super) fn of_mut(&mut self, home: VariableOwner) -> &mut [Value] {
-        match home {
+    pub(super) fn of_mut(&mut self, owner: VariableOwner) -> &mut [Value] {
+        match owner {
             VariableOwner::Service(service) => &mut self.services[usize::from(service)].shared,
             VariableOwner::Server(service, server) => {
                 &mut self.services[usize::from(service)].servers[usize::from(server)]

@@ -97,9 +97,9 @@ impl Run<'_> {
             Instruction::Branch(condition, otherwise) => {
                 Next::Line(self.branch(frame, pc, condition, *otherwise)?)
             }
-            Instruction::Either(ways) => {
-                progress.is_effective |= ways.len() > 1;
-                Next::Line(ways[self.choose(ways.len())?])
+            Instruction::Either(targets) => {
+                progress.is_effective |= targets.len() > 1;
+                Next::Line(targets[self.choose(targets.len())?])
             }
             Instruction::Wait { .. }
             | Instruction::WaitUntil(_)
@@ -112,8 +112,11 @@ impl Run<'_> {
             Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
                 Next::Yield(pc, 0)
             }
-            Instruction::Wait { least, most } => {
-                let left = self.length(frame, least, most.as_ref())?;
+            Instruction::Wait {
+                least: min,
+                most: max,
+            } => {
+                let left = self.length(frame, min, max.as_ref())?;
                 if left == 0 && self.program().timing.is_none() {
                     return Err(self.error("a thread waits for 0 ticks; the next tick is `wait 1`"));
                 }
@@ -283,7 +286,7 @@ impl Run<'_> {
                 Instruction::Branch(condition, otherwise) => {
                     self.branch(&mut frame, pc, condition, *otherwise)?
                 }
-                Instruction::Either(ways) => ways[self.choose(ways.len())?],
+                Instruction::Either(targets) => targets[self.choose(targets.len())?],
                 Instruction::Send(call) => {
                     self.signal_call(thread, number, pc, CallStage::Issued);
                     let args = self.arguments(&mut frame, call)?;

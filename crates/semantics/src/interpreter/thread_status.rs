@@ -26,15 +26,22 @@ impl State {
         if !thread.running {
             return ThreadStatus::Done;
         }
-        let is_first = code.rests.first().is_some_and(|rest| rest.pc == thread.pc);
+        let is_first = code
+            .rests
+            .first()
+            .is_some_and(|point| point.pc == thread.pc);
         match code.lines.get(usize::from(thread.pc)) {
             Some(Instruction::WaitAny) => ThreadStatus::Away,
             Some(Instruction::Wait { .. }) if is_first && thread.left > 0 => {
                 ThreadStatus::Coming(thread.left)
             }
             _ => {
-                let rest = code.rests.iter().find(|rest| rest.pc == thread.pc);
-                ThreadStatus::Next(rest.and_then(|rest| rest.label.clone()).unwrap_or_default())
+                let point = code.rests.iter().find(|point| point.pc == thread.pc);
+                ThreadStatus::Next(
+                    point
+                        .and_then(|point| point.label.clone())
+                        .unwrap_or_default(),
+                )
             }
         }
     }

@@ -54,8 +54,8 @@ impl Run<'_> {
         self.emit(Observation::Ticked);
         self.tick_of_clocks();
         self.state.shrink_gaps(self.program());
-        let boxes = self.state.clients.iter_mut().flat_map(|it| &mut it.notices);
-        for pending in boxes.flatten() {
+        let queues = self.state.clients.iter_mut().flat_map(|it| &mut it.notices);
+        for pending in queues.flatten() {
             pending.late = pending.late.map(|late| late.saturating_sub(1));
         }
         for thread in &mut self.state.threads {

@@ -277,7 +277,7 @@ impl Run<'_> {
             return next;
         }
         if before < self.highest[usize::from(class)] {
-            self.lagged = Some(class);
+            self.inexact_class = Some(class);
         }
         next
     }
@@ -287,26 +287,26 @@ impl Run<'_> {
         let Value::List(mut members) = self.load(frame, place)? else {
             return Ok(());
         };
-        let most = match &place.ty {
-            Type::Queue(of, most) => {
+        let max = match &place.ty {
+            Type::Queue(of, max) => {
                 members.push(self.coerce(of, value, false)?);
-                *most
+                *max
             }
-            Type::Set(of, most) => {
+            Type::Set(of, max) => {
                 let value = self.coerce(of, value, false)?;
                 if let Err(at) = members.binary_search(&value) {
                     members.insert(at, value);
                 }
-                *most
+                *max
             }
             _ => return Ok(()),
         };
-        if members.len() > usize::from(most) {
+        if members.len() > usize::from(max) {
             let name = self.declared(frame, place.base).map(|it| &it.name);
             let name = name.map_or("this".to_string(), |name| format!("`{name}`"));
             return Err(ModelError {
                 way_out: Some("if there can be more, raise the `at most` of its declaration"),
-                ..self.error(format!("{name} holds {most} at most, and this is one more"))
+                ..self.error(format!("{name} holds {max} at most, and this is one more"))
             });
         }
         self.store(frame, place, Value::List(members))
@@ -371,7 +371,7 @@ impl Run<'_> {
             None => Value::YesNo(true),
         };
         // The notification is dropped if the client's node is down or unreachable.
-        let from = self.home_of(frame.executor, frame.code);
+        let from = self.machine_of(frame.executor, frame.code);
         let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
         if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
             let late = (within > 0).then_some(within);

@@ -11,7 +11,7 @@ use super::run::ModelError;
 use crate::cancel;
 use crate::trap::{MESSAGE, Traps};
 
-const WAY_OUT: &str =
+const REMEDY: &str =
     "make one of the repeated steps end the cycle, or let the cycle wait for at least one tick";
 
 /// Whether a program can have a fault-free cycle without a tick.
@@ -28,7 +28,7 @@ pub fn may_stop_time(program: &Program) -> bool {
     };
     let jumps_back = |(pc, line): (usize, &Instruction)| match line {
         Instruction::Jump(to) | Instruction::Branch(_, to) => usize::from(*to) <= pc,
-        Instruction::Either(ways) => ways.iter().any(|to| usize::from(*to) <= pc),
+        Instruction::Either(targets) => targets.iter().any(|to| usize::from(*to) <= pc),
         _ => false,
     };
     let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
@@ -88,7 +88,7 @@ impl Product {
         let error = ModelError {
             message: format!("in `{name}`: {MESSAGE}"),
             at: Some(at),
-            way_out: Some(WAY_OUT),
+            way_out: Some(REMEDY),
         };
         let is_trapped = self.is_trapped(&visited[loop_from], &Traps::default());
         is_trapped.then_some(StoppedTime {
@@ -109,15 +109,15 @@ impl Product {
         let mut steps = Vec::new();
         for (choice, event) in events.iter().enumerate() {
             cancel::checkpoint_growing(choice, size_of::<Step>());
-            let told = self
+            let observed = self
                 .told(node, event)
                 .ok()
                 .filter(|it| it.lagged.is_none())?;
-            if told.faults == 0 {
+            if observed.faults == 0 {
                 steps.push(Step {
                     choice,
-                    line: told.lines.first().copied(),
-                    node: told.node,
+                    line: observed.lines.first().copied(),
+                    node: observed.node,
                 });
             }
         }

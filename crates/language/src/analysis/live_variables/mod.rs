@@ -32,21 +32,21 @@ pub(crate) fn fill(program: &mut Program) {
             let number = usize::from(operation.code);
             let code = &program.codes[number];
             let live_sets = live_sets(code, program, &effects, None);
-            let of_rest = |pc: Pc| DeadVariables {
+            let dead_at = |pc: Pc| DeadVariables {
                 locals: dead(
                     code.locals.len(),
                     &live_sets.at_yield_point(code, pc).locals,
                 ),
                 ..DeadVariables::default()
             };
-            let of_code = code.rests.iter().map(|rest| of_rest(rest.pc)).collect();
+            let of_code = code.rests.iter().map(|point| dead_at(point.pc)).collect();
             dead_sets.push((number, of_code));
         }
     }
     for (code, of_code) in dead_sets {
-        let rests = &mut program.codes[code].rests;
-        for (rest, forget) in rests.iter_mut().zip(of_code) {
-            rest.forget = forget;
+        let points = &mut program.codes[code].rests;
+        for (point, forget) in points.iter_mut().zip(of_code) {
+            point.forget = forget;
         }
     }
 }
@@ -99,8 +99,8 @@ fn of_kind(
         let stopped = any_instruction(&all, |line| controls_thread(line, number, false));
         let live_sets = live_sets(thread, program, effects, started.then_some(0));
         let beliefs = belief_timers::analyse(thread);
-        let of_thread = thread.rests.iter().map(|rest| {
-            let mut live = live_sets.at_yield_point(thread, rest.pc);
+        let of_thread = thread.rests.iter().map(|point| {
+            let mut live = live_sets.at_yield_point(thread, point.pc);
             live.add(&always);
             if started && stopped {
                 // It can be stopped here, and started again at its beginning.
@@ -109,7 +109,7 @@ fn of_kind(
                 live.reads.extend(beginning.reads);
                 live.grants.extend(beginning.grants);
             }
-            beliefs.add_to(rest.pc, &mut live);
+            beliefs.add_to(point.pc, &mut live);
             DeadVariables {
                 locals: dead(thread.locals.len(), &live.locals),
                 state: dead(known.state.len(), &live.state),
@@ -137,9 +137,9 @@ fn can_restart(program: &Program, kind: u8) -> bool {
 impl Program {
     /// The dead variables at each yield point of a thread, then those while it is stopped.
     pub fn forgets_by_rest(&self, thread: ThreadId) -> Vec<DeadVariables> {
-        let rests = self.thread_code(thread).rests.iter();
-        rests
-            .map(|rest| rest.forget.clone())
+        let points = self.thread_code(thread).rests.iter();
+        points
+            .map(|point| point.forget.clone())
             .chain([self.forget_when_stopped(thread)])
             .collect()
     }
@@ -149,8 +149,11 @@ impl Program {
         let number = self.clients[usize::from(self.client_of(thread))].kind;
         let (kind, code) = (&self.kinds[usize::from(number)], self.thread_code(thread));
         if self.is_started(kind, self.threads[usize::from(thread)].number) {
-            let first = code.rests.iter().find(|rest| rest.pc == code.rests_first());
-            return first.map(|rest| rest.forget.clone()).unwrap_or_default();
+            let first = code
+                .rests
+                .iter()
+                .find(|point| point.pc == code.rests_first());
+            return first.map(|point| point.forget.clone()).unwrap_or_default();
         }
         let mut forget = DeadVariables {
             locals: Vec::new(),
@@ -166,16 +169,16 @@ impl Program {
             || !belief_timers::timers_of(code).is_empty()
             || can_restart(self, number)
         {
-            let rests = || code.rests.iter().map(|rest| &rest.forget);
+            let points = || code.rests.iter().map(|point| &point.forget);
             forget
                 .state
-                .retain(|it| rests().any(|dead| dead.state.contains(it)));
+                .retain(|it| points().any(|dead| dead.state.contains(it)));
             forget
                 .reads
-                .retain(|it| rests().any(|dead| dead.reads.contains(it)));
+                .retain(|it| points().any(|dead| dead.reads.contains(it)));
             forget
                 .grants
-                .retain(|it| rests().any(|dead| dead.grants.contains(it)));
+                .retain(|it| points().any(|dead| dead.grants.contains(it)));
         }
         forget
     }

@@ -15,7 +15,7 @@ enum Field {
 }
 
 impl Program {
-    /// Whether a grant that [`Forget::grants`](crate::program::DeadVariables::grants) lists may still be renewed. It is
+    /// Whether a grant that [`DeadVariables::grants`](crate::program::DeadVariables::grants) lists may still be renewed. It is
     /// then dead only once its client has no quorum.
     pub fn may_extend(&self, lock: LockId) -> bool {
         !self

@@ -86,7 +86,7 @@ pub(super) fn evaluate(
         Expr::Name(name) => match find(name, parameters, used) {
             Some(parameter) => Ok(parameter.value.clone()),
             None => Err(NotConstant {
-                help: meant(name, parameters),
+                help: suggestion(name, parameters),
                 ..NotConstant::new(
                     &expr.span,
                     format!(
@@ -126,7 +126,7 @@ pub(super) fn evaluate(
 }
 
 /// A hint for an unknown parameter.
-fn meant(name: &str, parameters: &Parameters<'_>) -> Option<String> {
+fn suggestion(name: &str, parameters: &Parameters<'_>) -> Option<String> {
     let names = || parameters.iter().map(|one| one.name.as_str());
     hints::minus(name, |part| names().any(|known| known == part))
         .or_else(|| hints::instead_of(name).map(str::to_string))

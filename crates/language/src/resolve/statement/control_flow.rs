@@ -227,7 +227,7 @@ impl Lower<'_, '_> {
         body: &Block,
         span: &Span,
     ) {
-        let Some((place, member, most)) = self.collection(of) else {
+        let Some((place, member, max)) = self.collection(of) else {
             return;
         };
         self.check_comparable(&member, &of.span);
@@ -244,7 +244,7 @@ impl Lower<'_, '_> {
         let copy = self.local_place(copy, ty);
         let one = self.local_place(local, member);
         let (next, end) = (self.emit.mark(), self.emit.mark());
-        debug_assert!(most > 0);
+        debug_assert!(max > 0);
         let head = head(span);
         self.emit
             .line(Instruction::Set(copy.clone(), Expr::Load(place)), &head);

@@ -186,21 +186,21 @@ impl Lower<'_, '_> {
         let Some(to) = to else {
             return;
         };
-        if let (Some((_, kept)), Some((Expr::Value(Literal::Number(_)), said)), Some(at)) =
+        if let (Some((_, kept)), Some((Expr::Value(Literal::Number(_)), promised_ticks)), Some(at)) =
             (&length, &ahead, promised)
-            && said > kept
+            && promised_ticks > kept
         {
             self.report.error(
                 &at.span,
                 match self.env.durations {
                     Some(_) => "the promised duration is longer than the lease".to_string(),
                     None => format!(
-                        "{said} ticks are promised, and the lock is kept for {kept} at most"
+                        "{promised_ticks} ticks are promised, and the lock is kept for {kept} at most"
                     ),
                 },
             );
         }
-        let ticks = |one: &Option<(Expr, Ticks)>| one.as_ref().map(|(_, most)| *most);
+        let ticks = |one: &Option<(Expr, Ticks)>| one.as_ref().map(|(_, max)| *max);
         self.promised(lock, ticks(&length), ticks(&ahead));
         let line = Instruction::Grant {
             place,
@@ -219,15 +219,13 @@ impl Lower<'_, '_> {
             self.env.growing = Some((None, self.report.source, expr.span.clone()));
         }
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
-            let (zero, least) = match self.is_timed() {
+            let (zero, min) = match self.is_timed() {
                 true => ("0 s", "a positive duration"),
                 false => ("0 ticks", "at least 1 tick"),
             };
             self.report
                 .error(&expr.span, format!("a lease cannot last {zero}"))
-                .help(format!(
-                    "use {least}; without `for` it lasts until released"
-                ));
+                .help(format!("use {min}; without `for` it lasts until released"));
             return None;
         }
         Some(ticks)

@@ -7,8 +7,8 @@ use crate::syntax::ast::{MaxWait, Span, SpannedExpr};
 impl Lower<'_, '_> {
     pub(in crate::resolve) fn wait(
         &mut self,
-        least: &SpannedExpr,
-        most: Option<&MaxWait>,
+        min: &SpannedExpr,
+        max: Option<&MaxWait>,
         span: &Span,
     ) {
         let in_thread = matches!(self.context, Context::Thread(..));
@@ -16,41 +16,44 @@ impl Lower<'_, '_> {
             self.only_in(false, "wait", "a thread or an operation", span);
             return;
         }
-        let Some((value, high)) = self.ticks(least) else {
+        let Some((value, high)) = self.ticks(min) else {
             return;
         };
         if in_thread && high < 1 && !self.dead && !self.is_timed() {
             self.report
-                .error(&least.span, "a thread waits for at least 1 tick")
+                .error(&min.span, "a thread waits for at least 1 tick")
                 .note("`wait 1` is the ordinary next tick");
             return;
         }
-        let is_fixed = most.is_none() && matches!(value, Expr::Value(Literal::Number(_)));
+        let is_fixed = max.is_none() && matches!(value, Expr::Value(Literal::Number(_)));
         if in_thread && self.emit.len() == 0 && !is_fixed {
             self.report
                 .error(span, "a thread cannot begin with a wait of variable length")
                 .help("begin with `wait any`, or with a wait of a fixed length such as `wait 1`");
             return;
         }
-        let most = match most {
+        let max = match max {
             None => Some(value.clone()),
             Some(MaxWait::Any) => None,
-            Some(MaxWait::Ticks(most)) => {
-                let Some((ticks, highest)) = self.ticks(most) else {
+            Some(MaxWait::Ticks(max)) => {
+                let Some((ticks, highest)) = self.ticks(max) else {
                     return;
                 };
                 if let Expr::Value(Literal::Number(low)) = value
                     && i32::from(highest) < low
                 {
                     self.report
-                        .error(&most.span, "the bounds are the wrong way round")
+                        .error(&max.span, "the bounds are the wrong way round")
                         .help("the lower bound comes first");
                     return;
                 }
                 Some(ticks)
             }
         };
-        let line = Instruction::Wait { least: value, most };
+        let line = Instruction::Wait {
+            least: value,
+            most: max,
+        };
         self.emit.line(line, span);
     }
 

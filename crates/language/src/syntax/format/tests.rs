@@ -20,7 +20,7 @@ fn stays(text: &str) {
 }
 
 #[test]
-fn spaces_between_tokens() {
+fn spaces_between_tokens_are_normalised() {
     let cases = [
         ("x=a+b*2", "x = a + b * 2"),
         ("x = a-b  -  1", "x = a-b - 1"),
@@ -58,7 +58,7 @@ fn spaces_between_tokens() {
 }
 
 #[test]
-fn heads_of_declarations_and_types() {
+fn declaration_headers_and_types_are_spaced() {
     becomes(
         "state\n a:yes / no per  client=yes\n b : 0 .. ttl-1\n c:queue of 1..2 at most(n)\n\
          operation  f ( v:id ,w : yes/no )\n refuse\nfor any  client c ,when a [c]within 2\n a[c]=no\n\
@@ -154,7 +154,7 @@ fn existing_label_alignment_is_kept() {
 }
 
 #[test]
-fn declarations_are_a_list_or_a_table() {
+fn declaration_columns_are_aligned_or_single_spaced() {
     stays("state\n  owner: grant\n  id: id\n");
     becomes(
         "state\n  owner:    grant\n  a: 0..2   per client\n",
@@ -164,7 +164,7 @@ fn declarations_are_a_list_or_a_table() {
 }
 
 #[test]
-fn blank_lines_are_single_and_between_others() {
+fn repeated_leading_and_trailing_blank_lines_are_removed() {
     becomes(
         "\n \n\nstate\n\n\n  x: id   \n   \n\n# end \n\n\n",
         "state\n\n  x: id\n\n# end\n",
@@ -260,7 +260,7 @@ operation g
 }
 
 #[test]
-fn sections_have_columns_of_their_own() {
+fn each_section_is_aligned_separately() {
     stays("## read\nread: store.read\n\n## write\nlonger: store.write\n");
     becomes(
         "  ## read\n  read: store.read\n ## write\n  longer: store.write\n",

@@ -49,13 +49,13 @@ pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line
     let Some(next) = below.first() else {
         return column;
     };
-    let least = below
+    let min = below
         .iter()
         .map(|line| line.indent)
         .fold(next.indent, usize::min);
     let statement = Cursor::new(&lexemes[2..]);
     if statement.ahead(1) == Some(&Token::Symbol(":")) {
-        return column.min(least); // A second label, whose own block may follow.
+        return column.min(min); // A second label, whose own block may follow.
     }
     let opens_block = matches!(
         statement.peek_word(),
@@ -66,12 +66,12 @@ pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line
     }
     // The next line starts the statement's own block. Where the alignment suggests something else,
     // returning `column` makes the parser report it.
-    if least < next.indent {
-        let has_even_steps = least - indent == next.indent - least;
+    if min < next.indent {
+        let has_even_steps = min - indent == next.indent - min;
         if has_even_steps || next.has_tabs {
-            least
+            min
         } else {
-            column.min(least)
+            column.min(min)
         }
     } else if next.indent == column && !next.has_tabs {
         column

@@ -569,13 +569,16 @@ impl Cursor<'_> {
             self.advance();
             return Ok(Stmt::WaitAny);
         }
-        let least = self.sum()?;
-        let most = match self.eat_symbol("..") {
+        let min = self.sum()?;
+        let max = match self.eat_symbol("..") {
             false => None,
             true if self.take(&["any"]) => Some(MaxWait::Any),
             true => Some(MaxWait::Ticks(self.sum()?)),
         };
-        Ok(Stmt::Wait { least, most })
+        Ok(Stmt::Wait {
+            least: min,
+            most: max,
+        })
     }
 
     fn hold(&mut self) -> ParseResult<Stmt> {

@@ -69,13 +69,13 @@ impl Cursor<'_> {
             }
             self.expect(&["of"])?;
             let of = Box::new(self.simple_type()?);
-            let most = match self.take(&["at", "most"]) {
+            let max = match self.take(&["at", "most"]) {
                 true => Some(Box::new(self.sum()?)),
                 false => None,
             };
             return Ok(match is_queue {
-                true => TypeExpr::Queue(of, most),
-                false => TypeExpr::Set(of, most),
+                true => TypeExpr::Queue(of, max),
+                false => TypeExpr::Set(of, max),
             });
         }
         if self.take(&["shared", "grant"]) {

@@ -4,7 +4,7 @@ use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::{Instruction, Program, Ticks};
 
 use super::Site;
-use crate::interpreter::instance::acts;
+use crate::interpreter::instance::actions;
 use crate::interpreter::{DeliveryStage, Reply, State, Value};
 
 /// A running countdown.
@@ -13,11 +13,11 @@ pub(super) struct Countdown<'a> {
     /// Whose clock drives it; `None` for true time.
     pub(super) owner: Option<ClockOwner>,
     /// The index of its shortest duration, if that is not stored in it.
-    pub(super) least: Option<Ticks>,
+    pub(super) min: Option<Ticks>,
     pub(super) value: &'a mut Ticks,
 }
 
-struct Walk<'a, F> {
+struct Visitor<'a, F> {
     program: &'a Program,
     visit: F,
     /// The number of timer variables and grants passed.
@@ -26,37 +26,37 @@ struct Walk<'a, F> {
 
 impl State {
     pub(super) fn each_countdown(&mut self, program: &Program, visit: impl FnMut(Countdown<'_>)) {
-        let mut walk = Walk {
+        let mut visitor = Visitor {
             program,
             visit,
             variables: 0,
         };
-        walk.services(self);
-        walk.clients(self);
-        walk.threads(self);
-        walk.messages(self);
+        visitor.services(self);
+        visitor.clients(self);
+        visitor.threads(self);
+        visitor.messages(self);
         for pause in &mut self.paused {
-            walk.deadline(Site::Pause(pause.of), None, &mut pause.left);
+            visitor.deadline(Site::Pause(pause.of), None, &mut pause.left);
         }
         if let Some(partition) = &mut self.partition {
-            walk.deadline(Site::Partition, None, &mut partition.left);
+            visitor.deadline(Site::Partition, None, &mut partition.left);
         }
     }
 }
 
-impl<F: FnMut(Countdown<'_>)> Walk<'_, F> {
+impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
     fn one(
         &mut self,
         site: Site,
         owner: Option<ClockOwner>,
-        least: Option<Ticks>,
+        min: Option<Ticks>,
         value: &mut Ticks,
     ) {
         if *value > 0 {
             (self.visit)(Countdown {
                 site,
                 owner,
-                least,
+                min,
                 value,
             });
         }
@@ -96,7 +96,7 @@ impl<F: FnMut(Countdown<'_>)> Walk<'_, F> {
             if service.countdowns.iter().all(Option::is_none) {
                 continue;
             }
-            for (left, act) in service.countdowns.iter_mut().zip(acts(program, id)) {
+            for (left, act) in service.countdowns.iter_mut().zip(actions(program, id)) {
                 let owner = match program.services[usize::from(id)].acts[usize::from(act.number)]
                     .of_each_server
                 {

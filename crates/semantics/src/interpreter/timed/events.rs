@@ -86,9 +86,9 @@ impl State {
     pub fn awaited_timer(&self, program: &Program, event: &Event) -> Option<usize> {
         match (event, event.as_time()) {
             (_, Some(TimeEvent::Expiry(timer))) => Some(timer),
-            (Event::Deliver { letter, .. }, _) => {
-                let link = program.network.link_of(*letter)?;
-                let number = usize::from(letter - program.network.links[link].first);
+            (Event::Deliver { letter: id, .. }, _) => {
+                let link = program.network.link_of(*id)?;
+                let number = usize::from(id - program.network.links[link].first);
                 timer_of(self.letters[link][number].remaining_delay()?)
             }
             _ => None,

@@ -116,11 +116,11 @@ impl Site {
 }
 
 impl Timer {
-    fn new(site: Site, least: Nanos, most: Nanos, clock: Option<u8>) -> Timer {
+    fn new(site: Site, min: Nanos, max: Nanos, clock: Option<u8>) -> Timer {
         Timer {
             site,
-            least,
-            most,
+            least: min,
+            most: max,
             clock,
             ahead: 0,
             back: 0,

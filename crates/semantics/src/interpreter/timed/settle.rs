@@ -17,11 +17,11 @@ const RADIX: Ticks = MAX_DURATIONS + 1;
 const FIRST_HANDLE: Ticks = RADIX * (RADIX + 1);
 
 /// The countdown that starts a wait between two durations.
-pub(in crate::interpreter) fn interval(least: Ticks, most: Ticks) -> Ticks {
-    if least == most {
-        most
+pub(in crate::interpreter) fn interval(min: Ticks, max: Ticks) -> Ticks {
+    if min == max {
+        max
     } else {
-        (least + 1) * RADIX + most
+        (min + 1) * RADIX + max
     }
 }
 
@@ -56,7 +56,7 @@ impl Key {
             (Some(timer), _) => Key::Running(timer),
             (_, Site::Lease(_)) => Key::Leases(value, clock),
             (_, Site::Variable(_)) => Key::Variables(value, countdown.owner),
-            (_, Site::Message(_)) => Key::Messages(value, countdown.least),
+            (_, Site::Message(_)) => Key::Messages(value, countdown.min),
             _ => Key::Single,
         }
     }
@@ -143,15 +143,15 @@ impl Run<'_> {
 }
 
 fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer {
-    let (least, most) = (
+    let (min, max) = (
         (*countdown.value / RADIX).checked_sub(1),
         *countdown.value % RADIX,
     );
-    let least = countdown.least.or(least).unwrap_or(most);
+    let min = countdown.min.or(min).unwrap_or(max);
     Timer::new(
         countdown.site,
-        timing.duration(least),
-        timing.duration(most),
+        timing.duration(min),
+        timing.duration(max),
         clock,
     )
 }

@@ -40,7 +40,7 @@ impl Place {
     }
 }
 
-struct Signer<'a> {
+struct SignatureBuilder<'a> {
     program: &'a Program,
     domain: &'a Domain,
     signatures: Signatures,
@@ -53,31 +53,31 @@ pub(super) fn signatures(
     slots: &[(Owner, usize)],
     node: &ProductState,
 ) -> Signatures {
-    let mut signer = Signer {
+    let mut builder = SignatureBuilder {
         program,
         domain,
         signatures: SmallVec::from_elem(0, crate::interpreter::domain::size(program, domain)),
     };
-    signer.services(&node.state);
-    signer.clients(&node.state);
-    signer.faults(&node.state);
-    signer.messages(&node.state);
+    builder.services(&node.state);
+    builder.clients(&node.state);
+    builder.faults(&node.state);
+    builder.messages(&node.state);
     for ((owner, position), value) in slots.iter().zip(&node.memory).filter(|it| *it.1 != 0) {
         let place = Place::root(0).then(*position as u64);
         let place = match *owner {
-            Owner::Client(client) => signer.client(place, client),
-            Owner::Server(service, server) => signer.server(place, service, server),
+            Owner::Client(client) => builder.client(place, client),
+            Owner::Server(service, server) => builder.server(place, service, server),
             Owner::ServerOfClient(service, server, client) => {
-                signer.server(signer.client(place, client), service, server)
+                builder.server(builder.client(place, client), service, server)
             }
             Owner::World | Owner::Clients(..) => continue,
         };
-        signer.add(place.then(*value));
+        builder.add(place.then(*value));
     }
-    signer.signatures
+    builder.signatures
 }
 
-impl Signer<'_> {
+impl SignatureBuilder<'_> {
     /// The part of a place that belongs to a member of any domain. Clients are sorted first, so they ignore the names
     /// of servers.
     fn enter(&self, place: Place, domain: &Domain, member: u8) -> Place {

@@ -9,7 +9,7 @@ use fencepost_language::program::{
 };
 
 use super::{Site, Timer};
-use crate::interpreter::instance::acts;
+use crate::interpreter::instance::actions;
 use crate::interpreter::{Product, ProductState, State, Value};
 use crate::next_state::{IDS_PER_POOL, Owner, Slot, SlotType};
 
@@ -110,19 +110,19 @@ impl Pair {
                 )
             })
             .collect();
-        swaps(&links, |&(thread, server, service, to, room)| {
+        swaps(&links, |&(thread, server, service, to, capacity)| {
             (
                 self.thread(program, thread),
                 server,
                 service,
                 self.server(service, to),
-                room,
+                capacity,
             )
         })
     }
 
     fn actions(&self, program: &Program, service: ServiceId) -> Option<Swaps> {
-        let all: Vec<_> = acts(program, service)
+        let all: Vec<_> = actions(program, service)
             .map(|it| (it.number, it.server, it.bound))
             .collect();
         swaps(&all, |(number, server, bound)| {
