@@ -4,7 +4,7 @@
 
 #![allow(missing_docs, reason = "each function is one benchmark")]
 
-mod worlds;
+mod models;
 
 use divan::Bencher;
 use fencepost_search::fast::{Fast, Reductions};
@@ -19,46 +19,46 @@ fn main() {
     divan::main();
 }
 
-const WORLDS: [&str; 3] = [
+const MODELS: [&str; 3] = [
     "study guide, reads, 2 clients",
     "study guide, reads, 3 clients",
     "partial reach, 5 servers",
 ];
 
-fn explore(bencher: Bencher<'_, '_>, world: &str, engine: &impl Engine) {
-    let task = task(world);
+fn explore(bencher: Bencher<'_, '_>, name: &str, engine: &impl Engine) {
+    let task = task(name);
     bencher.bench_local(|| engine.explore(&task, &Limits::default()));
 }
 
 /// One property: stateright checks one per run.
 fn task(name: &str) -> Task {
-    let mut worlds = worlds::all().into_iter();
-    let found = worlds.find(|other| other.name == name);
-    let mut task = worlds::task(&found.expect("it is one of them"));
+    let mut models = models::all().into_iter();
+    let found = models.find(|other| other.name == name);
+    let mut task = models::task(&found.expect("it is one of them"));
     task.asked = task.asked.iter().take(1).collect();
     task
 }
 
-#[divan::bench(args = WORLDS, sample_count = 5)]
-fn stateright(bencher: Bencher<'_, '_>, world: &str) {
-    explore(bencher, world, &StaterightBfs { threads: 1 });
+#[divan::bench(args = MODELS, sample_count = 5)]
+fn stateright(bencher: Bencher<'_, '_>, name: &str) {
+    explore(bencher, name, &StaterightBfs { threads: 1 });
 }
 
-#[divan::bench(args = WORLDS, sample_count = 5)]
-fn plain(bencher: Bencher<'_, '_>, world: &str) {
-    explore(bencher, world, &Reference);
+#[divan::bench(args = MODELS, sample_count = 5)]
+fn plain(bencher: Bencher<'_, '_>, name: &str) {
+    explore(bencher, name, &Reference);
 }
 
-#[divan::bench(args = WORLDS, sample_count = 5)]
-fn fast_without_reductions(bencher: Bencher<'_, '_>, world: &str) {
+#[divan::bench(args = MODELS, sample_count = 5)]
+fn fast_without_reductions(bencher: Bencher<'_, '_>, name: &str) {
     let engine = Fast {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    explore(bencher, world, &engine);
+    explore(bencher, name, &engine);
 }
 
-#[divan::bench(args = WORLDS, sample_count = 5)]
-fn fast(bencher: Bencher<'_, '_>, world: &str) {
-    explore(bencher, world, &Fast::default());
+#[divan::bench(args = MODELS, sample_count = 5)]
+fn fast(bencher: Bencher<'_, '_>, name: &str) {
+    explore(bencher, name, &Fast::default());
 }

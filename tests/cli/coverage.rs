@@ -7,8 +7,8 @@ use tempfile::TempDir;
 
 use crate::process::{command, fencepost, stderr, stdout};
 
-/// A store that is never opened: no write is accepted, whatever happens. Nobody calls `steal`, and whoever
-/// gives the lock back has lost it, because the work takes as long as a lease.
+/// A store that never accepts a write. No client calls `steal`, and every release comes after the
+/// lease has expired, because the work takes as long as a lease.
 const SHUT: &str = r#"name    = "shut"
 summary = "A store that never accepts a write"
 source  = "A test"
@@ -62,21 +62,24 @@ loop
 pauses = "any"
 "#;
 
-/// The properties that say something of accepted writes.
-const OF_WRITES: [&str; 3] = ["stale-overwrite", "lost-update", "unlocked-write"];
+/// The properties about accepted writes.
+const WRITE_PROPERTIES: [&str; 3] = ["stale-overwrite", "lost-update", "unlocked-write"];
 
-const HOLLOW: &str = "no write is ever accepted in this model";
+const VACUOUS: &str = "no write is ever accepted in this model";
 
-fn home(model: &str) -> TempDir {
-    let home = tempfile::tempdir().unwrap();
-    fs::write(home.path().join("shut.toml"), model).unwrap();
-    home
+fn model_directory(model: &str) -> TempDir {
+    let model_directory = tempfile::tempdir().unwrap();
+    fs::write(model_directory.path().join("shut.toml"), model).unwrap();
+    model_directory
 }
 
 fn check(model: &str, arguments: &[&str]) -> String {
-    let home = home(model);
+    let model_directory = model_directory(model);
     let mut command = command(&[&["check", "shut.toml"], arguments].concat());
-    let output = command.current_dir(home.path()).output().unwrap();
+    let output = command
+        .current_dir(model_directory.path())
+        .output()
+        .unwrap();
     let is_cut_off = arguments.contains(&"--max-states");
     assert_eq!(
         stderr(&output).is_empty(),
@@ -93,7 +96,7 @@ fn run(model: &str, arguments: &[&str]) -> Value {
     report["runs"][0].clone()
 }
 
-/// The model with an `[[variant]]` that expects what is so.
+/// The model with a `[[variant]]` that expects its actual verdicts.
 fn with_expectations() -> String {
     format!(
         "{SHUT}\n[[variant]]\nname = \"shut\"\n[variant.expect]\ngrant-overlap = \"proved\"\n\
@@ -103,7 +106,7 @@ fn with_expectations() -> String {
     )
 }
 
-/// What was never taken, each at its line of the file.
+/// The uncovered code, with line numbers.
 fn expected() -> Vec<String> {
     let line = |code: &str| {
         let mut lines = SHUT.lines();
@@ -143,7 +146,7 @@ fn expected() -> Vec<String> {
 }
 
 #[test]
-fn what_no_schedule_takes_is_listed_for_a_person() {
+fn uncovered_code_is_listed_in_the_text_report() {
     let folded = format!(
         "Never taken in any schedule: code on {} lines (--verbose shows where).\n",
         expected().len()
@@ -159,7 +162,7 @@ fn what_no_schedule_takes_is_listed_for_a_person() {
 }
 
 #[test]
-fn what_no_schedule_takes_is_listed_for_a_program() {
+fn uncovered_code_is_listed_in_the_json_report() {
     let found = run(SHUT, &[]);
     assert_eq!(found["never_taken"], serde_json::json!(expected()));
     for options in [
@@ -170,70 +173,72 @@ fn what_no_schedule_takes_is_listed_for_a_program() {
         let other = run(SHUT, options);
         assert_eq!(other["never_taken"], found["never_taken"], "{options:?}");
     }
-    // stateright's search keeps no account of it, and then claims nothing.
+    // stateright's search does not record coverage, so it lists nothing.
     let other = run(SHUT, &["--engine", "stateright"]);
     assert_eq!(other["never_taken"], serde_json::json!([]));
 }
 
 #[test]
-fn what_no_schedule_takes_is_listed_in_the_page() {
-    let home = home(SHUT);
+fn uncovered_code_is_listed_in_the_html_report() {
+    let model_directory = model_directory(SHUT);
     let mut command = command(&["check", "shut.toml", "--report", "report"]);
-    command.current_dir(home.path()).output().unwrap();
-    let page = fs::read_to_string(home.path().join("report/index.html")).unwrap();
+    command
+        .current_dir(model_directory.path())
+        .output()
+        .unwrap();
+    let page = fs::read_to_string(model_directory.path().join("report/index.html")).unwrap();
     assert!(page.contains("Never taken in any schedule:"), "{page}");
     for line in expected() {
         assert!(page.contains(&format!("<li>{line}</li>")), "no {line}");
     }
-    assert_eq!(page.matches(HOLLOW).count(), OF_WRITES.len());
+    assert_eq!(page.matches(VACUOUS).count(), WRITE_PROPERTIES.len());
 }
 
-/// In the verdict itself, wherever it stands, and of no property that is about something else.
+/// Only the properties about writes are marked.
 #[test]
-fn a_proof_that_rests_on_no_write_says_so() {
+fn a_proof_without_accepted_writes_is_marked_vacuous() {
     let text = check(SHUT, &[]).replace(|c: char| c.is_whitespace(), " ");
     let words: Vec<_> = text.split(' ').filter(|word| !word.is_empty()).collect();
     let text = words.join(" ");
-    assert_eq!(text.matches(&format!(": {HOLLOW}")).count(), 3, "{text}");
+    assert_eq!(text.matches(&format!(": {VACUOUS}")).count(), 3, "{text}");
     let found = run(SHUT, &[]);
     for row in found["properties"].as_array().unwrap() {
         let name = row["name"].as_str().unwrap();
-        let expected = match OF_WRITES.contains(&name) {
-            true => Value::from(HOLLOW),
+        let expected = match WRITE_PROPERTIES.contains(&name) {
+            true => Value::from(VACUOUS),
             false => Value::Null,
         };
         assert_eq!(row["hollow"], expected, "{name}");
-        if OF_WRITES.contains(&name) {
+        if WRITE_PROPERTIES.contains(&name) {
             assert_eq!(row["verdict"], "proved", "{name}");
         }
     }
 }
 
-/// Where the verdicts of a whole file are told briefly it is said as well.
+/// The summary of a file's variants has the mark too.
 #[test]
-fn a_proof_that_rests_on_no_write_says_so_among_what_is_expected() {
+fn an_expected_proof_without_accepted_writes_is_marked_vacuous() {
     let model = with_expectations();
-    assert!(check(&model, &[]).contains(&format!("proved, but {HOLLOW}")));
+    assert!(check(&model, &[]).contains(&format!("proved, but {VACUOUS}")));
     let text = check(&model, &["--verbose"]);
     assert!(text.contains("shut: as expected"), "{text}");
     assert!(
         text.contains("    proved: grant-overlap, double-grant, belief-without-end, stuck-lock\n"),
         "{text}"
     );
-    let hollow =
-        format!("    proved, but {HOLLOW}: stale-overwrite,\n      lost-update, unlocked-write\n");
-    assert!(text.contains(&hollow), "{text}");
+    let vacuous =
+        format!("    proved, but {VACUOUS}: stale-overwrite,\n      lost-update, unlocked-write\n");
+    assert!(text.contains(&vacuous), "{text}");
     let xml = check(&model, &["--format", "junit"]);
-    for property in OF_WRITES {
-        let said = format!("{property} is proved, but {HOLLOW}");
-        assert_eq!(xml.matches(&said).count(), 1, "{xml}");
+    for property in WRITE_PROPERTIES {
+        let sentence = format!("{property} is proved, but {VACUOUS}");
+        assert_eq!(xml.matches(&sentence).count(), 1, "{xml}");
     }
-    assert_eq!(xml.matches(HOLLOW).count(), 3, "{xml}");
+    assert_eq!(xml.matches(VACUOUS).count(), 3, "{xml}");
 }
 
-/// Once the store is open the same proofs are gone, and what was never taken is.
 #[test]
-fn where_writes_are_accepted_nothing_is_hollow() {
+fn no_proof_is_vacuous_if_writes_are_accepted() {
     let open = SHUT.replace("yes/no = no", "yes/no = yes");
     let found = run(&open, &[]);
     for row in found["properties"].as_array().unwrap() {
@@ -242,12 +247,12 @@ fn where_writes_are_accepted_nothing_is_hollow() {
     let never = found["never_taken"].to_string();
     assert!(!never.contains("write value"), "{never}");
     assert!(never.contains("`lock.steal` never happens"), "{never}");
-    assert!(!check(&open, &[]).contains(HOLLOW));
+    assert!(!check(&open, &[]).contains(VACUOUS));
 }
 
-/// Who has not seen everything does not know what never happens.
+/// An incomplete search cannot know that code is unreachable.
 #[test]
-fn a_search_that_was_cut_off_lists_nothing() {
+fn a_cut_off_search_reports_no_coverage() {
     let found = run(SHUT, &["--max-states", "5"]);
     assert_eq!(found["complete"], false);
     assert_eq!(found["never_taken"], serde_json::json!([]));
@@ -256,14 +261,14 @@ fn a_search_that_was_cut_off_lists_nothing() {
     }
     let text = check(SHUT, &["--max-states", "5"]);
     assert!(
-        !text.contains("Never taken") && !text.contains(HOLLOW),
+        !text.contains("Never taken") && !text.contains(VACUOUS),
         "{text}"
     );
 }
 
-/// The library's lock, store and clients are used as a whole by the study guide.
+/// The study guide executes every line of the library's lock, store and client.
 #[test]
-fn the_study_guide_takes_everything() {
+fn the_study_guide_has_full_coverage() {
     for rule in ["off", "on", "reads"] {
         let output = fencepost(&["check", "--fencing", rule, "--format", "json"]);
         let report: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -275,9 +280,9 @@ fn the_study_guide_takes_everything() {
     }
 }
 
-/// A procedure stands in a program as often as it is used.
+/// A procedure is inlined at each call site.
 #[test]
-fn a_line_that_is_reached_once_is_not_listed_for_another_use() {
+fn a_procedure_is_covered_if_one_call_site_reaches_it() {
     let model = SHUT
         .replace(
             "code = '''\nloop",
@@ -290,9 +295,8 @@ fn a_line_that_is_reached_once_is_not_listed_for_another_use() {
     assert!(!text.contains("`store.read` is never reached"), "{text}");
 }
 
-/// As it is with writes, so it is with everything that a property is about.
 #[test]
-fn a_proof_about_what_never_happens_says_so() {
+fn a_proof_without_a_reachable_effect_is_marked_vacuous() {
     let idle = "name = \"idle\"\nsummary = \"A job that nobody does\"\n[service.jobs]\ncode = '''\nstate\n  \
                 due: id\n\noperation next\n  refuse if due is none\n  return due\n\noperation plan\n  due = fresh id\n\
                 '''\n[client.worker]\ncopies = 2\ncode = '''\nloop\n  pick: retry job = jobs.next\n  run:  effect \
@@ -304,7 +308,7 @@ fn a_proof_about_what_never_happens_says_so() {
     assert_eq!(row["hollow"], "no `effect` is ever reached in this model");
 }
 
-/// What needs more messages at once than are looked at may happen all the same.
+/// A grant needs more messages in flight than the bound allows, so it may still be possible.
 #[test]
 fn a_bound_that_leaves_no_grant_gives_unknown_which_a_variant_can_expect() {
     let narrow = "name = \"narrow\"\nsummary = \"Room for one message\"\n[service.lock]\ncode = '''\nstate\n  \

@@ -9,24 +9,24 @@ mod process;
 #[path = "../common/server.rs"]
 mod server;
 
+mod authoring;
 mod check;
 mod compatibility;
 mod coverage;
 mod empty_checks;
 mod explore;
+mod informational;
+mod limits;
 mod margin;
 mod options;
-mod own_models;
 mod readme;
 mod sanitise;
 mod schedules;
 mod shared_locks;
 mod stateright;
-mod stopped;
 mod study_guide;
 mod sweep;
 mod text_report;
 mod timed;
 mod trace_files;
 mod user_properties;
-mod verbs;

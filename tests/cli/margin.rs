@@ -51,7 +51,7 @@ fn margin(arguments: &str) -> Value {
 }
 
 #[test]
-fn a_parameter_has_only_checked_points() {
+fn a_parameter_is_not_assumed_to_be_monotone() {
     let report = margin("MODEL ttl --property belief-overlap");
     assert_eq!(report["monotone"], false);
     assert_eq!(

@@ -5,15 +5,15 @@ use std::net::TcpStream;
 use std::time::Duration;
 
 use fencepost::report::Invocation;
-use fencepost::report::human::Look;
-use fencepost::study::{Effort, Section, Untold, tell};
+use fencepost::report::human::ReportOptions;
+use fencepost::study::{SearchOptions, Section, StudyError, tell};
 use fencepost_search::{Fast, Limit, Limits};
 
 use crate::process::{fencepost, stderr, stdout};
 use crate::server::Server;
 
-/// Every verb that searches, with something small to search.
-const VERBS: [&[&str]; 4] = [
+/// Every subcommand that searches, with a small model.
+const SUBCOMMANDS: [&[&str]; 4] = [
     &["check", "--fencing", "on"],
     &["sweep", "ttl=3..4"],
     &["study", "5.1"],
@@ -21,9 +21,9 @@ const VERBS: [&[&str]; 4] = [
 ];
 
 #[test]
-fn every_verb_that_searches_has_the_options_of_a_search() {
-    for verb in VERBS {
-        let help = stdout(&fencepost(&[verb[0], "--help"]));
+fn every_searching_subcommand_has_the_search_options() {
+    for subcommand in SUBCOMMANDS {
+        let help = stdout(&fencepost(&[subcommand[0], "--help"]));
         let (_, options) = help
             .split_once("Search options:")
             .unwrap_or_else(|| panic!("{help}"));
@@ -35,17 +35,21 @@ fn every_verb_that_searches_has_the_options_of_a_search() {
             "--max-memory",
             "--timeout",
         ] {
-            assert!(options.contains(option), "{}: no {option}", verb[0]);
+            assert!(options.contains(option), "{}: no {option}", subcommand[0]);
         }
         // Each section of the guide asks for the properties that it is about.
-        assert_eq!(help.contains("--property"), verb[0] != "study", "{help}");
+        assert_eq!(
+            help.contains("--property"),
+            subcommand[0] != "study",
+            "{help}"
+        );
     }
 }
 
-/// Nothing is no limit, and is refused before anything is searched: in the same words by all.
+/// The error comes before any search.
 #[test]
-fn wrong_options_are_told_alike() {
-    let mistakes: [(&[&str], &str); 7] = [
+fn invalid_options_give_the_same_error_in_every_subcommand() {
+    let cases: [(&[&str], &str); 7] = [
         (&["--threads", "0"], "0 is not in 1..=128"),
         (&["--threads", "129"], "129 is not in 1..=128"),
         (
@@ -66,46 +70,49 @@ fn wrong_options_are_told_alike() {
             "--engine stateright does not support --max-memory",
         ),
     ];
-    for verb in VERBS {
-        for (options, says) in mistakes {
-            let output = fencepost(&[verb, options].concat());
+    for subcommand in SUBCOMMANDS {
+        for (options, expected) in cases {
+            let output = fencepost(&[subcommand, options].concat());
             let message = stderr(&output);
             assert_eq!(
                 output.status.code(),
                 Some(2),
-                "{verb:?} {options:?}: {message}"
+                "{subcommand:?} {options:?}: {message}"
             );
             assert_eq!(stdout(&output), "");
-            assert!(message.contains(says), "no {says:?} in: {message}");
+            assert!(message.contains(expected), "no {expected:?} in: {message}");
             assert_eq!(message.matches("error").count(), 1, "{message}");
         }
     }
 }
 
-/// Only `check` searches together with other machines, and the others say so.
 #[test]
-fn one_verb_alone_searches_on_several_machines() {
-    for verb in &VERBS[1..] {
-        let output =
-            fencepost(&[verb, &["--hosts", "no-such-file", "--process", "0"][..]].concat());
+fn only_check_accepts_hosts() {
+    for subcommand in &SUBCOMMANDS[1..] {
+        let output = fencepost(
+            &[
+                subcommand,
+                &["--hosts", "no-such-file", "--process", "0"][..],
+            ]
+            .concat(),
+        );
         let message = stderr(&output);
         assert_eq!(output.status.code(), Some(2), "{message}");
-        let says = format!("`{}` searches on one machine only", verb[0]);
-        assert!(message.contains(&says), "{message}");
+        let expected = format!("`{}` searches on one machine only", subcommand[0]);
+        assert!(message.contains(&expected), "{message}");
     }
 }
 
-/// How a space is walked changes nothing of what is said of it.
 #[test]
 #[ignore = "exhaustive"]
-fn the_study_guide_is_told_alike_by_all_engines() {
-    let told = |options: &[&str]| {
+fn study_output_is_independent_of_the_search_options() {
+    let output_with = |options: &[&str]| {
         let output = fencepost(&[&["study", "5.1"], options].concat());
         assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
         stdout(&output)
     };
-    let plain = told(&["--engine", "plain"]);
-    assert!(plain.contains("stuck-lock"), "a search is told");
+    let plain = output_with(&["--engine", "plain"]);
+    assert!(plain.contains("stuck-lock"), "a search is reported");
     for options in [
         &[][..],
         &["--threads", "1"],
@@ -121,32 +128,33 @@ fn the_study_guide_is_told_alike_by_all_engines() {
             "1000000",
         ],
     ] {
-        assert_eq!(told(options), plain, "{options:?}");
+        assert_eq!(output_with(options), plain, "{options:?}");
     }
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn a_sweep_says_the_same_with_any_number_of_threads() {
-    let told = |options: &[&str]| {
+fn sweep_output_is_independent_of_the_thread_count() {
+    let output_with = |options: &[&str]| {
         let output = fencepost(&[&["sweep", "pause=11..14", "ttl=12..14"], options].concat());
         assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
         stdout(&output)
     };
-    let one = told(&["--threads", "1"]);
+    let one = output_with(&["--threads", "1"]);
     for options in [
         &[][..],
         &["--threads", "4"],
         &["--timeout", "600", "--max-memory", "512"],
     ] {
-        assert_eq!(told(options), one, "{options:?}");
+        assert_eq!(output_with(options), one, "{options:?}");
     }
 }
 
-/// The heading is there, so that it is clear what is unknown; the next section may be small enough.
+/// The heading shows which result is unknown. Later sections still run, since they may be small
+/// enough.
 #[test]
 #[ignore = "exhaustive"]
-fn a_section_whose_search_is_cut_off_says_nothing_else() {
+fn a_cut_off_study_section_prints_only_its_heading_and_the_limit() {
     let output = fencepost(&["study", "5.1", "--max-states", "10"]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
     let text = stdout(&output);
@@ -164,16 +172,15 @@ fn a_section_whose_search_is_cut_off_says_nothing_else() {
     let text = stdout(&all);
     assert!(
         text.contains("9  The seven questions"),
-        "the others are told: {text}"
+        "later sections are printed: {text}"
     );
-    // 5.1, 6.5, 7.2 and 9 search; what the others say is read off runs.
+    // 5.1, 6.5, 7.2 and 9 search; the other sections only execute schedules.
     assert_eq!(text.matches("CUT OFF").count(), 4, "{text}");
 }
 
-/// The time is that of all searches together, and is told as it was asked for.
 #[test]
-fn a_section_says_nothing_once_the_time_is_up() {
-    let look = Look::plain(Invocation {
+fn a_timeout_cuts_off_only_study_sections_that_search() {
+    let report_options = ReportOptions::plain(Invocation {
         program: "fencepost".to_string(),
         explorer: ([127, 0, 0, 1], 3000).into(),
     });
@@ -182,19 +189,19 @@ fn a_section_says_nothing_once_the_time_is_up() {
         ..Limits::default()
     };
     let fast = Fast::default();
-    let effort = Effort::new(&fast, limits);
+    let search_options = SearchOptions::new(&fast, limits);
     assert_eq!(
-        tell(Section::NoExpiry, &look, &effort),
-        Err(Untold::CutOff(Limit::Time(Duration::ZERO)))
+        tell(Section::NoExpiry, &report_options, &search_options),
+        Err(StudyError::CutOff(Limit::Time(Duration::ZERO)))
     );
     assert!(
-        tell(Section::Corrupted, &look, &effort).is_ok(),
+        tell(Section::Corrupted, &report_options, &search_options).is_ok(),
         "it searches nothing"
     );
 }
 
 #[test]
-fn a_sweep_knows_nothing_of_a_cell_that_was_cut_off() {
+fn a_cut_off_sweep_cell_is_unknown() {
     let output = fencepost(&["sweep", "ttl=3..4", "--max-states", "10"]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
     assert!(
@@ -204,11 +211,11 @@ fn a_sweep_knows_nothing_of_a_cell_that_was_cut_off() {
     );
     let output = fencepost(&["sweep", "ttl=3..60", "study-guide", "--timeout", "1"]);
     let text = stdout(&output);
-    let is_told = text.contains("by the limit of 1 s") || output.status.code() == Some(0);
-    assert!(is_told, "{text}");
+    let is_reported = text.contains("by the limit of 1 s") || output.status.code() == Some(0);
+    assert!(is_reported, "{text}");
 }
 
-/// What the Explorer's page says: the verdicts that a search with these options has.
+/// The Explorer's start page, with the verdicts of a search with these options.
 fn page(options: &[&str]) -> String {
     let mut command = crate::server::command("study-guide", "127.0.0.1:0");
     command.args(options);
@@ -223,7 +230,7 @@ fn page(options: &[&str]) -> String {
 }
 
 #[test]
-fn the_explorer_searches_as_it_is_told() {
+fn explore_applies_the_search_options() {
     let whole = page(&[
         "--property",
         "lost-update",
@@ -253,7 +260,7 @@ fn the_explorer_searches_as_it_is_told() {
 }
 
 #[test]
-fn a_mistake_about_an_option_ends_with_the_usage_of_its_verb() {
+fn an_option_error_shows_the_usage_of_its_subcommand() {
     for options in [
         &["--format", "json", "--format", "human"][..],
         &["--out", "x"],
@@ -273,10 +280,10 @@ fn a_mistake_about_an_option_ends_with_the_usage_of_its_verb() {
     );
 }
 
-/// It has no end, and was read until the memory was full.
+/// Reading it to the end would exhaust memory.
 #[cfg(unix)]
 #[test]
-fn a_list_of_hosts_without_an_end_is_refused() {
+fn an_endless_host_list_is_rejected() {
     let output = fencepost(&["check", "--hosts", "/dev/zero", "--process", "0"]);
     let message = stderr(&output);
     assert_eq!(output.status.code(), Some(2), "{message}");

@@ -9,7 +9,7 @@ use proptest::test_runner::Config;
 
 use crate::common::effort::cases;
 
-/// What a hostile text is made of: the beginnings of commands, and what moves a cursor.
+/// Fragments of hostile text: CI command prefixes and terminal control sequences.
 const PIECES: [&str; 14] = [
     "::error::",
     "::stop-commands::zz",
@@ -32,7 +32,7 @@ fn hostile() -> impl Strategy<Value = String> {
     pieces.prop_map(|pieces| format!("x{}", pieces.concat()))
 }
 
-/// A text of TOML that means this one.
+/// The text as a TOML string literal.
 fn toml(text: &str) -> String {
     let mut quoted = String::from("\"");
     for c in text.chars() {
@@ -41,27 +41,32 @@ fn toml(text: &str) -> String {
     quoted + "\""
 }
 
-/// A model with a variant that is not as expected, and a schedule of it.
+/// Writes a model with an unmet expectation, a schedule, a host list and an invalid file, all
+/// containing the text.
 fn write(directory: &Path, text: &str) {
-    let said = toml(text);
+    let with_text = toml(text);
     let model = format!(
-        "name = \"x\"\nsummary = {said}\nsource = {said}\n[lock]\nservers = 1\nttl = 2\ntoken = \"counter\"\n\
+        "name = \"x\"\nsummary = {with_text}\nsource = {with_text}\n[lock]\nservers = 1\nttl = 2\ntoken = \"counter\"\n\
          [[client]]\nname = \"A\"\nprogram = [\"acquire\", \"read\", \"write\", \"release\"]\nrounds = 1\n\
          [[client]]\nname = \"B\"\nprogram = [\"acquire\", \"read\", \"write\", \"release\"]\nrounds = 1\n\
          [resource]\nfencing = \"off\"\n[adversary]\npauses = \"any\"\n\
-         [[variant]]\nname = \"v\"\nsummary = {said}\nexpect = {{ lost-update = \"proved within bounds\" }}\n"
+         [[variant]]\nname = \"v\"\nsummary = {with_text}\nexpect = {{ lost-update = \"proved within bounds\" }}\n"
     );
     std::fs::write(directory.join("model.toml"), model).unwrap();
     let schedule = format!(
-        "summary = {said}\nsource = {said}\nmodel = \"study-guide\"\nfirst = [\"A\", \"B\"]\n\
+        "summary = {with_text}\nsource = {with_text}\nmodel = \"study-guide\"\nfirst = [\"A\", \"B\"]\n\
          [[client]]\nname = \"A\"\narrives = 0\n[[client]]\nname = \"B\"\narrives = 3\n"
     );
     std::fs::write(directory.join("schedule.toml"), schedule).unwrap();
     std::fs::write(directory.join("hosts"), text).unwrap();
-    std::fs::write(directory.join("wrong.toml"), format!("{said} = {said}\n")).unwrap();
+    std::fs::write(
+        directory.join("wrong.toml"),
+        format!("{with_text} = {with_text}\n"),
+    )
+    .unwrap();
 }
 
-/// Every way to make the program repeat a text.
+/// Every command line that echoes the text.
 fn commands(text: &str) -> Vec<Vec<String>> {
     let check = "check model.toml";
     let fixed = [
@@ -81,7 +86,7 @@ fn commands(text: &str) -> Vec<Vec<String>> {
         "models model.toml --expanded".to_string(),
     ];
     let words = |line: &String| line.split(' ').map(String::from).collect::<Vec<_>>();
-    let said = [
+    let with_text = [
         "",
         "check",
         "run",
@@ -105,12 +110,12 @@ fn commands(text: &str) -> Vec<Vec<String>> {
         "sweep ttl=1..2 --svg",
         "explore --addr",
     ];
-    let said = said.iter().map(|line| {
+    let with_text = with_text.iter().map(|line| {
         let line = line.split(' ').filter(|word| !word.is_empty());
         let text = text.to_string() + "/y";
         line.map(String::from).chain([text]).collect()
     });
-    fixed.iter().map(words).chain(said).collect()
+    fixed.iter().map(words).chain(with_text).collect()
 }
 
 fn run(directory: &Path, arguments: &[String], text: &str, color: bool) -> Output {
@@ -145,10 +150,10 @@ fn without_colour(text: &str) -> String {
     plain
 }
 
-/// What is wrong with a text that is shown, if something is.
-fn obeyed(text: &str) -> Option<String> {
+/// The first control character or CI command in the output, if any.
+fn injection(text: &str) -> Option<String> {
     let bad = |c: &char| !matches!(c, '\n' | '\t') && (c.is_control() || *c == '\u{202e}');
-    // Lines may end as they do in some editors.
+    // CRLF line endings are allowed.
     if let Some(c) = text.replace("\r\n", "\n").chars().find(bad) {
         return Some(format!("{c:?}"));
     }
@@ -166,7 +171,7 @@ proptest! {
     #![proptest_config(Config { max_shrink_iters: 20, ..cases(1, 3) })]
 
     #[test]
-    fn nothing_that_is_said_is_obeyed(text in hostile(), color: bool) {
+    fn user_text_cannot_inject_terminal_or_ci_commands(text in hostile(), color: bool) {
         let home = tempfile::tempdir().unwrap();
         write(home.path(), &text);
         for arguments in commands(&text) {
@@ -174,15 +179,14 @@ proptest! {
             for stream in [&output.stdout, &output.stderr] {
                 let shown = String::from_utf8(stream.clone()).unwrap();
                 let shown = if color { without_colour(&shown) } else { shown };
-                prop_assert_eq!(obeyed(&shown), None, "{:?}:\n{}", arguments, shown);
+                prop_assert_eq!(injection(&shown), None, "{:?}:\n{}", arguments, shown);
             }
         }
     }
 }
 
-/// A summary that wraps to a command, which is what was found first.
 #[test]
-fn a_line_that_wraps_begins_no_command() {
+fn line_wrapping_cannot_start_a_ci_command() {
     let home = tempfile::tempdir().unwrap();
     let text = &format!("{} ::stop-commands::zz", ["word"; 14].join(" "));
     write(home.path(), text);
@@ -200,16 +204,15 @@ fn a_line_that_wraps_begins_no_command() {
     assert!(shown.contains("\n::error file=model.toml,"), "{shown}");
 }
 
-/// Sanitising leaves machine-readable output unchanged.
 #[test]
 #[ignore = "exhaustive"]
-fn what_is_ours_is_shown_as_it_is() {
+fn sanitising_leaves_generated_output_unchanged() {
     let home = tempfile::tempdir().unwrap();
     let trace = "check --fencing off --property lost-update --trace-format";
     let shells = ["bash", "elvish", "fish", "powershell", "zsh"];
     let shells = shells.map(|shell| format!("completions {shell}"));
-    let forms = ["timeline", "svg", "html", "mermaid", "itf", "json"];
-    let forms = forms.map(|form| format!("{trace} {form}"));
+    let formats = ["timeline", "svg", "html", "mermaid", "itf", "json"];
+    let formats = formats.map(|format_name| format!("{trace} {format_name}"));
     let others = [
         "man",
         "man check",
@@ -223,7 +226,7 @@ fn what_is_ours_is_shown_as_it_is() {
     ];
     for line in shells
         .iter()
-        .chain(&forms)
+        .chain(&formats)
         .map(String::as_str)
         .chain(others)
     {

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::path::Path;
 
 use fencepost::check::rendered;
-use fencepost::schedule::{Plan, Ran, ScheduleFile, catalogue};
+use fencepost::schedule::{Execution, Plan, ScheduleFile, catalogue};
 use fencepost_loader::{Override, SpecError};
 use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::PropertySet;
@@ -14,7 +14,7 @@ use proptest::prelude::*;
 use crate::common::effort::cases;
 use crate::process::{fencepost, stderr, stdout};
 
-/// A schedule without mistakes.
+/// A valid schedule.
 const VALID: &str = r#"summary = "a test"
 model   = "study-guide"
 first   = ["B", "A"]
@@ -42,10 +42,10 @@ fn parse(text: &str) -> Result<ScheduleFile, Vec<SpecError>> {
     ScheduleFile::parse("story.toml", text, None)
 }
 
-/// The schedule read and executed.
-fn ran(text: &str) -> Result<Ran, String> {
-    let ran = parse(text).and_then(|file| file.run(&[]));
-    ran.map_err(|errors| rendered(&errors, false))
+/// Parses and executes a schedule.
+fn execution(text: &str) -> Result<Execution, String> {
+    let execution = parse(text).and_then(|file| file.run(&[]));
+    execution.map_err(|errors| rendered(&errors, false))
 }
 
 fn changed(from: &str, to: &str) -> String {
@@ -53,17 +53,17 @@ fn changed(from: &str, to: &str) -> String {
     VALID.replacen(from, to, 1)
 }
 
-/// What a person is told about each of these changes, one below the other.
+/// The error reports for these edits of `VALID`, concatenated.
 fn reports(changes: &[(&str, &str)]) -> String {
     changes.iter().fold(String::new(), |mut text, (from, to)| {
-        let error = ran(&changed(from, to)).expect_err(to);
+        let error = execution(&changed(from, to)).expect_err(to);
         let _ = writeln!(text, "{error}\n");
         text
     })
 }
 
 #[test]
-fn the_built_in_schedules_are_the_directory_and_say_where_they_come_from() {
+fn built_in_schedules_match_their_directory_and_cite_a_source() {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("models/schedules");
     let files: BTreeSet<_> = std::fs::read_dir(directory)
         .unwrap()
@@ -80,9 +80,8 @@ fn the_built_in_schedules_are_the_directory_and_say_where_they_come_from() {
     }
 }
 
-/// Each run, as printed, and its exit code.
 #[test]
-fn every_built_in_schedule_is_told_as_reviewed() {
+fn built_in_schedules_match_their_snapshots() {
     let commands: [(&str, &[&str], i32); 8] = [
         ("study_guide", &["study-guide"], 1),
         ("study_guide_fenced", &["study-guide", "--fencing", "on"], 0),
@@ -122,8 +121,8 @@ fn every_built_in_schedule_is_told_as_reviewed() {
     }
 }
 
-/// A schedule in a model of the catalogue, in which things happen without a step of a client.
-fn happening(model: &str, happens: &str) -> String {
+/// A schedule of a catalogue model with these environment events.
+fn with_events(model: &str, happens: &str) -> String {
     format!(
         r#"model   = {model}
 first   = ["A", "B"]
@@ -143,23 +142,25 @@ rounds  = 9
     )
 }
 
-/// What happened in the run, each event in a sentence with its tick.
-fn told(text: &str) -> Vec<String> {
-    let trace = ran(text).unwrap_or_else(|error| panic!("{error}")).trace;
-    let tell = |position: usize| {
+/// Each event of the execution, with its tick.
+fn described(text: &str) -> Vec<String> {
+    let trace = execution(text)
+        .unwrap_or_else(|error| panic!("{error}"))
+        .trace;
+    let describe = |position: usize| {
         let event = fencepost::trace::describe_event(&trace, position);
         format!("{} {event}", trace.steps[position].tick)
     };
-    (0..trace.steps.len()).map(tell).collect()
+    (0..trace.steps.len()).map(describe).collect()
 }
 
 #[test]
-fn messages_arrive_when_it_is_written_or_else_as_soon_as_they_can() {
+fn messages_arrive_as_scheduled_or_else_as_early_as_possible() {
     let slow = "\"redis-single\"\nset = { \"network.delay\" = [1, 3] }";
     let set = |happens: &str| {
-        let told = told(&happening(slow, happens));
+        let described = described(&with_events(slow, happens));
         let arrives = |event: &&String| event.contains("A's set arrives");
-        told.iter().find(arrives).unwrap().clone()
+        described.iter().find(arrives).unwrap().clone()
     };
     assert_eq!(set(""), "1 A's set arrives: A [1, 9)");
     assert_eq!(
@@ -170,19 +171,19 @@ fn messages_arrive_when_it_is_written_or_else_as_soon_as_they_can() {
 }
 
 #[test]
-fn clocks_run_and_servers_restart_as_it_is_written() {
+fn clock_rates_and_restarts_follow_the_schedule() {
     let clocks = "\"elected-by-a-faster-clock\"\nset = { speed = 4 }";
     assert_eq!(
-        told(&happening(clocks, ""))[0],
+        described(&with_events(clocks, ""))[0],
         "0 all clocks show true time"
     );
-    let events = told(&happening(clocks, r#""0 B's clock runs at 2""#));
+    let events = described(&with_events(clocks, r#""0 B's clock runs at 2""#));
     assert_eq!(events[0], "0 B's clock runs at 2");
-    let restarts = happening(
+    let restarts = with_events(
         r#""fence-forgotten-by-a-restart""#,
         r#""3 node restarts", "5 node restarts""#,
     );
-    let events = told(&restarts);
+    let events = described(&restarts);
     let restarts = events
         .iter()
         .filter(|event| event.ends_with("node restarts"));
@@ -190,53 +191,57 @@ fn clocks_run_and_servers_restart_as_it_is_written() {
 }
 
 #[test]
-fn what_cannot_happen_is_told() {
+fn impossible_events_are_errors() {
     let redis = r#""redis-single""#;
     let texts = [
-        happening(redis, r#""3 redis crashes""#),
-        happening(redis, r#""1 B's save arrives""#),
-        happening(redis, r#""16 A's set arrives""#),
-        happening(redis, r#""soon A's set arrives", 7"#),
+        with_events(redis, r#""3 redis crashes""#),
+        with_events(redis, r#""1 B's save arrives""#),
+        with_events(redis, r#""16 A's set arrives""#),
+        with_events(redis, r#""soon A's set arrives", 7"#),
     ];
-    let told = texts.iter().fold(String::new(), |mut told, text| {
-        let _ = writeln!(told, "{}\n", ran(text).expect_err(text));
-        told
+    let described = texts.iter().fold(String::new(), |mut described, text| {
+        let _ = writeln!(described, "{}\n", execution(text).expect_err(text));
+        described
     });
-    snapshot!("happenings", told);
+    snapshot!("impossible_events", described);
 }
 
-/// What can happen is there to be copied: each in full, those first that are most like what is written.
+/// The possible partitions are listed in full, the closest match first.
 #[test]
-fn a_partition_that_cannot_be_is_told_with_those_that_can() {
+fn an_impossible_partition_lists_the_possible_ones() {
     let redis = "\"redis-failover\"\nset = { \"network.partition.times\" = 1 }";
     let wrong = "A and redis 2 are cut off from B, redis 1 and redis 3";
-    let told = ran(&happening(redis, &format!("\"0 {wrong}\""))).expect_err("it cannot be");
+    let described =
+        execution(&with_events(redis, &format!("\"0 {wrong}\""))).expect_err("it cannot be");
     let right = "`A and redis 2 are cut off from B and redis 1, 3`";
-    assert!(told.contains(right) && told.contains(" more"), "{told}");
+    assert!(
+        described.contains(right) && described.contains(" more"),
+        "{described}"
+    );
     let right = right.trim_matches('`');
-    let events = self::told(&happening(redis, &format!("\"0 {right}\"")));
+    let events = self::described(&with_events(redis, &format!("\"0 {right}\"")));
     assert!(events.contains(&format!("0 {right}")), "{events:?}");
 }
 
 /// A step can be written as `check` shows it.
 #[test]
-fn steps_are_written_with_their_labels_or_as_a_timeline_says_them() {
+fn steps_can_be_named_by_label_or_by_timeline_text() {
     let steps = |steps: &str| {
         format!("model = \"redis-single\"\n[[client]]\nname = \"A\"\nsteps = [{steps}]\n")
     };
-    let by_label = told(&steps(r#""0 acquire", "2 acquire""#));
-    let by_words = told(&steps(r#""0 sends set", "2 acts as holder""#));
+    let by_label = described(&steps(r#""0 acquire", "2 acquire""#));
+    let by_words = described(&steps(r#""0 sends set", "2 acts as holder""#));
     assert_eq!(by_label, by_words);
-    let wrong = ran(&steps(r#""0 sends set", "2 sends save""#)).expect_err("it holds first");
+    let wrong = execution(&steps(r#""0 sends set", "2 sends save""#)).expect_err("it holds first");
     assert!(
         wrong.contains("`2 acquire`") && wrong.contains("`acts as holder`"),
         "{wrong}"
     );
 }
 
-/// The command at the end explores the world of the schedule.
+/// The command checks the schedule's model.
 #[test]
-fn the_command_at_the_end_can_be_pasted() {
+fn the_suggested_check_command_finds_a_violation() {
     for (name, _) in catalogue::entries() {
         let text = stdout(&fencepost(&["run", name]));
         let words = shlex::split(text.lines().last().unwrap()).unwrap();
@@ -253,8 +258,8 @@ fn the_command_at_the_end_can_be_pasted() {
 
 #[test]
 fn a_schedule_is_executed_as_written() {
-    let ran = ran(VALID).unwrap();
-    let acts: Vec<_> = ran
+    let execution = execution(VALID).unwrap();
+    let acts: Vec<_> = execution
         .trace
         .steps
         .iter()
@@ -269,14 +274,14 @@ fn a_schedule_is_executed_as_written() {
 
 /// Within a tick the order is that of `first`, then that of the model.
 #[test]
-fn who_goes_first_decides_who_is_granted() {
-    let story = |first: &str| {
+fn client_order_within_a_tick_decides_the_first_grant() {
+    let schedule_text = |first: &str| {
         format!(
             "model = \"study-guide\"\n{first}\n[[client]]\nname = \"B\"\narrives = 0\n\
              [[client]]\nname = \"A\"\narrives = 0\n"
         )
     };
-    let token_of_a = |first: &str| ran(&story(first)).unwrap().token(0);
+    let token_of_a = |first: &str| execution(&schedule_text(first)).unwrap().token(0);
     assert_eq!(
         token_of_a(""),
         Some(1),
@@ -287,25 +292,25 @@ fn who_goes_first_decides_who_is_granted() {
 }
 
 #[test]
-fn a_pause_as_long_as_the_model_allows_ends_by_itself() {
-    let story = |length: u16| {
+fn a_pause_can_last_up_to_the_models_maximum() {
+    let schedule_text = |length: u16| {
         format!(
             "model = \"study-guide\"\nset = {{ \"adversary.pauses\" = {{ count = 1, length = {length} }} }}\n\
              [[client]]\nname = \"A\"\narrives = 0\npauses = [{{ from = 2, to = 16 }}]\n"
         )
     };
     for length in [14, 15] {
-        let ran = ran(&story(length)).unwrap();
-        assert_eq!(ran.writes(0), [(16, true)], "{length}");
+        let execution = execution(&schedule_text(length)).unwrap();
+        assert_eq!(execution.writes(0), [(16, true)], "{length}");
     }
-    let error = ran(&story(13)).unwrap_err();
+    let error = execution(&schedule_text(13)).unwrap_err();
     assert!(error.contains("13 ticks at most"), "{error}");
 }
 
 #[test]
-fn mistakes_in_schedules_are_shown_where_they_are() {
+fn schedule_errors_point_at_their_source() {
     snapshot!(
-        "mistakes_of_the_file",
+        "errors_in_the_file",
         reports(&[
             ("model   = \"study-guide\"\n", ""),
             ("\"study-guide\"", "\"study-gide\""),
@@ -322,7 +327,7 @@ fn mistakes_in_schedules_are_shown_where_they_are() {
         ])
     );
     snapshot!(
-        "mistakes_of_clients",
+        "errors_in_clients",
         reports(&[
             ("arrives = 0\n", ""),
             ("arrives = 0", "arrives = 3"),
@@ -343,7 +348,7 @@ fn mistakes_in_schedules_are_shown_where_they_are() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn what_the_world_does_not_allow_is_shown_where_it_is_written() {
+fn steps_that_the_model_forbids_point_at_their_source() {
     let set = |set: &str| format!("until   = 30\nset     = {{ {set} }}");
     let no_pauses = set("\"adversary.pauses\" = \"none\"");
     let not_pausable = set("\"client.B.pausable\" = false");
@@ -354,7 +359,7 @@ fn what_the_world_does_not_allow_is_shown_where_it_is_written() {
     let again = set("\"client.A.arrives\" = 0");
     let stuck = "set     = { \"lock.expiry\" = \"never\" }";
     snapshot!(
-        "obstacles",
+        "forbidden_steps",
         reports(&[
             ("13 read", "13 write"),
             ("12 acquire", "2 read"),
@@ -373,7 +378,7 @@ fn what_the_world_does_not_allow_is_shown_where_it_is_written() {
             ),
         ])
     );
-    assert!(ran(&changed("until   = 30", &one_round)).is_ok());
+    assert!(execution(&changed("until   = 30", &one_round)).is_ok());
     let two =
         changed("until   = 30", &one_round).replacen("arrives = 0", "arrives = 0\nrounds  = 2", 1);
     let endless = VALID
@@ -388,13 +393,13 @@ fn what_the_world_does_not_allow_is_shown_where_it_is_written() {
             "arrives = 3",
             1,
         );
-    let more = [two, endless].map(|text| ran(&text).unwrap_err());
-    snapshot!("obstacles_of_rounds_and_ends", more.join("\n\n"));
+    let more = [two, endless].map(|text| execution(&text).unwrap_err());
+    snapshot!("forbidden_rounds_and_endless_runs", more.join("\n\n"));
 }
 
-/// One clear message on standard error, and exit code 2.
+/// Each case prints one message on standard error and exits with 2.
 #[test]
-fn mistakes_on_the_command_line_are_told_once() {
+fn invalid_arguments_give_one_error() {
     let directory = tempfile::tempdir().unwrap();
     let path = |name: &str, text: &str| {
         let path = directory.path().join(name);
@@ -407,10 +412,10 @@ fn mistakes_on_the_command_line_are_told_once() {
         &changed("\"study-guide\"", "\"missing.toml\""),
     );
     let zero = path("zero.toml", &changed("until   = 30", "until = 0"));
-    let story = path("a story.toml", VALID);
-    let world = path("a world.toml", include_str!("../common/valid.toml"));
+    let schedule_text = path("a story.toml", VALID);
+    let model_path = path("a model.toml", include_str!("../common/valid.toml"));
     let folder = directory.path().to_str().unwrap();
-    let mistakes: [(&[&str], &[&str]); 14] = [
+    let cases: [(&[&str], &[&str]); 14] = [
         (&["run"], &["SCHEDULE"]),
         (
             &["run", "study-gide"],
@@ -436,7 +441,7 @@ fn mistakes_on_the_command_line_are_told_once() {
             &["cannot be paused", "study-guide.toml"],
         ),
         (
-            &["check", &story],
+            &["check", &schedule_text],
             &[
                 "this is a schedule, not a model",
                 "a story.toml:2",
@@ -449,7 +454,7 @@ fn mistakes_on_the_command_line_are_told_once() {
             &["fencepost run models/schedules/kleppmann-2016.toml"],
         ),
         (
-            &["run", &world],
+            &["run", &model_path],
             &["this is a model, not a schedule", "fencepost check '"],
         ),
         (&["run", "no-expiry"], &["fencepost check no-expiry"]),
@@ -458,7 +463,7 @@ fn mistakes_on_the_command_line_are_told_once() {
             &["8.1", "6.5", "Where the effect vanishes"],
         ),
     ];
-    for (arguments, fragments) in mistakes {
+    for (arguments, fragments) in cases {
         let output = fencepost(arguments);
         let message = stderr(&output);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}: {message}");
@@ -470,9 +475,8 @@ fn mistakes_on_the_command_line_are_told_once() {
     }
 }
 
-/// A schedule beside its own model.
 #[test]
-fn a_model_is_looked_for_beside_the_schedule() {
+fn a_model_path_is_relative_to_the_schedule() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("story.toml");
     std::fs::write(&file, changed("\"study-guide\"", "\"mine.toml\"")).unwrap();
@@ -486,7 +490,7 @@ fn a_model_is_looked_for_beside_the_schedule() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn study_tells_all_sections_and_succeeds() {
+fn study_prints_all_sections_and_succeeds() {
     let output = fencepost(&["study"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
@@ -497,7 +501,8 @@ fn study_tells_all_sections_and_succeeds() {
     assert!(text.contains(&stdout(&one)));
 }
 
-/// Any schedule that can be executed is a path of the world: each event is possible in its state.
+/// Whether each event of the execution is enabled in its state. True if the schedule cannot be
+/// executed.
 fn is_a_path(plan: &Plan, file: &ScheduleFile, overrides: &[Override]) -> bool {
     let model = file.in_model(overrides).unwrap();
     let Ok(events) = fencepost::schedule::execute(&model, plan) else {
@@ -513,7 +518,7 @@ fn is_a_path(plan: &Plan, file: &ScheduleFile, overrides: &[Override]) -> bool {
 }
 
 #[test]
-fn every_built_in_schedule_is_a_path_of_its_world() {
+fn every_built_in_schedule_is_a_path_of_its_model() {
     for (name, _) in catalogue::entries() {
         let file = catalogue::resolve_built_in(name).unwrap();
         let plan = file.plan(&file.in_model(&[]).unwrap()).unwrap();
@@ -524,34 +529,34 @@ fn every_built_in_schedule_is_a_path_of_its_world() {
 proptest! {
     #![proptest_config(cases(8, 64))]
     #[test]
-    fn every_run_is_a_path_of_the_world(
+    fn random_schedules_are_paths_of_the_model(
         ttl in 1..30_u16, from in 1..20_u64, length in 1..30_u64, arrives in 0..40_u64, b_first: bool,
     ) {
         let file = catalogue::resolve_built_in("study-guide").unwrap();
         let overrides = [Override::parse(&format!("lock.ttl={ttl}")).unwrap()];
-        let story = format!(
+        let schedule_text = format!(
             "model = \"study-guide\"\nfirst = [{}]\n[[client]]\nname = \"A\"\narrives = 0\n\
              pauses = [{{ from = {from}, to = {} }}]\n[[client]]\nname = \"B\"\narrives = {arrives}\n",
             if b_first { "\"B\"" } else { "\"A\"" },
             from + length,
         );
-        let plan = parse(&story).unwrap().plan(&file.in_model(&[]).unwrap()).unwrap();
+        let plan = parse(&schedule_text).unwrap().plan(&file.in_model(&[]).unwrap()).unwrap();
         prop_assert!(is_a_path(&plan, &file, &overrides));
     }
 
     #[test]
-    fn no_text_panics(text in "\\PC*", position in 0..VALID.len()) {
+    fn mutated_schedules_do_not_panic(text in "\\PC*", position in 0..VALID.len()) {
         let mut mangled = VALID.to_string();
         if mangled.is_char_boundary(position) {
             mangled.insert_str(position, &text);
         }
-        let _ = ran(&mangled);
+        let _ = execution(&mangled);
     }
 }
 
-/// None of these mistakes follows from another.
+/// The errors are independent of one another.
 #[test]
-fn all_mistakes_of_a_schedule_are_told_at_once() {
+fn all_errors_in_a_schedule_are_reported_together() {
     let text = "model = \"study-guide\"\nspeed = 3\nfirst = [\"Z\"]\nuntil = \"late\"\n\
                 [[client]]\nname = \"A\"\narrives = 0\nrounds = 0\npauses = [{ from = 2 }, { to = 3 }]\n\
                 [[client]]\nname = \"B\"\nsteps = [\"1 acquire\", \"2 jump\", \"1 read\"]\n";
@@ -566,9 +571,9 @@ fn all_mistakes_of_a_schedule_are_told_at_once() {
     );
 }
 
-/// A client that waits for so many ticks needs no step meanwhile, and none once it has come to its end.
+/// A client needs no step while it waits or after it has stopped.
 #[test]
-fn a_client_waits_as_its_program_says() {
+fn a_wait_statement_needs_no_scheduled_step() {
     let directory = tempfile::tempdir().unwrap();
     let write = |name: &str, text: &str| std::fs::write(directory.path().join(name), text).unwrap();
     write(

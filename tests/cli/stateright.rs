@@ -77,8 +77,12 @@ fn both_pages_show_user_properties() {
         "{state}"
     );
 
-    let way = get(addr, &format!("/way{}", &path[1..]));
-    let last = way["account"]["steps"].as_array().unwrap().last().unwrap();
+    let timeline = get(addr, &format!("/way{}", &path[1..]));
+    let last = timeline["account"]["steps"]
+        .as_array()
+        .unwrap()
+        .last()
+        .unwrap();
     assert_eq!(
         last["violates"],
         serde_json::json!(["assertions", "exclusive"])

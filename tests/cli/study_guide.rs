@@ -17,10 +17,10 @@ use fencepost_trace::{LeaseInterval, describe_event};
 
 use crate::common::effort::sample;
 
-/// A figure: the section that states it, what it is, what a run says, and what the guide states.
+/// A figure: its section, its name, the computed value and the value that the guide states.
 struct Figure(&'static str, &'static str, String, &'static str);
 
-/// Shows all figures that are not as stated.
+/// Fails with a list of all figures that differ from the guide.
 fn assert_as_stated(figures: &[Figure]) {
     let wrong: Vec<_> = figures
         .iter()
@@ -51,15 +51,15 @@ fn shown<T: std::fmt::Debug>(found: Option<T>) -> String {
 }
 
 /// The lease of the client as every server kept it.
-fn lease(ran: &Execution, client: ClientId) -> String {
-    let mut leases: Vec<_> = ran
+fn lease(execution: &Execution, client: ClientId) -> String {
+    let mut leases: Vec<_> = execution
         .trace
         .leases
         .iter()
         .filter(|lease| lease.client == client)
         .map(interval)
         .collect();
-    assert_eq!(leases.len(), usize::from(ran.model.servers()));
+    assert_eq!(leases.len(), usize::from(execution.model.servers()));
     leases.dedup();
     leases.join(" and ")
 }
@@ -69,11 +69,11 @@ fn interval(lease: &LeaseInterval) -> String {
 }
 
 /// Who holds the lock at this tick, by name.
-fn holder(ran: &Execution, tick: u64) -> String {
-    let holders = ran.trace.holders_at(0, tick);
+fn holder(execution: &Execution, tick: u64) -> String {
+    let holders = execution.trace.holders_at(0, tick);
     let names: Vec<_> = holders
         .iter()
-        .map(|client| ran.model.client_name(*client))
+        .map(|client| execution.model.client_name(*client))
         .collect();
     if names.is_empty() {
         "nobody".to_string()
@@ -82,15 +82,15 @@ fn holder(ran: &Execution, tick: u64) -> String {
     }
 }
 
-fn is_stale(ran: &Execution) -> bool {
-    ran.violations().contains(Property::StaleOverwrite)
+fn is_stale(execution: &Execution) -> bool {
+    execution.violations().contains(Property::StaleOverwrite)
 }
 
 /// A line for each event.
-fn log(ran: &Execution) -> Vec<String> {
-    let steps = ran.trace.steps.iter().enumerate();
+fn log(execution: &Execution) -> Vec<String> {
+    let steps = execution.trace.steps.iter().enumerate();
     let line = |(position, step): (usize, &fencepost_trace::Step)| {
-        let event = describe_event(&ran.trace, position);
+        let event = describe_event(&execution.trace, position);
         format!("{}: {event}", step.tick)
     };
     steps.map(line).collect()
@@ -121,10 +121,14 @@ fn without_expiry_there_is_a_deadlock_and_no_corruption() {
 // 6.1 and 6.2: the run, and who holds the lock when.
 #[test]
 fn the_corrupted_run_has_the_figures_of_the_guide() {
-    let ran = guide().run().unwrap();
-    let writes = |client| format!("{:?}", ran.writes(client));
+    let execution = guide().run().unwrap();
+    let writes = |client| format!("{:?}", execution.writes(client));
     let paused = |tick| {
-        let seen = ran.trace.steps.iter().filter(|step| step.seen_at() == tick);
+        let seen = execution
+            .trace
+            .steps
+            .iter()
+            .filter(|step| step.seen_at() == tick);
         let seen = seen.flat_map(|step| &step.seen);
         let words = seen.filter_map(|seen| match seen {
             Observation::Paused(PauseTarget::Node(node)) => Some(format!("Paused({node})")),
@@ -134,54 +138,54 @@ fn the_corrupted_run_has_the_figures_of_the_guide() {
         format!("[{}]", words.collect::<Vec<_>>().join(", "))
     };
     assert_as_stated(&[
-        Figure("6.1", "A acquires", shown(ran.acquired_at(A)), "0"),
-        Figure("6.1", "A reads", shown(ran.read_at(A)), "1"),
+        Figure("6.1", "A acquires", shown(execution.acquired_at(A)), "0"),
+        Figure("6.1", "A reads", shown(execution.read_at(A)), "1"),
         Figure("6.1", "A is paused", paused(2), "[Paused(0)]"),
         Figure("6.1", "A goes on", paused(16), "[Resumed(0)]"),
         Figure("6.1", "A writes", writes(A), "[(16, true)]"),
         Figure(
             "6.1",
             "stale at",
-            format!("{:?}", ran.violated_at(Property::StaleOverwrite)),
+            format!("{:?}", execution.violated_at(Property::StaleOverwrite)),
             "[16]",
         ),
         Figure(
             "6.1",
             "leases are disjoint",
-            ran.trace.leases_are_disjoint().to_string(),
+            execution.trace.leases_are_disjoint().to_string(),
             "true",
         ),
-        Figure("6.1", "value", ran.value(), "'A'"),
-        Figure("6.2", "A's lease", lease(&ran, A), "[0, 10)"),
-        Figure("6.2", "B asks", shown(ran.asked_at(B)), "12"),
-        Figure("6.2", "B acquires", shown(ran.acquired_at(B)), "12"),
-        Figure("6.2", "B reads", shown(ran.read_at(B)), "13"),
+        Figure("6.1", "value", execution.value(), "'A'"),
+        Figure("6.2", "A's lease", lease(&execution, A), "[0, 10)"),
+        Figure("6.2", "B asks", shown(execution.asked_at(B)), "12"),
+        Figure("6.2", "B acquires", shown(execution.acquired_at(B)), "12"),
+        Figure("6.2", "B reads", shown(execution.read_at(B)), "13"),
         Figure("6.2", "B writes", writes(B), "[(14, true)]"),
         Figure(
             "6.2",
             "B's lease as promised",
-            shown(ran.lease(B).and_then(|l| l.promised)),
+            shown(execution.lease(B).and_then(|l| l.promised)),
             "22",
         ),
-        Figure("6.2", "B's lease", lease(&ran, B), "[12, 15)"),
-        Figure("6.2", "A's token", shown(ran.token(A)), "1"),
-        Figure("6.2", "B's token", shown(ran.token(B)), "2"),
-        Figure("6.2", "servers", ran.model.servers().to_string(), "5"),
-        Figure("6.2", "quorum", ran.model.quorum().to_string(), "3"),
-        Figure("6.2", "holder at 9", holder(&ran, 9), "A"),
-        Figure("6.2", "holder at 10", holder(&ran, 10), "nobody"),
-        Figure("6.2", "holder at 11", holder(&ran, 11), "nobody"),
-        Figure("6.2", "holder at 14", holder(&ran, 14), "B"),
-        Figure("6.2", "holder at 16", holder(&ran, 16), "nobody"),
+        Figure("6.2", "B's lease", lease(&execution, B), "[12, 15)"),
+        Figure("6.2", "A's token", shown(execution.token(A)), "1"),
+        Figure("6.2", "B's token", shown(execution.token(B)), "2"),
+        Figure("6.2", "servers", execution.model.servers().to_string(), "5"),
+        Figure("6.2", "quorum", execution.model.quorum().to_string(), "3"),
+        Figure("6.2", "holder at 9", holder(&execution, 9), "A"),
+        Figure("6.2", "holder at 10", holder(&execution, 10), "nobody"),
+        Figure("6.2", "holder at 11", holder(&execution, 11), "nobody"),
+        Figure("6.2", "holder at 14", holder(&execution, 14), "B"),
+        Figure("6.2", "holder at 16", holder(&execution, 16), "nobody"),
     ]);
 }
 
 // 6.2: both read '', so a run in which nothing is lost would end at 'AB'.
 #[test]
 fn both_clients_read_the_same_value() {
-    let ran = guide().run().unwrap();
+    let execution = guide().run().unwrap();
     let read = |client: ClientId| {
-        let step = ran.trace.steps.iter().find(|step| {
+        let step = execution.trace.steps.iter().find(|step| {
             step.seen
                 .iter()
                 .any(|seen| matches!(seen, Observation::Read(who, _) if *who == client))
@@ -241,22 +245,22 @@ fn the_number_of_servers_changes_the_quorum_and_nothing_else() {
         Figure("6.4", "quorum of 51", quorum(51), "26"),
     ]);
     let outcome = |servers: u8| {
-        let ran = run(servers);
-        let steps = ran
+        let execution = run(servers);
+        let steps = execution
             .trace
             .steps
             .iter()
             .map(|step| (step.tick, step.violated, step.after.values[0].clone()));
         let steps: Vec<_> = steps.collect();
-        assert_eq!(ran.trace.leases.len(), 2 * usize::from(servers));
-        let tokens = [ran.token(A), ran.token(B)];
+        assert_eq!(execution.trace.leases.len(), 2 * usize::from(servers));
+        let tokens = [execution.token(A), execution.token(B)];
         (
             steps,
             tokens,
-            lease(&ran, A),
-            lease(&ran, B),
-            ran.value(),
-            ran.violations(),
+            lease(&execution, A),
+            lease(&execution, B),
+            execution.value(),
+            execution.violations(),
         )
     };
     let five = outcome(5);
@@ -335,10 +339,10 @@ fn no_cell_is_corrupt_with_fencing() {
     }
 }
 
-// Issue 3, item 4: what the guide's grid cannot see.
+// The search covers orders within a tick that the guide's grid omits.
 #[test]
 #[ignore = "exhaustive"]
-fn a_search_of_the_grid_finds_the_boundary_corrupt_and_a_third_kind_of_cell() {
+fn searching_the_grid_finds_a_corrupt_boundary_and_lost_updates_before_it() {
     let cells = searched(Fencing::Off);
     for cell in &cells {
         let (ttl, pause) = (cell.ttl, cell.pause);
@@ -369,7 +373,7 @@ fn a_search_of_the_grid_finds_the_boundary_corrupt_and_a_third_kind_of_cell() {
 // Every written run is one of the schedules that the search covers.
 #[test]
 #[ignore = "exhaustive"]
-fn a_written_run_is_never_worse_than_the_search_of_its_cell() {
+fn the_search_of_a_cell_finds_every_violation_of_its_schedule() {
     for rule in [Fencing::Off, Fencing::On, Fencing::Reads] {
         let searched = searched(rule);
         for (run, all) in grid::written(rule).unwrap().iter().zip(&searched) {
@@ -385,7 +389,7 @@ fn a_written_run_is_never_worse_than_the_search_of_its_cell() {
 
 // 6.6: nobody else wants the lock during the pause.
 #[test]
-fn without_a_competitor_the_value_is_right_and_the_write_unlocked() {
+fn without_a_competitor_the_write_is_unlocked_but_the_value_is_correct() {
     let idle = guide().b_arrives(100).run().unwrap();
     assert_as_stated(&[
         Figure("6.6", "value", idle.value(), "'AB'"),
@@ -421,14 +425,13 @@ fn asking_at(check: u64) -> Execution {
 // 7.2: the answer is true, and too old.
 #[test]
 fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
-    // Of all that A calls only the check changes nothing and carries no answer but yes or no; it is
-    // named after the step.
-    let answer = |ran: &Execution| {
-        let operations = &ran.model.program.services[0].operations;
+    // Find the `check` operation by name, and take its yes/no response.
+    let answer = |execution: &Execution| {
+        let operations = &execution.model.program.services[0].operations;
         let check = operations
             .iter()
             .position(|operation| operation.name == "check");
-        let mut seen = ran.trace.steps.iter().flat_map(|step| &step.seen);
+        let mut seen = execution.trace.steps.iter().flat_map(|step| &step.seen);
         seen.find_map(|seen| match seen {
             Observation::Called {
                 thread: A,
@@ -441,11 +444,11 @@ fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
         })
     };
     for check in [2, 5, 9] {
-        let ran = asking_at(check);
-        assert_eq!(answer(&ran), Some(true), "at {check}");
-        assert_eq!(ran.writes(A), [(16, true)], "at {check}");
-        assert!(is_stale(&ran), "at {check}");
-        assert_eq!(ran.value(), "'A'");
+        let execution = asking_at(check);
+        assert_eq!(answer(&execution), Some(true), "at {check}");
+        assert_eq!(execution.writes(A), [(16, true)], "at {check}");
+        assert!(is_stale(&execution), "at {check}");
+        assert_eq!(execution.value(), "'A'");
     }
     let late = asking_at(16);
     assert_eq!(answer(&late), Some(false));
@@ -469,9 +472,10 @@ fn the_comparison_matters_for_two_writes_under_one_lease_only() {
             .run()
             .unwrap()
     };
-    let writes = |ran: &Execution| format!("{:?}", ran.writes(A));
-    let refused = |ran: &Execution| {
-        ran.violations()
+    let writes = |execution: &Execution| format!("{:?}", execution.writes(A));
+    let refused = |execution: &Execution| {
+        execution
+            .violations()
             .contains(Property::FalseRejection)
             .to_string()
     };
@@ -506,11 +510,14 @@ fn the_comparison_matters_for_two_writes_under_one_lease_only() {
 fn no_run_of_the_grid_has_overlapping_leases() {
     for ttl in grid::TTLS {
         for pause in grid::PAUSES {
-            let ran = grid::run(ttl, pause, Fencing::Off).unwrap();
-            assert!(ran.trace.leases_are_disjoint(), "ttl {ttl}, pause {pause}");
-            assert!(!ran.violations().contains(Property::GrantOverlap));
+            let execution = grid::run(ttl, pause, Fencing::Off).unwrap();
             assert!(
-                is_over(&ran),
+                execution.trace.leases_are_disjoint(),
+                "ttl {ttl}, pause {pause}"
+            );
+            assert!(!execution.violations().contains(Property::GrantOverlap));
+            assert!(
+                is_over(&execution),
                 "ttl {ttl}, pause {pause}: everybody has finished"
             );
         }
@@ -518,33 +525,33 @@ fn no_run_of_the_grid_has_overlapping_leases() {
 }
 
 /// Whether no client is in the middle of a round, and none is paused.
-fn is_over(ran: &Execution) -> bool {
-    let program = &ran.model.program;
-    let state = &ran.trace.steps.last().unwrap().after.node.state;
-    let mut clients = ran.model.client_ids();
-    let rests = |client| {
+fn is_over(execution: &Execution) -> bool {
+    let program = &execution.model.program;
+    let state = &execution.trace.steps.last().unwrap().after.node.state;
+    let mut clients = execution.model.client_ids();
+    let is_idle = |client| {
         matches!(
             state.stands(program, client),
             ThreadStatus::Away | ThreadStatus::Done
         )
     };
-    state.paused.is_empty() && clients.all(rests)
+    state.paused.is_empty() && clients.all(is_idle)
 }
 
-fn told(section: Section) -> String {
-    let look = ReportOptions::plain(Invocation {
+fn section_text(section: Section) -> String {
+    let report_options = ReportOptions::plain(Invocation {
         program: "fencepost".to_string(),
         explorer: std::net::SocketAddr::from(([127, 0, 0, 1], 3000)),
     });
     let fast = Fast::default();
-    let effort = SearchOptions::new(&fast, Limits::default());
-    heading(section, &look) + &tell(section, &look, &effort).unwrap()
+    let search_options = SearchOptions::new(&fast, Limits::default());
+    heading(section, &report_options) + &tell(section, &report_options, &search_options).unwrap()
 }
 
 #[test]
-fn every_section_is_told_as_reviewed() {
+fn sections_match_their_snapshots() {
     for section in sample(Section::ALL) {
-        let text = told(section);
+        let text = section_text(section);
         for line in text.lines() {
             assert!(
                 line.chars().count() <= 80,
@@ -559,7 +566,7 @@ fn every_section_is_told_as_reviewed() {
 }
 
 #[test]
-fn a_section_is_found_by_its_number_and_nothing_else() {
+fn a_section_is_found_only_by_its_exact_number() {
     for section in Section::ALL {
         assert_eq!(Section::find(section.number()), Ok(section));
     }

@@ -17,7 +17,7 @@ fn the_manual_quotes_the_table_exactly() {
 }
 
 #[test]
-fn reasons_for_not_asking_need_verbose() {
+fn reasons_for_skipping_a_property_need_verbose() {
     let check = |options: &[&str]| {
         stdout(&check_text(
             &template::text("t"),

@@ -130,7 +130,7 @@ fn machine_readable_formats_have_every_step_in_nanoseconds() {
 }
 
 #[test]
-fn a_story_counts_repeated_faults() {
+fn an_explanation_counts_repeated_faults() {
     let model = r#"
         name = "lossy"
         time.step = "10ms"

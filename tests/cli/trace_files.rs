@@ -31,9 +31,9 @@ fn names(directory: &Path) -> Vec<String> {
 const LOST: [&str; 4] = ["--fencing", "on", "--property", "lost-update"];
 
 #[test]
-fn without_a_file_a_form_stands_in_the_place_of_the_report() {
+fn without_a_file_the_trace_replaces_the_report() {
     let here = empty();
-    for (form, begins) in [
+    for (format_name, begins) in [
         ("timeline", "the cheapest counterexample to lost-update"),
         ("svg", "<svg "),
         ("html", "<!doctype html>"),
@@ -43,7 +43,7 @@ fn without_a_file_a_form_stands_in_the_place_of_the_report() {
     ] {
         let output = check(
             here.path(),
-            &[&LOST[..], &["--trace-format", form]].concat(),
+            &[&LOST[..], &["--trace-format", format_name]].concat(),
         );
         let (out, err) = (stdout(&output), stderr(&output));
         assert_eq!(
@@ -53,7 +53,7 @@ fn without_a_file_a_form_stands_in_the_place_of_the_report() {
         );
         assert!(
             out.starts_with(begins),
-            "{form}: {}",
+            "{format_name}: {}",
             out.lines().next().unwrap_or_default()
         );
         assert_eq!(err, "");
@@ -62,7 +62,7 @@ fn without_a_file_a_form_stands_in_the_place_of_the_report() {
 }
 
 #[test]
-fn the_file_is_the_one_that_was_named_if_there_can_be_only_one() {
+fn a_single_trace_gets_the_given_file_name() {
     let here = empty();
     let output = check(
         here.path(),
@@ -71,13 +71,13 @@ fn the_file_is_the_one_that_was_named_if_there_can_be_only_one() {
     assert_eq!(output.status.code(), Some(1));
     assert!(
         stdout(&output).contains("lost-update"),
-        "the report is told as ever"
+        "the report is still printed"
     );
     assert_eq!(names(here.path()), ["a.mmd"]);
 }
 
 #[test]
-fn of_several_each_has_its_own_file_and_a_page_has_all() {
+fn several_traces_get_a_file_each_but_share_an_html_page() {
     let here = empty();
     check(
         here.path(),
@@ -97,7 +97,7 @@ fn of_several_each_has_its_own_file_and_a_page_has_all() {
 }
 
 #[test]
-fn nothing_to_write_is_said() {
+fn without_a_counterexample_a_note_is_printed_and_no_file_written() {
     let here = empty();
     let proved = ["--fencing", "reads", "--property", "lost-update"];
     for more in [&["--trace-out", "a.svg"][..], &["--trace-format", "svg"]] {
@@ -110,7 +110,7 @@ fn nothing_to_write_is_said() {
 
 /// As the help of `--trace-out` says.
 #[test]
-fn a_note_has_an_example_and_a_page_is_written_in_any_case() {
+fn examples_of_notes_and_html_pages_are_written_without_a_violation() {
     let here = empty();
     let note = ["--fencing", "on", "--property", "unlocked-write"];
     let nothing = ["--fencing", "reads", "--property", "lost-update"];
@@ -125,10 +125,10 @@ fn a_note_has_an_example_and_a_page_is_written_in_any_case() {
 }
 
 #[test]
-fn mistakes_are_told_and_write_nothing() {
+fn invalid_options_are_errors_and_write_nothing() {
     let here = empty();
     fs::write(here.path().join("mine.txt"), "mine").expect("written");
-    let mistakes: [(&[&str], &str); 7] = [
+    let cases: [(&[&str], &str); 7] = [
         (&["--fencing", "on", "--trace-format", "svg"], "--property"),
         (&["--trace-out", "a.png"], "--trace-format"),
         (&["--trace-out", "no/such/a.svg"], "no directory no/such"),
@@ -143,18 +143,18 @@ fn mistakes_are_told_and_write_nothing() {
             "standard output",
         ),
     ];
-    for (arguments, says) in mistakes {
+    for (arguments, expected) in cases {
         let output = check(here.path(), arguments);
         let (out, err) = (stdout(&output), stderr(&output));
         assert_eq!(output.status.code(), Some(2), "{arguments:?}: {err}");
-        assert!(err.contains(says), "{says} in {err}");
+        assert!(err.contains(expected), "{expected} in {err}");
         assert_eq!(out, "");
     }
     assert_eq!(names(here.path()), ["mine.txt"]);
 }
 
 #[test]
-fn a_report_has_everything_and_replaces_only_a_report() {
+fn a_report_directory_has_all_formats_and_keeps_other_files() {
     let here = empty();
     let report = here.path().join("deep/report");
     let arguments = ["--fencing", "on", "--report", "deep/report"];
@@ -183,7 +183,7 @@ fn a_report_has_everything_and_replaces_only_a_report() {
 
 #[test]
 #[cfg(unix)]
-fn a_link_stays_a_link_and_a_file_can_be_read_by_others() {
+fn symlinks_and_devices_are_kept_and_files_are_readable_by_others() {
     use std::os::unix::fs::PermissionsExt;
     let here = empty();
     fs::write(here.path().join("real.svg"), "old").expect("written");
@@ -202,7 +202,7 @@ fn a_link_stays_a_link_and_a_file_can_be_read_by_others() {
     let mode = fs::metadata(&real).expect("a file").permissions().mode();
     assert_eq!(mode & 0o400, 0o400);
     assert_ne!(mode & 0o077, 0, "not as private as a temporary file");
-    // What is no ordinary file is written to, not replaced.
+    // A device is written to, not replaced.
     check(
         here.path(),
         &[

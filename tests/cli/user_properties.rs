@@ -249,7 +249,7 @@ fn every_format_names_the_property_even_for_an_empty_path() {
 }
 
 #[test]
-fn a_sweep_finds_their_boundaries() {
+fn a_sweep_finds_the_boundaries_of_user_properties() {
     let home = directory(POOL);
     let sweep = |options| run(&home, &format!("sweep size=1..3 model.toml {options}"));
     assert_output(
@@ -336,7 +336,7 @@ fn an_export_holds_one_user_property_and_names_the_others() {
 }
 
 #[test]
-fn the_facade_takes_names() {
+fn the_facade_accepts_user_property_names() {
     let checker = Checker::from_toml("pool.toml", &format!("{POOL}{VARIANTS}")).unwrap();
     let [two, one] = &checker.run_variants().unwrap()[..] else {
         panic!("one report per variant")

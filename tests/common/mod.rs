@@ -30,21 +30,20 @@ pub fn study_guide_with(settings: &[&str]) -> Model {
         .iter()
         .map(|set| Override::parse(set).expect("a setting"));
     file.model(None, &set.collect::<Vec<_>>())
-        .expect("it has no mistake")
+        .expect("a valid model")
 }
 
 /// The model of a text.
 pub fn model(text: &str) -> Model {
     let file = ModelFile::parse("test.toml", text);
-    let file = file.unwrap_or_else(|mistakes| panic!("{}\n{text}", mistakes[0]));
-    file.model(None, &[]).expect("it has no mistake")
+    let file = file.unwrap_or_else(|errors| panic!("{}\n{text}", errors[0]));
+    file.model(None, &[]).expect("a valid model")
 }
 
-/// What clients are called.
+/// Client names.
 pub const NAMES: [&str; 4] = ["A", "B", "C", "D"];
 
-/// The text of a model in the short form: with these keys of its lock, these clients, this rule and these
-/// pauses.
+/// The text of a short-form model.
 pub fn short_form(lock: &str, clients: &str, fencing: Fencing, pauses: &str) -> String {
     format!(
         "name = \"test\"\nsummary = \"A model of a test\"\nsource = \"A test\"\n[lock]\n{lock}\n\
@@ -53,12 +52,12 @@ pub fn short_form(lock: &str, clients: &str, fencing: Fencing, pauses: &str) -> 
     )
 }
 
-/// So many clients that acquire, read, write and release, with more keys of each.
+/// `count` clients that acquire, read, write and release, each with the extra keys `more`.
 pub fn workers(count: usize, more: &str) -> String {
     (0..count).map(|at| worker(at, more)).collect()
 }
 
-/// The client of this number that acquires, reads, writes and releases, with more keys of it.
+/// One such client, named by its index.
 pub fn worker(at: usize, more: &str) -> String {
     client_text(NAMES[at], r#""read", "write", "release""#, more)
 }
@@ -73,9 +72,7 @@ pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
     for (name, _) in effort::sample(catalogue::entries()) {
         let file = catalogue::get(name).expect("it is in the catalogue");
         for variant in &file.variants {
-            let model = file
-                .model(Some(&variant.name), &[])
-                .expect("it has no mistake");
+            let model = file.model(Some(&variant.name), &[]).expect("a valid model");
             if model.program.timing.is_none() {
                 models.push((format!("{name}, {}", variant.name), model));
             }
@@ -89,14 +86,14 @@ pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
     models
 }
 
-/// Every property that says something about this model.
+/// Every property that applies to this model.
 pub fn asked_of(model: &Model) -> PropertySet {
     let all = Property::ALL.into_iter();
     all.filter(|property| model.not_asked(*property).is_none())
         .collect()
 }
 
-/// Those of them that a transition can violate.
+/// The applicable safety properties.
 pub fn violable(model: &Model) -> PropertySet {
     asked_of(model)
         .iter()
@@ -104,7 +101,7 @@ pub fn violable(model: &Model) -> PropertySet {
         .collect()
 }
 
-/// What is searched when these are asked.
+/// The search task for these properties.
 pub fn task(model: &Model, asked: PropertySet) -> Task {
     Task {
         program: Arc::clone(&model.program),
@@ -120,15 +117,15 @@ pub fn max_states(states: usize) -> Limits {
     }
 }
 
-/// The interpreter with the monitors of every property that a transition can violate.
+/// The interpreter with the monitors of every applicable safety property.
 pub fn checked(model: &Model) -> Product {
     Product::new(&model.program, violable(model))
 }
 
-/// Explores the whole space with every property that says something.
+/// Explores the whole state space for every applicable property.
 pub fn explore(model: &Model) -> Outcome {
     fencepost_search::explore(&Reference, model, asked_of(model), &Limits::default())
-        .expect("the model makes no mistake")
+        .expect("no runtime error")
 }
 
 /// The properties that a search found violated.
@@ -147,7 +144,7 @@ struct Client {
 }
 
 impl Client {
-    /// Its keys beside its name and program.
+    /// Its TOML keys other than name and program.
     fn more(&self) -> String {
         let number = |key: &str, number: Option<u16>| {
             number.map_or(String::new(), |number| format!("{key} = {number}\n"))
@@ -162,7 +159,7 @@ impl Client {
     }
 }
 
-/// What makes an arbitrary model.
+/// The parameters of a random model.
 #[derive(Clone, Debug)]
 struct Setup {
     servers: u8,
@@ -192,7 +189,7 @@ impl Setup {
         short_form(&lock, &clients, self.fencing, &pauses)
     }
 
-    /// The model, if these go together.
+    /// The model, if the parameters are compatible.
     fn model(&self) -> Option<Model> {
         let file = ModelFile::parse("test.toml", &self.text()).ok()?;
         file.model(None, &[]).ok()
@@ -231,7 +228,7 @@ pub fn any_model() -> impl Strategy<Value = Model> {
     any_setup().prop_filter_map("these do not go together", |setup| setup.model())
 }
 
-/// Those of them in which every client has a bounded number of rounds.
+/// Random models in which every client has a bounded number of rounds.
 pub fn any_bounded_model() -> impl Strategy<Value = Model> {
     any_setup().prop_filter_map("these do not go together", |mut setup| {
         for client in &mut setup.clients {

@@ -3,8 +3,13 @@
 #![allow(dead_code, reason = "every test file uses its own part of this")]
 
 use std::process::{Child, Command, Output};
+use std::sync::mpsc;
+use std::time::Duration;
 
-/// The program with these arguments, as from a shell, without colour.
+/// How long a test waits for another process. It only keeps a hung test from blocking the suite.
+pub(crate) const WATCHDOG: Duration = Duration::from_secs(120);
+
+/// The `fencepost` command with these arguments and without colour.
 pub(crate) fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
     command
@@ -27,6 +32,18 @@ pub(crate) fn check_text(model: &str, options: &[&str]) -> Output {
         .current_dir(&directory)
         .output()
         .expect("the binary starts")
+}
+
+/// Waits for the process and returns its output. Kills it and panics after [`WATCHDOG`].
+pub(crate) fn wait(child: Child) -> Output {
+    let id = child.id().to_string();
+    let (sender, receiver) = mpsc::channel();
+    std::thread::spawn(move || sender.send(child.wait_with_output()));
+    let Ok(output) = receiver.recv_timeout(WATCHDOG) else {
+        let _ = Command::new("kill").args(["-KILL", &id]).status();
+        panic!("process {id} did not exit");
+    };
+    output.expect("the output can be read")
 }
 
 /// Sends a signal to a process, such as `-INT`, which is Ctrl-C.

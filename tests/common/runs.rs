@@ -22,26 +22,26 @@ pub fn invocation() -> Invocation {
     }
 }
 
-/// The check of one model of the catalogue, with these settings.
+/// Checks one catalogue model with these settings.
 pub fn checked(model: &str, settings: &[&str]) -> Run {
     asked(model, settings, &[])
 }
 
-/// The same, asked these properties only.
+/// Like `checked`, for these properties only.
 pub fn asked(model: &str, settings: &[&str], properties: &[Property]) -> Run {
     let file = catalogue::get(model).expect("a model of the catalogue");
     let overrides = settings.iter().map(|set| Override::parse(set));
     let overrides: Vec<_> = overrides.collect::<Result<_, _>>().expect("settings");
     let jobs = plan(&file, None, &overrides, properties).expect("a plan");
     let job = jobs.into_iter().next().expect("a job");
-    Run::of(job, &Fast::default(), &Limits::default()).expect("the model makes no mistake")
+    Run::of(job, &Fast::default(), &Limits::default()).expect("no runtime error")
 }
 
-/// A text that is markup, a script's end, a terminal command, and the end of whatever it stands in.
+/// Text that tries to break out of HTML, XML, Mermaid, templates and terminals.
 pub const HOSTILE: &str = "</script><script>hacked=1</script><img src=x onerror=hacked=1>\
                            \"' onmouseover=hacked=1 x=' ]]> --> \u{1b}[2J\u{7}\r\n\u{202e}; end\n%%{init: {}}%% $$x$$ #lt; {{script}}";
 
-/// The study guide's world in which everything that has a name is called [`HOSTILE`].
+/// The study guide's model with [`HOSTILE`] in every name.
 pub fn hostile() -> Run {
     let mut run = checked("study-guide", &["resource.fencing=on"]);
     run.job.name = HOSTILE.to_string();
@@ -56,12 +56,11 @@ pub fn hostile() -> Run {
     run
 }
 
-/// A check whose only finding is a walk of so many steps that violates the property at its end, or soon
-/// before.
-pub fn wandering(settings: &[&str], steps: usize) -> Run {
+/// A run whose only finding is an arbitrary path of `steps` steps.
+pub fn long_run(settings: &[&str], steps: usize) -> Run {
     let mut run = checked("study-guide", settings);
     let asked = run.job.asked.iter().copied().collect();
-    let found = walk(&Product::new(&run.job.model.program, asked), steps);
+    let found = varied_path(&Product::new(&run.job.model.program, asked), steps);
     let row = Row {
         property: Property::UnlockedWrite,
         verdict: Verdict::Reached(found),
@@ -75,8 +74,8 @@ pub fn wandering(settings: &[&str], steps: usize) -> Run {
     run
 }
 
-/// A path on which clients do all that they can.
-fn walk(model: &Product, steps: usize) -> Counterexample {
+/// A deterministic path that takes many different events.
+fn varied_path(model: &Product, steps: usize) -> Counterexample {
     let mut node = model.initial();
     let mut choices = Vec::new();
     for step in 0..steps {
@@ -84,7 +83,7 @@ fn walk(model: &Product, steps: usize) -> Counterexample {
         let choice = step * 7 % 11 % possible.len();
         node = model
             .step(&node, &possible[choice])
-            .expect("the model makes no mistake");
+            .expect("no runtime error");
         choices.push(choice);
     }
     Counterexample {

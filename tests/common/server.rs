@@ -12,18 +12,18 @@ use tempfile::TempDir;
 pub(crate) struct Server {
     pub(crate) process: Child,
     pub(crate) addr: SocketAddr,
-    /// Its directory for temporary files: one that is killed leaves its own there.
+    /// Its `TMPDIR`, so that a killed server leaves no files elsewhere.
     pub(crate) temporary: TempDir,
     lines: Lines<BufReader<ChildStdout>>,
 }
 
 impl Server {
-    /// Starts it with this model at a free port, and waits until it says where it is.
+    /// Starts the server on a free port and waits until it prints its address.
     pub(crate) fn start(model: &str) -> Server {
         Server::launch(command(model, "127.0.0.1:0"))
     }
 
-    /// Starts it and waits until it says where it is.
+    /// Runs the command and waits until it prints its address.
     pub(crate) fn launch(mut command: Command) -> Server {
         let temporary = tempfile::tempdir().unwrap();
         let mut process = command
@@ -63,7 +63,7 @@ impl Drop for Server {
     }
 }
 
-/// How the Explorer is started.
+/// The `explore` command for this model and address.
 pub(crate) fn command(model: &str, addr: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
     command.args(["explore", model, "--addr", addr]);

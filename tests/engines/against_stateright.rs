@@ -52,17 +52,17 @@ fn compare(model: &Spec) -> bool {
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_study_guide_under_every_rule() {
+fn the_plain_engine_matches_stateright_on_the_study_guide() {
     for fencing in Fencing::ALL {
         assert!(compare(&study_guide(fencing)));
     }
 }
 
-/// Every variant of the catalogue that is not too large: the fast search, exploring every state for itself,
-/// finds the distinct states, the transitions and the verdicts that stateright finds.
+/// Without reductions, states, transitions and verdicts are equal in every variant that is small
+/// enough.
 #[test]
 #[ignore = "exhaustive"]
-fn the_fast_search_on_the_whole_catalogue() {
+fn the_fast_engine_matches_stateright_on_the_catalogue() {
     let (mut compared, mut left_out) = (0, 0);
     for (name, model) in models_of_the_catalogue() {
         let task = task(&model, violable(&model));
@@ -80,23 +80,23 @@ fn the_fast_search_on_the_whole_catalogue() {
         let theirs = StaterightBfs { threads: 2 }
             .explore(&task, &Limits::default())
             .unwrap();
-        assert_eq!(told(&ours), told(&theirs), "{name}");
+        assert_eq!(summary(&ours), summary(&theirs), "{name}");
     }
     assert!(compared >= 130, "{left_out} left out, {compared} compared");
 }
 
-/// What two engines have to agree on; nothing, if what was found means nothing.
-fn told(outcome: &Outcome) -> Option<(usize, usize, Vec<&'static str>)> {
+/// The results that two engines must agree on, or `None` if ranks were inexact.
+fn summary(outcome: &Outcome) -> Option<(usize, usize, Vec<&'static str>)> {
     let violated = outcome.violations.keys().map(|property| property.name());
-    let told = (outcome.states, outcome.transitions, violated.collect());
-    outcome.lagged.is_none().then_some(told)
+    let summary = (outcome.states, outcome.transitions, violated.collect());
+    outcome.lagged.is_none().then_some(summary)
 }
 
 proptest! {
     #![proptest_config(cases(3, 48))]
 
     #[test]
-    fn arbitrary_models(model in any_model()) {
+    fn the_plain_engine_matches_stateright_on_random_models(model in any_model()) {
         prop_assume!(compare(&model));
     }
 }

@@ -12,10 +12,10 @@ use crate::common::effort::{sample, scale};
 use crate::common::{asked_of, max_states};
 use crate::process::{fencepost, stderr, stdout};
 
-/// What a complete search with the interpreter says of every property that can be asked of this model.
+/// The verdict of a complete search on every applicable property.
 fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
     let outcome = fencepost_search::explore(engine, model, asked_of(model), &Limits::default());
-    of_outcome(model, &outcome.expect("the model makes no mistake"))
+    of_outcome(model, &outcome.expect("no runtime error"))
 }
 
 fn of_outcome(model: &Model, outcome: &Outcome) -> BTreeMap<Property, Verdict> {
@@ -135,11 +135,11 @@ fn files_in(directory: &str) -> BTreeSet<String> {
 }
 
 /// The directories of the catalogue.
-const SHELVES: [&str; 3] = ["models", "models/study", "models/cases"];
+const DIRECTORIES: [&str; 3] = ["models", "models/study", "models/cases"];
 
 #[test]
-fn the_catalogue_is_what_lies_in_its_directories() {
-    let files: BTreeSet<String> = SHELVES.into_iter().flat_map(files_in).collect();
+fn the_catalogue_lists_exactly_the_files_in_its_directories() {
+    let files: BTreeSet<String> = DIRECTORIES.into_iter().flat_map(files_in).collect();
     let entries = catalogue::entries().iter();
     let entries: BTreeSet<String> = entries.map(|(name, _)| (*name).to_string()).collect();
     assert_eq!(files, entries);
@@ -147,33 +147,36 @@ fn the_catalogue_is_what_lies_in_its_directories() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn every_system_is_as_expected() {
+fn every_system_meets_its_expectations() {
     check_directory("models");
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_lock_of_the_study_guide_is_as_expected() {
+fn every_study_model_meets_its_expectations() {
     check_directory("models/study");
 }
 
-/// A person's own file need not say it; one that others read has to.
+/// Both are optional in a user's model, but required in the catalogue.
 #[test]
 #[ignore = "exhaustive"]
-fn every_model_of_the_catalogue_says_what_it_is_and_where_it_comes_from() {
+fn every_model_has_a_summary_and_a_source() {
     for file in catalogue::models() {
-        let says = |words: &str| !words.trim().is_empty();
-        assert!(says(&file.summary) && says(&file.source), "{}", file.name);
+        let is_present = |words: &str| !words.trim().is_empty();
+        assert!(
+            is_present(&file.summary) && is_present(&file.source),
+            "{}",
+            file.name
+        );
     }
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn every_case_is_as_expected() {
+fn every_case_meets_its_expectations() {
     check_directory("models/cases");
 }
 
-/// What went wrong in real life, broken and repaired.
 #[test]
 fn every_case_has_a_broken_and_a_repaired_variant() {
     let cases = files_in("models/cases");
@@ -206,11 +209,11 @@ fn every_entry_parses_and_is_named_like_its_file() {
     assert!(catalogue::get("no-such-model").is_none());
 }
 
-/// A page about a system: it opens with its title, and says what, from where, under which
-/// assumptions, and how to try it.
+/// The header gives the system, its source, the assumptions and commands to try, and every variant
+/// has a summary.
 #[test]
 #[ignore = "exhaustive"]
-fn every_entry_reads_like_a_page() {
+fn every_entry_has_the_standard_header_sections() {
     for (name, text) in catalogue::entries() {
         assert!(
             text.contains("\n# System. ") || files_in("models/cases").contains(*name),
@@ -225,23 +228,23 @@ fn every_entry_reads_like_a_page() {
     }
 }
 
-/// The commands to try fit the models that they are tried on; the sweeps among them are run by `tests/cli/sweep`.
+/// `tests/cli/sweep` runs the suggested sweeps.
 #[test]
 #[ignore = "exhaustive"]
-fn the_commands_to_try_can_be_tried() {
+fn suggested_commands_have_valid_arguments() {
     let mut tried = 0;
     for (name, text) in catalogue::entries() {
         let commands = text.lines();
         let commands = commands.filter_map(|line| line.strip_prefix("#     fencepost check "));
         for command in commands {
-            can_be_tried(command).unwrap_or_else(|wrong| panic!("{name}: {command}\n{wrong}"));
+            validate_command(command).unwrap_or_else(|wrong| panic!("{name}: {command}\n{wrong}"));
             tried += 1;
         }
     }
     assert!(tried > catalogue::entries().len());
 }
 
-fn can_be_tried(command: &str) -> Result<(), String> {
+fn validate_command(command: &str) -> Result<(), String> {
     let mut arguments = command.split(' ').map(|it| it.trim_matches('\''));
     let model = arguments.next().unwrap_or_default();
     let file = catalogue::get(model).ok_or("no such model")?;
@@ -267,9 +270,8 @@ fn can_be_tried(command: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// A row of the table of what is known already: for `grant-overlap`, `stale-overwrite`,
-/// `lost-update` and `false-rejection` the first letter of the verdict; `-` where the table says
-/// nothing. The table was measured with other programs than this one.
+/// Known results for `grant-overlap`, `stale-overwrite`, `lost-update` and `false-rejection`: the
+/// first letter of the verdict, or `-` if none is known. They were measured with other programs.
 struct Known(&'static str, &'static [&'static str], [char; 4]);
 
 const KNOWN: &[Known] = &[
@@ -308,7 +310,7 @@ const KNOWN: &[Known] = &[
 ];
 
 #[test]
-fn the_catalogue_expects_what_is_known_already() {
+fn expectations_match_independently_known_results() {
     let columns = [
         "grant-overlap",
         "stale-overwrite",
@@ -345,11 +347,11 @@ fn failures(model: &Model) -> BTreeSet<Property> {
         .collect()
 }
 
-/// Every defect is noticed, every property notices one, and without the defect the same model keeps what
-/// it broke: the defect is the value of one parameter, and `none-at-all` is none.
+/// Every defect violates some property, and every property is violated by some defect. The baseline
+/// is the same variant with `defect=none-at-all`.
 #[test]
 #[ignore = "exhaustive"]
-fn every_property_fails_because_of_some_seeded_fault_and_holds_without_it() {
+fn every_property_is_violated_by_a_seeded_fault_and_holds_without_it() {
     let file = catalogue::get("seeded-faults").unwrap();
     let repaired = [Override::parse("defect=none-at-all").unwrap()];
     let mut broken = BTreeSet::new();
@@ -364,7 +366,8 @@ fn every_property_fails_because_of_some_seeded_fault_and_holds_without_it() {
             "{}: {by_fault:?}",
             variant.name
         );
-        // A pause under a lease makes two believe, and one of them write, whatever the programs do.
+        // A pause that outlasts a lease causes overlapping beliefs and an unlocked write in any
+        // protocol.
         let pauses_alone = BTreeSet::from([Property::BeliefOverlap, Property::UnlockedWrite]);
         assert!(
             without.is_subset(&pauses_alone),
@@ -427,12 +430,12 @@ fn a_lease_that_outlasts_the_only_pause_is_safe_within_that_bound() {
 /// reads one tick after it has come and writes one tick later. A write lands on B's if it can come
 /// after it, and B's write loses that of A if B can read before it; inside a tick either can be first.
 #[test]
-fn a_competitor_is_hurt_by_the_tick_at_which_it_comes() {
-    let when_b_comes_at =
+fn the_competitors_arrival_tick_decides_the_corruption() {
+    let with_b_arriving_at =
         |tick: u16| corruption("idle-competitor", &[&format!("client.B.arrives={tick}")]);
-    assert_eq!(when_b_comes_at(14), ["violated", "violated"]);
-    assert_eq!(when_b_comes_at(15), ["proved within bounds", "violated"]);
-    assert_eq!(when_b_comes_at(16), ["proved within bounds"; 2]);
+    assert_eq!(with_b_arriving_at(14), ["violated", "violated"]);
+    assert_eq!(with_b_arriving_at(15), ["proved within bounds", "violated"]);
+    assert_eq!(with_b_arriving_at(16), ["proved within bounds"; 2]);
 }
 
 #[test]

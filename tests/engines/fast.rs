@@ -15,7 +15,7 @@ use crate::common::{
 };
 
 /// State limit for the hand-written models, none of which may reach it.
-const MOST: usize = 30_000;
+const MAX_STATES: usize = 30_000;
 
 fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
     let engine = Fast {
@@ -23,23 +23,27 @@ fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
         reductions,
     };
     cross_checked(|| fencepost_search::explore(&engine, model, asked_of(model), &Limits::default()))
-        .expect("the model makes no mistake")
+        .expect("no runtime error")
 }
 
-/// What the plain search finds, unless the model has more states than that.
-fn reference(model: &Model, most: usize) -> Option<Outcome> {
+/// The plain engine's outcome, or `None` if the model has more than `limit` states.
+fn reference(model: &Model, limit: usize) -> Option<Outcome> {
     // The fast engine finds out much sooner that a model is too large.
     let probe = Fast {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    let probed =
-        fencepost_search::explore(&probe, model, asked_of(model), &max_states(most + most / 4));
+    let probed = fencepost_search::explore(
+        &probe,
+        model,
+        asked_of(model),
+        &max_states(limit + limit / 4),
+    );
     if probed.is_ok_and(|it| it.cut_off.is_some()) {
         return None;
     }
-    let found = fencepost_search::explore(&Reference, model, asked_of(model), &max_states(most))
-        .expect("the model makes no mistake");
+    let found = fencepost_search::explore(&Reference, model, asked_of(model), &max_states(limit))
+        .expect("no runtime error");
     found.cut_off.is_none().then_some(found)
 }
 
@@ -61,11 +65,12 @@ fn assert_same_verdicts(one: &Outcome, other: &Outcome, name: &str) {
 
 /// Rejects a random model that is too large, so that proptest draws another in its place.
 fn reference_or_reject(model: &Model) -> Result<Outcome, TestCaseError> {
-    reference(model, scale(1_000, MOST)).ok_or_else(|| TestCaseError::reject("too many states"))
+    reference(model, scale(1_000, MAX_STATES))
+        .ok_or_else(|| TestCaseError::reject("too many states"))
 }
 
 fn compare(model: &Model) {
-    compare_with(model, &reference(model, MOST).expect("it is small"));
+    compare_with(model, &reference(model, MAX_STATES).expect("it is small"));
 }
 
 fn compare_with(model: &Model, plain: &Outcome) {
@@ -79,10 +84,10 @@ fn compare_with(model: &Model, plain: &Outcome) {
     }
 }
 
-/// Of infinite executions one walk rules out exactly what holds, if clients keep their names.
+/// Without client symmetry, one search rules out exactly the liveness properties that hold.
 fn assert_rules_out_what_holds(model: &Model, plain: &Outcome, name: &str) {
-    let about_loops = |property: &Property| property.is_about_loops();
-    let endless: PropertySet = asked_of(model).iter().filter(about_loops).collect();
+    let is_liveness = |property: &Property| property.is_about_loops();
+    let liveness: PropertySet = asked_of(model).iter().filter(is_liveness).collect();
     let others = |property: &Property| !property.is_about_loops();
     let others: PropertySet = asked_of(model).iter().filter(others).collect();
     let holds = |property: &Property| !plain.violations.contains_key(property);
@@ -91,19 +96,19 @@ fn assert_rules_out_what_holds(model: &Model, plain: &Outcome, name: &str) {
         reductions: Reductions::NONE,
     };
     let found = cross_checked(|| {
-        engine.explore_and_rule_out(&task(model, others), endless, &Limits::default())
+        engine.explore_and_rule_out(&task(model, others), liveness, &Limits::default())
     });
-    let (_, ruled_out) = found.expect("the model makes no mistake");
-    let expected: PropertySet = endless.iter().filter(holds).collect();
+    let (_, ruled_out) = found.expect("no runtime error");
+    let expected: PropertySet = liveness.iter().filter(holds).collect();
     if plain.bounds.is_empty() {
         assert_eq!(ruled_out, expected, "ruled out in {name}");
     }
 }
 
-/// Beliefs without end of all clients are looked for at once; a part of the graph that has what they need
-/// together, and nothing that one of them needs, leaves nothing open.
+/// `belief-without-end` is checked for all clients at once. A component that meets their combined
+/// conditions, but no single client's, must not leave the property open.
 #[test]
-fn what_only_all_clients_together_could_do_is_ruled_out() {
+fn a_cycle_that_violates_no_single_clients_condition_is_ruled_out() {
     let never_paused = [(0, "pausable = false\n"), (1, "")];
     let clients = never_paused.map(|(at, more)| crate::common::worker(at, more));
     let lock = "servers = 2\nttl = 1";
@@ -113,11 +118,11 @@ fn what_only_all_clients_together_could_do_is_ruled_out() {
         Fencing::Strict,
         "{ count = 1, length = \"any\" }",
     ));
-    let plain = reference(&model, MOST).expect("it is small");
+    let plain = reference(&model, MAX_STATES).expect("it is small");
     assert_rules_out_what_holds(&model, &plain, &model.line());
 }
 
-/// The study guide's model with so many clients and leases of so many ticks.
+/// A short-form model with this many clients and these lock settings.
 fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
     model(&short_form(
         lock,
@@ -127,11 +132,11 @@ fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
     ))
 }
 
-/// Every variant of the catalogue that the interpreter walks in seconds: the same counts without reductions, the same verdicts and
-/// counterexamples with them.
+/// In every variant that is small enough, counts are equal without reductions, and verdicts and
+/// counterexamples are equal with them.
 #[test]
 #[ignore = "exhaustive"]
-fn the_whole_catalogue() {
+fn matches_the_plain_engine_on_the_catalogue() {
     let mut compared = 0;
     for (name, model) in models_of_the_catalogue() {
         let Some(plain) = reference(&model, 10_000) else {
@@ -146,7 +151,7 @@ fn the_whole_catalogue() {
 
 /// Runs with one to four threads, in no particular order.
 #[test]
-fn runs_with_any_number_of_threads_find_the_same() {
+fn results_are_independent_of_the_thread_count() {
     let model = study_guide(Fencing::Off);
     let first = fast(&model, 1, Reductions::ALL);
     let mut number: u32 = 1;
@@ -161,9 +166,9 @@ fn runs_with_any_number_of_threads_find_the_same() {
     }
 }
 
-/// Jobs whose ids the service makes by itself, in an act and in a fault: no client has made them.
+/// The service creates the ids in an internal action and in a fault.
 #[test]
-fn ids_that_no_client_has_made() {
+fn matches_the_plain_engine_on_ids_created_by_a_service() {
     let jobs = model(
         "name = \"jobs\"\nsummary = \"Jobs that plan themselves\"\n[service.jobs]\ncode = '''\nstate\n  due: id\n  \
          old: id\n\noperation next\n  refuse if due is none\n  return due\n\noperation mark(j: id)\n  refuse unless \
@@ -172,13 +177,13 @@ fn ids_that_no_client_has_made() {
          pick: retry j = jobs.next\n  run:  effect backup for j\n  mark: jobs.mark(j)\n'''\n[adversary]\n\
          jobs.twice = 2\n",
     );
-    assert!(reference(&jobs, MOST).is_some_and(|found| found.states > 100));
+    assert!(reference(&jobs, MAX_STATES).is_some_and(|found| found.states > 100));
     compare(&jobs);
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_study_guide_under_every_rule() {
+fn matches_the_plain_engine_under_every_fencing_rule() {
     for fencing in Fencing::ALL {
         compare(&study_guide(fencing));
     }
@@ -194,7 +199,7 @@ fn the_study_guide_without_expiry_gets_stuck() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn three_clients_are_explored_once_for_each_order() {
+fn symmetry_reduction_shrinks_three_clients_fivefold() {
     let model = with_clients(Fencing::On, 3, "servers = 5\nttl = 3");
     let plain = fast(&model, 1, Reductions::NONE);
     let reduced = fast(&model, 1, Reductions::ALL);
@@ -226,17 +231,17 @@ proptest! {
     #![proptest_config(cases(2, 96))]
 
     #[test]
-    fn arbitrary_models(model in any_model()) {
+    fn matches_the_plain_engine_on_random_models(model in any_model()) {
         compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
-    fn arbitrary_symmetric_models(model in any_symmetric_model()) {
+    fn matches_the_plain_engine_on_random_symmetric_models(model in any_symmetric_model()) {
         compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
-    fn arbitrary_models_with_threads(model in any_symmetric_model(), threads in 2..5_usize) {
+    fn random_models_are_independent_of_the_thread_count(model in any_symmetric_model(), threads in 2..5_usize) {
         reference_or_reject(&model)?;
         for reductions in [Reductions::ALL, Reductions::NONE] {
             let alone = fast(&model, 1, reductions);

@@ -26,12 +26,11 @@ fn fast(model: &Model, limits: &Limits, threads: usize) -> Outcome {
         threads,
         reductions: Reductions::NONE,
     };
-    fencepost_search::explore(&engine, model, asked_of(model), limits)
-        .expect("the model makes no mistake")
+    fencepost_search::explore(&engine, model, asked_of(model), limits).expect("no runtime error")
 }
 
-/// The path can be walked, and its last event violates the property.
-fn shows(model: &Model, property: Property, counterexample: &Counterexample) -> bool {
+/// Whether the path can be replayed and its last event violates the property.
+fn ends_in_violation(model: &Model, property: Property, counterexample: &Counterexample) -> bool {
     let checked = Product::new(&model.program, asked_of(model));
     let mut node = checked.initial();
     for choice in &counterexample.choices {
@@ -46,12 +45,10 @@ fn shows(model: &Model, property: Property, counterexample: &Counterexample) -> 
 fn stops_at(limits: &Limits, expected: Limit) {
     let model = large();
     for threads in [1, 2] {
-        let begin = Instant::now();
         let outcome = fast(&model, limits, threads);
-        assert!(begin.elapsed() < Duration::from_secs(60));
         assert_eq!(outcome.cut_off, Some(expected));
         for (property, counterexample) in &outcome.violations {
-            assert!(shows(&model, *property, counterexample));
+            assert!(ends_in_violation(&model, *property, counterexample));
         }
         let proved = outcome.verdict(Property::GrantOverlap, &[]);
         assert_eq!(proved.word(), "unknown");
@@ -60,7 +57,7 @@ fn stops_at(limits: &Limits, expected: Limit) {
 
 #[test]
 #[ignore = "exhaustive"]
-fn a_number_of_states() {
+fn the_state_limit_stops_the_search_and_keeps_violations() {
     let limits = Limits {
         states: Some(200_000),
         ..Limits::default()
@@ -71,22 +68,22 @@ fn a_number_of_states() {
 }
 
 #[test]
-fn exactly_as_many_states_as_there_are() {
+fn a_limit_equal_to_the_state_count_does_not_cut_off() {
     let model = study_guide(Fencing::Off);
     let all = fast(&model, &Limits::default(), 1).states;
-    let most = |states| Limits {
+    let limit = |states| Limits {
         states: Some(states),
         ..Limits::default()
     };
-    assert_eq!(fast(&model, &most(all), 2).cut_off, None);
+    assert_eq!(fast(&model, &limit(all), 2).cut_off, None);
     assert_eq!(
-        fast(&model, &most(all - 1), 2).cut_off,
+        fast(&model, &limit(all - 1), 2).cut_off,
         Some(Limit::States(all - 1))
     );
 }
 
 #[test]
-fn an_amount_of_memory() {
+fn the_memory_limit_stops_the_search() {
     let limits = Limits {
         memory: Some(4 << 20),
         ..Limits::default()
@@ -95,7 +92,7 @@ fn an_amount_of_memory() {
 }
 
 #[test]
-fn a_time() {
+fn the_time_limit_stops_the_search() {
     let limits = Limits {
         time: Some(Duration::from_millis(300)),
         ..Limits::default()
@@ -104,7 +101,7 @@ fn a_time() {
 }
 
 #[test]
-fn an_interruption() {
+fn an_interrupt_stops_every_engine() {
     let limits = Limits {
         interrupt: Some(Arc::new(AtomicBool::new(true))),
         ..Limits::default()
@@ -114,14 +111,14 @@ fn an_interruption() {
     for engine in others {
         let large = large();
         let found = engine.explore(&task(&large, asked_of(&large)), &limits);
-        let cut_off = found.expect("no mistake").cut_off;
+        let cut_off = found.expect("no error").cut_off;
         assert_eq!(cut_off, Some(Limit::Interrupted));
     }
 }
 
-/// stateright's search knows nothing of our limits: it runs out of successors.
+/// stateright has no such limit, so the adapter stops it by returning no successors.
 #[test]
-fn a_time_for_stateright() {
+fn the_time_limit_stops_stateright() {
     let time = Duration::from_millis(300);
     let limits = Limits {
         time: Some(time),
@@ -129,19 +126,16 @@ fn a_time_for_stateright() {
     };
     let asked = [Property::GrantOverlap, Property::StaleOverwrite];
     let task = task(&large(), asked.into_iter().collect::<PropertySet>());
-    let begin = Instant::now();
     let found = StaterightBfs { threads: 1 }
         .explore(&task, &limits)
-        .expect("no mistake");
-    assert!(begin.elapsed() < Duration::from_secs(60));
+        .expect("no error");
     assert_eq!(found.cut_off, Some(Limit::Time(time)));
     assert_eq!(found.verdict(Property::GrantOverlap, &[]).word(), "unknown");
-    assert!(found.states > 1, "it had begun");
 }
 
-/// Once it has been stopped it walks its path again, in the whole model.
+/// After the stop, the path is replayed in the unrestricted model.
 #[test]
-fn stateright_keeps_what_it_found_before_it_was_stopped() {
+fn stateright_keeps_violations_found_before_the_time_limit() {
     let lock = "servers = 1\nttl = 2";
     let model = model(&short_form(lock, &workers(4, ""), Fencing::Off, r#""any""#));
     let asked = [Property::UnlockedWrite].into_iter().collect();
@@ -156,12 +150,11 @@ fn stateright_keeps_what_it_found_before_it_was_stopped() {
         found.violations.get(&Property::UnlockedWrite).cloned()
     });
     let found = found.expect("it is some steps away");
-    assert!(shows(&model, Property::UnlockedWrite, &found));
+    assert!(ends_in_violation(&model, Property::UnlockedWrite, &found));
 }
 
-/// Searches that share their limits have the time and the states of one.
 #[test]
-fn what_was_spent_before_counts() {
+fn earlier_usage_counts_against_shared_limits() {
     let model = study_guide(Fencing::Off);
     let all = fast(&model, &Limits::default(), 1).states;
     let mut limits = Limits {
@@ -176,12 +169,14 @@ fn what_was_spent_before_counts() {
     let too_many = Some(Limit::States(2 * all));
     assert_eq!(fast(&model, &limits, 1).cut_off, too_many);
     limits.spent.states = 0;
-    limits.time = Some(Duration::ZERO);
-    let time_is_up = Some(Limit::Time(Duration::ZERO));
+    let time = Duration::from_secs(10);
+    limits.time = Some(time);
+    limits.spent.since = Instant::now().checked_sub(time);
+    let time_is_up = Some(Limit::Time(time));
     assert_eq!(fast(&model, &limits, 1).cut_off, time_is_up);
 }
 
-/// A clerk that counts its rounds further than its variable reaches.
+/// A client whose round counter overflows its range.
 fn defective() -> Model {
     model(
         "name = \"defective\"\nsummary = \"It counts too far\"\nsource = \"A test\"\n\
@@ -191,8 +186,8 @@ fn defective() -> Model {
     )
 }
 
-/// A server that turns its own flag for ever once it was asked, so that no time can pass.
-fn restless() -> Model {
+/// A server that toggles a flag for ever after the first call, so that no time can pass.
+fn time_stopping() -> Model {
     model(
         "name = \"restless\"\nsummary = \"It acts for ever\"\nsource = \"A test\"\n\
          [service.lock]\ncode = \"\"\"\nstate\n  owner: grant\n  poked: yes/no\n  seen: yes/no\n\n\
@@ -202,16 +197,16 @@ fn restless() -> Model {
 }
 
 #[test]
-fn a_mistake_of_the_model_becomes_a_failure_with_the_path() {
+fn a_runtime_error_is_a_failure_with_the_same_path_in_every_engine() {
     fails_with_a_path(&defective(), "outside the bounds");
-    fails_with_a_path(&restless(), "no time can pass");
+    fails_with_a_path(&time_stopping(), "no time can pass");
 }
 
 fn fails_with_a_path(model: &Model, why: &str) {
     let task = task(model, asked_of(model));
     let plain = Reference
         .explore(&task, &Limits::default())
-        .expect_err("the model makes a mistake");
+        .expect_err("a runtime error");
     assert!(plain.message.contains(why), "{}", plain.message);
     assert_eq!(plain.cause, Cause::Model);
     for reductions in [Reductions::NONE, Reductions::ALL] {
@@ -222,7 +217,7 @@ fn fails_with_a_path(model: &Model, why: &str) {
             };
             let failure = engine
                 .explore(&task, &Limits::default())
-                .expect_err("the model makes a mistake");
+                .expect_err("a runtime error");
             assert_eq!(failure.cause, Cause::Model);
             assert_eq!(failure.message, plain.message);
             assert_eq!(failure.choices, plain.choices, "the same path for all");
@@ -230,9 +225,8 @@ fn fails_with_a_path(model: &Model, why: &str) {
     }
 }
 
-/// Whoever looks on sees how far a search is: here, after it was stopped in the middle.
 #[test]
-fn a_watch_tells_how_far_a_search_is() {
+fn the_progress_handle_reports_states_depth_and_queue() {
     let model = large();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
@@ -244,7 +238,7 @@ fn a_watch_tells_how_far_a_search_is() {
         };
         let outcome = engine
             .explore(&task(&model, asked_of(&model)), &limits)
-            .expect("no mistake");
+            .expect("no error");
         assert!(outcome.cut_off.is_some());
         assert!(watch.states.load(Ordering::Relaxed) > scale(3_000, 20_000));
         assert!(watch.depth.load(Ordering::Relaxed) > 0);

@@ -11,9 +11,8 @@ use proptest::prelude::*;
 use crate::common::effort::cases;
 use crate::common::{any_bounded_model, asked_of, explore, model, short_form, violated, workers};
 
-/// The same model with its real numbers: no class of counters is renamed. Finite only if rounds are
-/// bounded.
-fn with_real_numbers(model: &Model) -> Program {
+/// The program with concrete counter values. Finite only if rounds are bounded.
+fn without_ranks(model: &Model) -> Program {
     let mut program = Program::clone(&model.program);
     for class in &mut program.classes {
         class.ranks = false;
@@ -21,26 +20,26 @@ fn with_real_numbers(model: &Model) -> Program {
     program
 }
 
-/// What a search with real numbers finds, and how many states it needs.
-fn explored_with_real_numbers(model: &Model) -> (PropertySet, usize) {
+/// The violated properties and the state count with concrete counter values.
+fn explore_without_ranks(model: &Model) -> (PropertySet, usize) {
     let task = Task {
-        program: Arc::new(with_real_numbers(model)),
+        program: Arc::new(without_ranks(model)),
         asked: asked_of(model),
     };
     let found = Reference
         .explore(&task, &Limits::default())
-        .expect("the model makes no mistake");
+        .expect("no runtime error");
     (violated(&found), found.states)
 }
 
 fn compare(model: &Model) {
     let renamed = explore(model);
-    let (found, states) = explored_with_real_numbers(model);
+    let (found, states) = explore_without_ranks(model);
     assert_eq!(violated(&renamed), found, "{}", model.line());
     assert!(renamed.states <= states, "renaming only ever merges states");
 }
 
-/// The lock of the study guide with one server, and two clients of so many rounds.
+/// The study guide's lock with one server and two clients of two rounds.
 fn two_rounds(fencing: Fencing) -> Model {
     let clients = workers(2, "rounds = 2\n");
     model(&short_form(
@@ -53,18 +52,17 @@ fn two_rounds(fencing: Fencing) -> Model {
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_study_guide_with_two_rounds() {
+fn ranks_preserve_the_verdicts_of_the_study_guide() {
     for fencing in Fencing::ALL {
         compare(&two_rounds(fencing));
     }
 }
 
-/// A lock that begins to count anew gives the same token again and again. It is no rank then, and no engine may
-/// take it for one.
+/// A reset counter repeats its tokens, so no engine may replace them by ranks.
 #[test]
-fn a_counter_that_starts_anew_repeats_its_tokens() {
+fn a_counter_that_is_reset_is_bounded_and_violates_token_order() {
     let model = model(
-        "name = \"anew\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  first: counter\n  \
+        "name = \"reset\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  first: counter\n  \
          last: counter\n\noperation acquire\n  refuse unless owner is nobody\n  owner = caller for 2\n  \
          last = first\n  raise last\n  return last\n'''\n[client.worker]\ncopies = 2\ncode = '''\n\
          loop\n  wait any\n  take: want\n        retry token = lock.acquire\n        hold with token\n        \
@@ -74,7 +72,7 @@ fn a_counter_that_starts_anew_repeats_its_tokens() {
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
         let found = fencepost_search::explore(engine, &model, asked, &Limits::default());
-        let found = found.expect("the model makes no mistake");
+        let found = found.expect("no runtime error");
         assert_eq!(violated(&found), asked);
         assert_eq!(found.bounds, ["lock.first, lock.last counts up to 15"]);
     }
@@ -84,7 +82,7 @@ proptest! {
     #![proptest_config(cases(4, 64))]
 
     #[test]
-    fn arbitrary_bounded_models(model in any_bounded_model()) {
+    fn ranks_preserve_the_verdicts_of_random_models(model in any_bounded_model()) {
         compare(&model);
     }
 }

@@ -55,25 +55,25 @@ fn assert_stops(model: &Model, phrases: &[&str]) -> Failure {
     failure
 }
 
-const TWO_ACTS: &str = "when left of owner is 1 and n is 0\n  n = 1\nwhen n is 1\n  n = 0";
+const TWO_ACTIONS: &str = "when left of owner is 1 and n is 0\n  n = 1\nwhen n is 1\n  n = 0";
 
 #[test]
-fn two_acts_that_undo_each_other() {
+fn two_actions_that_undo_each_other_stop_time() {
     let failure = assert_stops(
-        &lease(TWO_ACTS, WORKER, ""),
+        &lease(TWO_ACTIONS, WORKER, ""),
         &["n = 1", "the last 2 steps repeat"],
     );
     assert_eq!(failure.choices.len(), 3, "the grant and two ticks");
 }
 
 #[test]
-fn an_act_that_may_be_late_and_never_clears_its_condition() {
+fn a_delayed_action_that_never_clears_its_condition_stops_time() {
     let act = "when owner is not nobody and n < 2 within 1\n  n = 1";
     assert_stops(&lease(act, WORKER, ""), &["the last step repeats"]);
 }
 
 #[test]
-fn handlers_that_notify_each_other() {
+fn handlers_that_notify_each_other_stop_time() {
     let service =
         "operation poke\n  notify caller of ping\noperation reply\n  notify caller of pong";
     let client = "thread main\n  wait any\n  acquire: lock.acquire\n  poke: lock.poke\n\
@@ -86,7 +86,7 @@ fn polling(ticks: &str) -> String {
 }
 
 #[test]
-fn an_operation_that_polls_without_delay() {
+fn an_operation_that_polls_without_delay_stops_time() {
     assert_stops(&lease(&polling("0"), POKER, ""), &["wait 0"]);
     assert_eq!(failure(&lease(&polling("0..1"), POKER, "")), None);
 }
@@ -107,13 +107,13 @@ fn a_cycle_that_a_free_choice_can_leave_is_no_error() {
 }
 
 #[test]
-fn a_cycle_that_another_act_can_end_is_no_error() {
+fn a_cycle_that_another_action_can_end_is_no_error() {
     let acts = "when owner is not nobody and n < 2\n  n = 1\nwhen n is 1\n  n = 2";
     assert_eq!(failure(&lease(acts, WORKER, "")), None);
 }
 
 #[test]
-fn a_long_finite_run_of_acts_is_no_error() {
+fn a_long_finite_run_of_actions_is_no_error() {
     assert_eq!(
         failure(&lease("when n < 1200\n  n = n + 1", WORKER, "")),
         None
@@ -141,11 +141,11 @@ fn a_schedule_cannot_run_past_stopped_time() {
     let schedule = directory.path().join("story.toml");
     std::fs::write(
         directory.path().join("lease.toml"),
-        text(TWO_ACTS, WORKER, ""),
+        text(TWO_ACTIONS, WORKER, ""),
     )
     .unwrap();
-    let story = "summary = 'A test'\nmodel = 'lease.toml'\nuntil = 9\n[[client]]\nname = 'A'\nsteps = ['0 acquire', '5 acquire']";
-    std::fs::write(&schedule, story).unwrap();
+    let schedule_text = "summary = 'A test'\nmodel = 'lease.toml'\nuntil = 9\n[[client]]\nname = 'A'\nsteps = ['0 acquire', '5 acquire']";
+    std::fs::write(&schedule, schedule_text).unwrap();
     let output = crate::process::fencepost(&["run", schedule.to_str().unwrap()]);
     let error = crate::process::stderr(&output);
     assert!(error.contains("no time can pass"), "{error}");

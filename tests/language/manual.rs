@@ -178,7 +178,7 @@ const LEASE: &str = "state\n  owner: grant\n\
                      operation acquire\n  refuse unless owner is nobody\n  owner = caller for 2\n";
 
 #[test]
-fn every_fragment_works_in_its_model() {
+fn every_code_fragment_works_in_its_model() {
     for code in blocks("fence") {
         let text = match code.lines().next().unwrap() {
             "# service" if code.contains(": grant") => with_callers(&code),

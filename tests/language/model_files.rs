@@ -11,7 +11,7 @@ use proptest::prelude::*;
 
 use crate::common::effort::cases;
 
-/// A model without mistakes, and with every key.
+/// A valid model that uses every key.
 const VALID: &str = include_str!("../common/valid.toml");
 
 /// A snapshot without the expression it comes from, which repeats the test.
@@ -27,28 +27,28 @@ fn valid() -> ModelFile {
     ModelFile::parse("model.toml", VALID).unwrap()
 }
 
-/// The valid model with this changed to that.
+/// The valid model with `from` replaced by `to`.
 fn changed(from: &str, to: &str) -> String {
     assert!(VALID.contains(from), "{from:?} is not in the model");
     VALID.replacen(from, to, 1)
 }
 
-/// The first mistake of the changed model.
-fn mistake(from: &str, to: &str) -> SpecError {
+/// The first error of the edited model.
+fn first_error(from: &str, to: &str) -> SpecError {
     first(ModelFile::parse("model.toml", &changed(from, to)).expect_err(to))
 }
 
-fn first(mistakes: Vec<SpecError>) -> SpecError {
-    mistakes.into_iter().next().expect("a mistake")
+fn first(errors: Vec<SpecError>) -> SpecError {
+    errors.into_iter().next().expect("an error")
 }
 
-/// The model that the valid file makes with this variant and these overrides.
-fn made(variant: Option<&str>, overrides: &[&str]) -> Result<Model, SpecError> {
+/// Loads the valid file with this variant and these overrides.
+fn load(variant: Option<&str>, overrides: &[&str]) -> Result<Model, SpecError> {
     let overrides: Result<Vec<_>, _> = overrides.iter().map(|a| Override::parse(a)).collect();
     valid().model(variant, &overrides?).map_err(first)
 }
 
-/// The reports for each change, one below the other: of one file all mistakes are told.
+/// All errors for each edit, concatenated.
 fn reports(changes: &[(&str, &str)]) -> String {
     let reports = changes
         .iter()
@@ -58,7 +58,7 @@ fn reports(changes: &[(&str, &str)]) -> String {
 
 /// A report for each list of overrides.
 fn reports_on_overrides(arguments: &[&[&str]]) -> String {
-    let reports = arguments.iter().map(|arguments| made(None, arguments));
+    let reports = arguments.iter().map(|arguments| load(None, arguments));
     joined(reports.map(|report| report.expect_err("it does not fit")))
 }
 
@@ -70,7 +70,7 @@ fn joined(reports: impl Iterator<Item = SpecError>) -> String {
 }
 
 #[test]
-fn a_valid_model_becomes_the_world_that_it_describes() {
+fn a_valid_file_loads_with_all_its_settings() {
     let file = valid();
     assert_eq!((&*file.name, &*file.source), ("valid", "a test"));
     let model = file.model(None, &[]).unwrap();
@@ -88,7 +88,7 @@ fn a_valid_model_becomes_the_world_that_it_describes() {
 }
 
 #[test]
-fn a_variant_changes_what_it_sets_and_knows_where_its_verdicts_stand() {
+fn a_variant_applies_its_settings_and_records_source_locations() {
     let file = valid();
     let model = file.model(Some("fenced"), &[]).unwrap();
     assert_eq!(model.fencing(), Some(Fencing::On));
@@ -110,7 +110,7 @@ fn a_variant_changes_what_it_sets_and_knows_where_its_verdicts_stand() {
 #[test]
 fn overrides_come_after_the_variant_and_the_last_one_wins() {
     let overrides = ["resource.fencing=reads", "lock.ttl = 25", "lock.ttl=\t26"];
-    let model = made(Some("fenced"), &overrides).unwrap();
+    let model = load(Some("fenced"), &overrides).unwrap();
     assert_eq!(model.fencing(), Some(Fencing::Reads));
     assert!(model.line().contains("leases of 26 ticks"));
     let argument = Override::parse(overrides[1]).unwrap();
@@ -118,7 +118,7 @@ fn overrides_come_after_the_variant_and_the_last_one_wins() {
 }
 
 #[test]
-fn an_option_of_its_own_is_an_override_too() {
+fn an_override_can_be_built_from_a_key_and_a_value() {
     let fencing = Override::new("resource.fencing", "writes");
     assert_eq!(fencing.argument(), "resource.fencing=writes");
     let model = valid().model(None, &[fencing]).unwrap();
@@ -135,7 +135,7 @@ fn overrides_reach_clients_pauses_and_keys_that_the_file_leaves_out() {
         "adversary.pauses.length=any",
         "summary=three words here",
     ];
-    let model = made(None, &overrides).unwrap();
+    let model = load(None, &overrides).unwrap();
     assert_eq!(model.arrives(1), Arrival::At(12));
     assert_eq!(
         model.line(),
@@ -146,7 +146,7 @@ fn overrides_reach_clients_pauses_and_keys_that_the_file_leaves_out() {
 }
 
 #[test]
-fn syntax() {
+fn syntax_errors_are_reported() {
     snapshot!(reports(&[
         ("name    = \"valid\"", "name = valid"),
         ("[lock]", "[lock"),
@@ -156,7 +156,7 @@ fn syntax() {
 }
 
 #[test]
-fn unknown_and_missing_keys() {
+fn unknown_and_missing_keys_are_reported() {
     snapshot!(reports(&[
         ("summary =", "sumary ="),
         ("ttl     = 10", "tll = 10"),
@@ -175,7 +175,7 @@ fn unknown_and_missing_keys() {
 }
 
 #[test]
-fn values_that_are_not_allowed() {
+fn invalid_values_are_reported() {
     snapshot!(reports(&[
         ("\"valid\"", "\"Not Valid\""),
         ("\"a test\"", "\" \""),
@@ -203,7 +203,7 @@ fn values_that_are_not_allowed() {
 }
 
 #[test]
-fn programs_that_make_no_sense() {
+fn invalid_client_programs_are_reported() {
     const B: &str = r#"name    = "B"
 program = ["acquire", "read", "write", "release"]"#;
     let program = |program: &str| format!("name = \"B\"\nprogram = {program}");
@@ -224,7 +224,7 @@ program = ["acquire", "read", "write", "release"]"#;
 }
 
 #[test]
-fn models_without_clients_or_with_too_many() {
+fn too_few_or_too_many_clients_are_reported() {
     let (before, rest) = VALID.split_once("[[client]]").unwrap();
     let (_, after) = rest.split_once("[resource]").unwrap();
     let with = |clients: &str| {
@@ -246,7 +246,7 @@ fn models_without_clients_or_with_too_many() {
 }
 
 #[test]
-fn variants_and_expectations() {
+fn invalid_variants_and_expectations_are_reported() {
     snapshot!(reports(&[
         ("name    = \"fenced\"", "name = \"Fenced!\""),
         (
@@ -289,7 +289,7 @@ fn variants_and_expectations() {
 }
 
 #[test]
-fn combinations_that_contradict_themselves() {
+fn conflicting_settings_are_reported() {
     let mut all = reports(&[
         ("reach   = \"all\"", "reach = \"any\""),
         ("expiry  = \"clock\"", "expiry = \"never\""),
@@ -320,7 +320,7 @@ fn combinations_that_contradict_themselves() {
 }
 
 #[test]
-fn overrides_that_do_not_fit() {
+fn invalid_overrides_are_reported() {
     snapshot!(reports_on_overrides(&[
         &["lock.ttl"],
         &["=10"],
@@ -350,8 +350,8 @@ fn overrides_that_do_not_fit() {
 }
 
 #[test]
-fn variants_that_are_not_there() {
-    let reports = ["fence", "banana"].map(|name| made(Some(name), &[]).unwrap_err());
+fn unknown_variants_are_reported() {
+    let reports = ["fence", "banana"].map(|name| load(Some(name), &[]).unwrap_err());
     let (model, _) = VALID.split_once("[[variant]]").unwrap();
     let none = ModelFile::parse("model.toml", model).unwrap();
     let none = first(none.model(Some("fenced"), &[]).unwrap_err());
@@ -359,25 +359,25 @@ fn variants_that_are_not_there() {
 }
 
 #[test]
-fn a_report_can_have_colours_and_has_none_by_itself() {
-    let error = mistake("ttl     = 10", "ttl = 0");
+fn errors_are_coloured_only_on_request() {
+    let error = first_error("ttl     = 10", "ttl = 0");
     assert!(error.render(true).contains("\u{1b}["));
     assert!(!error.render(false).contains('\u{1b}'));
     assert_eq!(error.origin(), Some("model.toml"));
     assert_eq!(error.line_and_column(), Some((8, 7)));
 }
 
-/// A terminal obeys control characters; some editors obey those that turn text around.
+/// Terminals interpret control characters, and some editors interpret bidirectional overrides.
 #[test]
-fn nothing_of_a_file_can_command_a_terminal() {
+fn errors_escape_control_characters() {
     let hostile = "\u{9b}31m\u{202e}\u{200b}";
     let errors = [
-        mistake("\"a test\"", &format!("3 # {hostile}")),
-        mistake("\"off\"", &format!("\"{hostile}\"")),
-        mistake("ttl     =", &format!("\"{hostile}\" = 1\nttl =")),
-        mistake("# A model", "# \u{1b}]0;title\u{7}"),
+        first_error("\"a test\"", &format!("3 # {hostile}")),
+        first_error("\"off\"", &format!("\"{hostile}\"")),
+        first_error("ttl     =", &format!("\"{hostile}\" = 1\nttl =")),
+        first_error("# A model", "# \u{1b}]0;title\u{7}"),
         first(ModelFile::parse(&format!("{hostile}.toml"), "").unwrap_err()),
-        made(Some(hostile), &[]).unwrap_err(),
+        load(Some(hostile), &[]).unwrap_err(),
         first(resolve(&format!("{hostile}/\u{1b}[2J")).unwrap_err()),
     ];
     for error in errors {
@@ -388,7 +388,7 @@ fn nothing_of_a_file_can_command_a_terminal() {
 }
 
 #[test]
-fn models_on_disk() {
+fn paths_resolve_to_models_or_errors() {
     let directory = tempfile::tempdir().unwrap();
     let path = |name: &str| directory.path().join(name);
     fs::create_dir(path("empty")).unwrap();
@@ -427,7 +427,7 @@ fn models_on_disk() {
 }
 
 #[test]
-fn models_by_name() {
+fn names_resolve_to_built_in_models_or_errors() {
     let file = &resolve("study-guide").unwrap()[0];
     assert_eq!(file.origin, "models/study-guide.toml (built in)");
     let wrong = ["study-giude", "models/recheck", "banana", ""];
@@ -436,18 +436,18 @@ fn models_by_name() {
     ));
 }
 
-/// Whatever is parsed, there is no panic, and a mistake lies in the text.
+/// Parsing must not panic, and every error must point into the text.
 fn parse_anything(text: &str) {
     let Err(errors) = ModelFile::parse("model.toml", text) else {
         return;
     };
     assert!(!errors.is_empty());
     for error in errors {
-        is_told(&error, text);
+        assert_located(&error, text);
     }
 }
 
-fn is_told(error: &SpecError, text: &str) {
+fn assert_located(error: &SpecError, text: &str) {
     let span = error.span().unwrap();
     assert!(text.get(span.clone()).is_some(), "{span:?}");
     let (line, column) = error.line_and_column().unwrap();
@@ -491,12 +491,12 @@ proptest! {
     #![proptest_config(cases(32, 512))]
 
     #[test]
-    fn any_text_is_parsed_or_refused(text in any::<String>()) {
+    fn random_text_does_not_panic(text in any::<String>()) {
         parse_anything(&text);
     }
 
     #[test]
-    fn a_model_with_parts_cut_out_is_parsed_or_refused(
+    fn random_deletions_do_not_panic(
         cuts in prop::collection::vec((0..VALID.len(), 0..40usize), 1..4),
     ) {
         let mut text = VALID.to_string();
@@ -509,7 +509,7 @@ proptest! {
     }
 
     #[test]
-    fn a_model_with_words_put_in_is_parsed_or_refused(
+    fn random_insertions_do_not_panic(
         at in 0..VALID.len(),
         over in 0..12usize,
         word in prop::sample::select(WORDS),
@@ -520,7 +520,7 @@ proptest! {
     }
 
     #[test]
-    fn any_override_is_taken_or_refused(
+    fn random_overrides_do_not_panic(
         key in "(lock|client|resource|adversary|A|\\*|ttl|pauses|rounds|\\.|[a-z]){0,6}",
         value in "\\PC{0,12}",
     ) {
@@ -536,9 +536,9 @@ proptest! {
     }
 }
 
-/// Of the page, of two programs, and of a variant: none of them follows from another.
+/// The errors are in the TOML settings, in two programs and in a variant.
 #[test]
-fn mistakes_of_every_kind_are_told_at_once() {
+fn independent_errors_are_reported_together() {
     let text = "name = \"two words\"
 [service.lock]
 servers = 0
@@ -562,9 +562,9 @@ name = \"a\"
 [variant.expect]
 lost-updat = \"proved\"
 ";
-    let mistakes = ModelFile::parse("model.toml", text).unwrap_err();
-    let lines = mistakes.iter().filter_map(SpecError::line_and_column);
+    let errors = ModelFile::parse("model.toml", text).unwrap_err();
+    let lines = errors.iter().filter_map(SpecError::line_and_column);
     let lines: Vec<_> = lines.map(|(line, _)| line).collect();
-    let told = joined(mistakes.clone().into_iter());
-    assert_eq!(lines, [1, 3, 9, 15, 18, 22], "{told}");
+    let report = joined(errors.clone().into_iter());
+    assert_eq!(lines, [1, 3, 9, 15, 18, 22], "{report}");
 }

@@ -9,7 +9,7 @@ use toml::de::{DeTable, DeValue};
 const STORED: &str = include_str!("../../docs/model.schema.json");
 
 #[test]
-fn the_stored_schema_is_what_the_program_prints() {
+fn the_stored_schema_is_up_to_date() {
     assert!(
         schema::text().unwrap() == STORED,
         "docs/model.schema.json has drifted: cargo run -- schema > docs/model.schema.json"
@@ -20,7 +20,7 @@ fn validator() -> Validator {
     jsonschema::validator_for(&serde_json::from_str(STORED).unwrap()).unwrap()
 }
 
-/// TOML as an editor hands it to a validator of JSON.
+/// TOML converted to JSON, as an editor does before validating it.
 fn json(text: &str) -> Value {
     table(DeTable::parse(text).unwrap().into_inner())
 }
@@ -59,10 +59,10 @@ fn every_model_of_the_catalogue_is_valid() {
     }
 }
 
-/// A model without mistakes, and with every key.
+/// A valid model that uses every key.
 const VALID: &str = include_str!("../common/valid.toml");
 
-/// The same, with values in the other ways in which they can be written.
+/// The valid model with the alternative spellings of values.
 fn valid() -> String {
     let set = [
         r#""resource.fencing" = "on""#,
@@ -77,10 +77,9 @@ fn valid() -> String {
         .replace(set[0], &set.join(", "))
 }
 
-/// What is wrong by the schema is wrong by the parser, and the other way round.
 #[test]
-fn the_schema_and_the_parser_agree() {
-    let mistakes = [
+fn the_schema_and_the_parser_reject_the_same_values() {
+    let edits = [
         (r#"name    = "valid""#, r#"name    = "Not Kebab""#),
         (r#"name    = "valid""#, r#"nam     = "valid""#),
         (r#"summary = "One server, two clients""#, r#"summary = " ""#),
@@ -142,7 +141,7 @@ fn the_schema_and_the_parser_agree() {
     let valid = valid();
     ModelFile::parse("valid.toml", &valid).unwrap();
     assert!(validator.is_valid(&json(&valid)));
-    for (right, wrong) in mistakes {
+    for (right, wrong) in edits {
         assert_eq!(valid.matches(right).count(), 1, "{right}");
         let text = valid.replace(right, wrong);
         assert!(
@@ -153,9 +152,9 @@ fn the_schema_and_the_parser_agree() {
     }
 }
 
-/// Each line of the model left out: a key is required by both or by neither.
+/// Removes each line of the model in turn.
 #[test]
-fn the_same_keys_are_required() {
+fn the_schema_and_the_parser_require_the_same_keys() {
     let validator = validator();
     let valid = valid();
     let lines: Vec<_> = valid.lines().collect();

@@ -12,6 +12,6 @@ mod runs;
 mod server;
 
 mod browser;
-mod forms;
+mod formats;
 mod reports;
 mod trace;

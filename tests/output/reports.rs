@@ -6,8 +6,7 @@ use std::process::{Command, Output};
 
 use tempfile::TempDir;
 
-/// A model whose expectations are wrong in every way: one that is not met, one that is missing. Its
-/// texts do what they can to break out of where they are shown.
+/// A model with one unmet and one missing expectation, and with text that attempts injection.
 const HOSTILE: &str = r#"# A model
 name    = "hostile"
 summary = "]]></failure><script>alert(1)</script> & \"quoted\" %0A::error::x \u001b[2J \u202e \uffff"
@@ -50,13 +49,13 @@ work-done          = "proved within bounds"
 "#;
 
 /// A directory with the model in it, from which commands are run.
-struct Home(TempDir);
+struct Workspace(TempDir);
 
-impl Home {
-    fn new() -> Home {
-        let home = tempfile::tempdir().unwrap();
-        fs::write(home.path().join("hostile.toml"), HOSTILE).unwrap();
-        Home(home)
+impl Workspace {
+    fn new() -> Workspace {
+        let workspace = tempfile::tempdir().unwrap();
+        fs::write(workspace.path().join("hostile.toml"), HOSTILE).unwrap();
+        Workspace(workspace)
     }
 
     fn path(&self) -> &Path {
@@ -112,9 +111,9 @@ macro_rules! snapshot {
 }
 
 #[test]
-fn junit_has_a_suite_a_model_and_a_case_a_property() {
-    let home = Home::new();
-    let xml = home.stdout(&["check", "hostile.toml", "no-expiry", "--format", "junit"]);
+fn junit_has_a_suite_per_model_and_a_case_per_property() {
+    let workspace = Workspace::new();
+    let xml = workspace.stdout(&["check", "hostile.toml", "no-expiry", "--format", "junit"]);
     let document = roxmltree::Document::parse(&xml).unwrap();
     let with_tag = |tag: &str| {
         let nodes = document.descendants();
@@ -147,42 +146,43 @@ fn junit_has_a_suite_a_model_and_a_case_a_property() {
 }
 
 #[test]
-fn junit_as_it_is_written() {
-    let home = Home::new();
-    let xml = home.stdout(&["check", "hostile.toml", "--format", "junit"]);
+fn junit_matches_its_snapshot() {
+    let workspace = Workspace::new();
+    let xml = workspace.stdout(&["check", "hostile.toml", "--format", "junit"]);
     snapshot!(without_times(&xml));
 }
 
 #[test]
-fn what_is_unknown_is_an_error_in_junit_and_a_warning_at_github() {
-    let home = Home::new();
+fn unknown_is_an_error_in_junit_and_a_warning_on_github() {
+    let workspace = Workspace::new();
     let check = ["check", "hostile.toml", "--max-states", "5"];
-    let xml = home.stdout(&[&check[..], &["--format", "junit"]].concat());
+    let xml = workspace.stdout(&[&check[..], &["--format", "junit"]].concat());
     assert!(
         xml.contains("the limit of 5 states stopped the search"),
         "{xml}"
     );
     assert!(xml.contains("<error "), "{xml}");
-    let lines = home.stdout(&[&check[..], &["--format", "github"]].concat());
+    let lines = workspace.stdout(&[&check[..], &["--format", "github"]].concat());
     assert!(
         lines.lines().all(|line| line.starts_with("::warning ")),
         "{lines}"
     );
-    // The file says nothing of `unlocked-write`. That is no mistake here: nobody can expect `unknown`.
-    let output = home.run(&check);
+    // The file has no expectation for `unlocked-write`. That is not reported while the verdict is
+    // unknown.
+    let output = workspace.run(&check);
     assert_eq!(output.status.code(), Some(3));
     let text = String::from_utf8(output.stdout).unwrap();
-    for told in [xml, lines, text] {
-        assert!(told.contains("unlocked-write"), "{told}");
-        assert!(!told.contains("`expect`"), "{told}");
+    for report in [xml, lines, text] {
+        assert!(report.contains("unlocked-write"), "{report}");
+        assert!(!report.contains("`expect`"), "{report}");
     }
 }
 
 /// The line of the expectation that was not met, and the line of the variant that expects nothing.
 #[test]
 fn annotations_point_at_the_line() {
-    let home = Home::new();
-    let lines = home.stdout(&["check", "hostile.toml", "--format", "github"]);
+    let workspace = Workspace::new();
+    let lines = workspace.stdout(&["check", "hostile.toml", "--format", "github"]);
     let line_of = |text: &str| {
         HOSTILE
             .lines()
@@ -206,16 +206,16 @@ fn annotations_point_at_the_line() {
 }
 
 #[test]
-fn annotations_on_good_models_are_none() {
-    let home = Home::new();
-    let output = home.run(&["check", "no-expiry", "--format", "github"]);
+fn a_passing_model_has_no_annotations() {
+    let workspace = Workspace::new();
+    let output = workspace.run(&["check", "no-expiry", "--format", "github"]);
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(String::from_utf8(output.stdout).unwrap(), "");
 }
 
 #[test]
-fn built_in_models_are_annotated_where_they_lie_in_the_repository() {
-    let lines = Home::new().stdout(&["check", "--fencing", "off", "--format", "github"]);
+fn built_in_models_are_annotated_at_their_repository_path() {
+    let lines = Workspace::new().stdout(&["check", "--fencing", "off", "--format", "github"]);
     assert!(
         lines.starts_with("::error file=models/study-guide.toml,line=1,col=1,"),
         "{lines}"
@@ -223,22 +223,22 @@ fn built_in_models_are_annotated_where_they_lie_in_the_repository() {
 }
 
 #[test]
-fn the_name_of_a_file_does_not_end_an_annotation() {
-    let home = Home::new();
-    let file = home.path().join("a,b:100%.toml");
+fn file_names_are_escaped_in_annotations() {
+    let workspace = Workspace::new();
+    let file = workspace.path().join("a,b:100%.toml");
     fs::write(&file, HOSTILE).unwrap();
-    let lines = home.stdout(&["check", file.to_str().unwrap(), "--format", "github"]);
+    let lines = workspace.stdout(&["check", file.to_str().unwrap(), "--format", "github"]);
     // The path is absolute and is shown as seen from the working directory.
     assert!(lines.contains("file=a%2Cb%3A100%25.toml,line="), "{lines}");
 }
 
 #[cfg(unix)]
 #[test]
-fn the_name_of_a_file_is_no_markup_in_junit() {
-    let home = Home::new();
+fn file_names_are_escaped_in_junit() {
+    let workspace = Workspace::new();
     let name = "]]><failure>&amp;\"\u{1b}[2J.toml";
-    fs::write(home.path().join(name), HOSTILE).unwrap();
-    let xml = home.stdout(&["check", name, "--format", "junit"]);
+    fs::write(workspace.path().join(name), HOSTILE).unwrap();
+    let xml = workspace.stdout(&["check", name, "--format", "junit"]);
     let document = roxmltree::Document::parse(&xml).unwrap();
     let nodes = document.descendants();
     let failures = nodes.filter(|node| node.has_tag_name("failure"));
@@ -250,10 +250,10 @@ fn the_name_of_a_file_is_no_markup_in_junit() {
 
 /// Neither a report nor the terminal gets a control character from a model file, and no markup.
 #[test]
-fn hostile_text_stays_text() {
-    let home = Home::new();
+fn hostile_text_is_sanitised_in_every_format() {
+    let workspace = Workspace::new();
     for format in ["human", "junit", "github", "json"] {
-        let text = home.stdout(&["check", "hostile.toml", "--format", format]);
+        let text = workspace.stdout(&["check", "hostile.toml", "--format", format]);
         let harmful = |c: &char| *c != '\n' && (c.is_control() || matches!(c, '\u{202e}'));
         if format != "json" {
             assert_eq!(text.chars().find(harmful), None, "{format}: {text}");
@@ -269,9 +269,9 @@ fn hostile_text_stays_text() {
 }
 
 #[test]
-fn several_reports_at_once() {
-    let home = Home::new();
-    let output = home.run(&[
+fn one_check_writes_several_reports() {
+    let workspace = Workspace::new();
+    let output = workspace.run(&[
         "check",
         "hostile.toml",
         "--format",
@@ -299,22 +299,22 @@ fn several_reports_at_once() {
     );
     let (human, _) = screen.split_once("::error ").unwrap();
     let size = |text: &str| text.lines().count();
-    assert_eq!(size(&home.read("report.txt")), size(human));
-    assert!(home.read("junit.xml").starts_with("<?xml"));
-    let json: serde_json::Value = serde_json::from_str(&home.read("report.json")).unwrap();
+    assert_eq!(size(&workspace.read("report.txt")), size(human));
+    assert!(workspace.read("junit.xml").starts_with("<?xml"));
+    let json: serde_json::Value = serde_json::from_str(&workspace.read("report.json")).unwrap();
     assert_eq!(json["exit_code"], 1);
     assert_eq!(
-        home.files(),
+        workspace.files(),
         ["hostile.toml", "junit.xml", "report.json", "report.txt"],
         "nothing else is left"
     );
 }
 
 #[test]
-fn a_file_is_replaced_as_a_whole_and_an_ordinary_one() {
-    let home = Home::new();
-    fs::write(home.path().join("junit.xml"), "x".repeat(1_000_000)).unwrap();
-    home.run(&[
+fn an_output_file_is_fully_replaced_and_has_default_permissions() {
+    let workspace = Workspace::new();
+    fs::write(workspace.path().join("junit.xml"), "x".repeat(1_000_000)).unwrap();
+    workspace.run(&[
         "check",
         "no-expiry",
         "--format",
@@ -322,12 +322,12 @@ fn a_file_is_replaced_as_a_whole_and_an_ordinary_one() {
         "--out",
         "junit.xml",
     ]);
-    assert!(home.read("junit.xml").ends_with("</testsuites>\n"));
+    assert!(workspace.read("junit.xml").ends_with("</testsuites>\n"));
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt;
         let of = |file| {
-            fs::metadata(home.path().join(file))
+            fs::metadata(workspace.path().join(file))
                 .unwrap()
                 .permissions()
                 .mode()
@@ -340,13 +340,13 @@ fn a_file_is_replaced_as_a_whole_and_an_ordinary_one() {
     }
 }
 
-/// Found out before the search: nothing is said about any model, and nothing is written.
+/// No verdict is printed and no file is written.
 #[test]
-fn what_cannot_be_written_is_found_out_first() {
-    let home = Home::new();
-    fs::create_dir(home.path().join("taken")).unwrap();
+fn an_unwritable_output_fails_before_the_search() {
+    let workspace = Workspace::new();
+    fs::create_dir(workspace.path().join("taken")).unwrap();
     for file in ["no/such/directory.xml", "taken", "hostile.toml/x.xml"] {
-        let output = home.run(&[
+        let output = workspace.run(&[
             "check",
             "hostile.toml",
             "--format",
@@ -367,13 +367,13 @@ fn what_cannot_be_written_is_found_out_first() {
             "{message}"
         );
         assert!(output.stdout.is_empty());
-        assert_eq!(home.files(), ["hostile.toml", "taken"]);
+        assert_eq!(workspace.files(), ["hostile.toml", "taken"]);
     }
 }
 
 #[test]
-fn formats_that_do_not_fit_together_are_mistakes() {
-    let mistakes: [(&[&str], &str); 6] = [
+fn conflicting_formats_are_errors() {
+    let cases: [(&[&str], &str); 6] = [
         (
             &["--format", "json", "--format", "human"],
             "cannot share standard output",
@@ -398,23 +398,22 @@ fn formats_that_do_not_fit_together_are_mistakes() {
         ),
         (&["--format", "human", "--format", "human"], "given twice"),
     ];
-    let home = Home::new();
-    for (arguments, fragment) in mistakes {
-        let output = home.run(&[&["check"], arguments].concat());
+    let workspace = Workspace::new();
+    for (arguments, fragment) in cases {
+        let output = workspace.run(&[&["check"], arguments].concat());
         let message = String::from_utf8(output.stderr).unwrap();
         assert_eq!(output.status.code(), Some(2), "{arguments:?}: {message}");
         assert!(message.contains(fragment), "no {fragment:?} in: {message}");
         assert_eq!(message.matches("error").count(), 1, "{message}");
-        assert_eq!(home.files(), ["hostile.toml"]);
+        assert_eq!(workspace.files(), ["hostile.toml"]);
     }
 }
 
-/// The schema that the JUnit readers of Jenkins go by.
 #[test]
 #[ignore = "needs xmllint, and the path of junit-10.xsd in JUNIT_XSD"]
-fn junit_is_valid_by_the_schema_of_its_readers() {
+fn junit_matches_the_jenkins_schema() {
     let schema = std::env::var("JUNIT_XSD").expect("the path of junit-10.xsd in JUNIT_XSD");
-    let home = Home::new();
+    let workspace = Workspace::new();
     for (position, arguments) in [
         &["check", "hostile.toml", "no-expiry"][..],
         &["check", "hostile.toml", "--max-states", "10"],
@@ -424,10 +423,10 @@ fn junit_is_valid_by_the_schema_of_its_readers() {
     .enumerate()
     {
         let file = format!("{position}.xml");
-        home.run(&[arguments, &["--format", "junit", "--out", &file]].concat());
+        workspace.run(&[arguments, &["--format", "junit", "--out", &file]].concat());
         let output = Command::new("xmllint")
             .args(["--noout", "--nonet", "--schema", &schema])
-            .arg(home.path().join(&file))
+            .arg(workspace.path().join(&file))
             .output()
             .expect("xmllint is installed");
         let message = String::from_utf8_lossy(&output.stderr);
@@ -435,7 +434,7 @@ fn junit_is_valid_by_the_schema_of_its_readers() {
     }
 }
 
-/// A lock whose service counts its grants; with `{}` further than its variable reaches.
+/// A lock that counts its grants. The expression substituted for `{}` can overflow the variable.
 const COUNTING: &str = r#"name    = "counting"
 summary = "A lock that counts its grants"
 
@@ -464,13 +463,13 @@ grant-overlap = "proved"
 double-grant  = "proved"
 "#;
 
-/// The mistake stands in every report, at its line and with the path there, and the other model is checked.
+/// Every report has the error with its line and path.
 #[test]
-fn a_model_that_makes_a_mistake_does_not_end_the_check_of_others() {
-    let home = Home::new();
-    fs::create_dir(home.0.path().join("locks")).unwrap();
+fn a_runtime_error_in_one_model_does_not_stop_the_others() {
+    let workspace = Workspace::new();
+    fs::create_dir(workspace.0.path().join("locks")).unwrap();
     for (name, sum) in [("a", "used + 1"), ("b", "2 - used")] {
-        let file = home.0.path().join(format!("locks/{name}.toml"));
+        let file = workspace.0.path().join(format!("locks/{name}.toml"));
         fs::write(file, COUNTING.replace("{}", sum)).unwrap();
     }
     let line = COUNTING
@@ -479,7 +478,7 @@ fn a_model_that_makes_a_mistake_does_not_end_the_check_of_others() {
         .unwrap()
         + 1;
 
-    let output = home.run(&["check", "locks"]);
+    let output = workspace.run(&["check", "locks"]);
     assert_eq!(output.status.code(), Some(2));
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(text.contains("as-it-is: MODEL ERROR"), "{text}");
@@ -494,23 +493,23 @@ fn a_model_that_makes_a_mistake_does_not_end_the_check_of_others() {
         "{text}"
     );
 
-    let json = home.stdout(&["check", "locks", "--format", "json"]);
+    let json = workspace.stdout(&["check", "locks", "--format", "json"]);
     let report: serde_json::Value = serde_json::from_str(&json).unwrap();
     assert_eq!(report["exit_code"], 2);
-    let mistake = &report["runs"][0]["mistake"];
-    assert_eq!(mistake["line"], line);
+    let error = &report["runs"][0]["mistake"];
+    assert_eq!(error["line"], line);
     assert_eq!(
-        mistake["message"],
+        error["message"],
         "in `lock.acquire`: 3 is outside the bounds 0..2"
     );
     assert_eq!(report["runs"][0]["complete"], false);
     assert_eq!(report["runs"][1]["mistake"], serde_json::Value::Null);
     assert_eq!(report["runs"][1]["properties"][0]["verdict"], "proved");
 
-    let xml = home.stdout(&["check", "locks", "--format", "junit"]);
+    let xml = workspace.stdout(&["check", "locks", "--format", "junit"]);
     assert_eq!(xml.matches("<error ").count(), 1, "{xml}");
     assert!(xml.contains("grant-overlap"), "{xml}");
-    let lines = home.stdout(&["check", "locks", "--format", "github"]);
+    let lines = workspace.stdout(&["check", "locks", "--format", "github"]);
     let place = format!("::error file=locks/a.toml,line={line},col=3,");
     assert!(
         lines.starts_with(&place) && lines.lines().count() == 1,
@@ -518,14 +517,14 @@ fn a_model_that_makes_a_mistake_does_not_end_the_check_of_others() {
     );
 }
 
-/// What a variant leaves out is printed once, and is what it has to expect.
+/// The printed block makes the check pass.
 #[test]
 fn missing_expectations_can_be_pasted() {
-    let home = Home::new();
+    let workspace = Workspace::new();
     let (before, expected) = COUNTING.split_once("[variant.expect]\n").unwrap();
-    let file = home.0.path().join("mine.toml");
+    let file = workspace.0.path().join("mine.toml");
     fs::write(&file, before.replace("{}", "2 - used")).unwrap();
-    let output = home.run(&["check", "mine.toml"]);
+    let output = workspace.run(&["check", "mine.toml"]);
     assert_eq!(output.status.code(), Some(1));
     let text = String::from_utf8(output.stdout).unwrap();
     let (_, block) = text.split_once("\n\n[variant.expect]\n").unwrap();
@@ -537,5 +536,8 @@ fn missing_expectations_can_be_pasted() {
         format!("{before}[variant.expect]\n{block}\n").replace("{}", "2 - used"),
     )
     .unwrap();
-    assert_eq!(home.run(&["check", "mine.toml"]).status.code(), Some(0));
+    assert_eq!(
+        workspace.run(&["check", "mine.toml"]).status.code(),
+        Some(0)
+    );
 }

@@ -3,20 +3,20 @@
 use crate::process::{command, fencepost, stderr, stdout};
 
 #[test]
-fn a_grid_its_legend_and_its_boundary() {
+fn prints_the_grid_legend_and_boundary() {
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15"]);
-    assert_eq!(output.status.code(), Some(0), "a sweep does not judge");
     assert_eq!(
-        stderr(&output),
-        "",
-        "there is no progress where nobody looks"
+        output.status.code(),
+        Some(0),
+        "violations do not fail a sweep"
     );
+    assert_eq!(stderr(&output), "", "no progress bar without a terminal");
     insta::assert_snapshot!(stdout(&output));
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn fencing_of_writes_leaves_a_third_kind_of_cell() {
+fn fencing_of_writes_leaves_lost_update_cells() {
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15", "--fencing", "on"]);
     insta::assert_snapshot!(stdout(&output));
 }
@@ -40,7 +40,7 @@ fn a_grid_too_wide_is_folded_into_eighty_columns() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn a_formula_that_is_right_succeeds() {
+fn a_correct_formula_succeeds() {
     let axes = ["sweep", "pause=8..16", "ttl=10..15", "--formula"];
     let output = fencepost(&[&axes[..], &["pause >= max(12, ttl)"]].concat());
     assert_eq!(output.status.code(), Some(0));
@@ -83,7 +83,7 @@ fn a_cell_that_was_cut_off_is_unknown() {
 }
 
 #[test]
-fn colour_only_where_it_is_wanted() {
+fn colour_follows_no_color_and_clicolor_force() {
     let plain = stdout(&fencepost(&["sweep", "pause=12..13"]));
     assert!(!plain.contains('\u{1b}'));
     let forced = command(&["sweep", "pause=12..13"])
@@ -94,10 +94,9 @@ fn colour_only_where_it_is_wanted() {
     assert!(stdout(&forced).contains('\u{1b}'));
 }
 
-/// Ctrl-C keeps finished cells, and says so in the exit code.
 #[cfg(unix)]
 #[test]
-fn ctrl_c_keeps_what_is_done() {
+fn ctrl_c_keeps_finished_cells() {
     use std::process::Stdio;
 
     let directory = tempfile::tempdir().unwrap();

@@ -19,7 +19,7 @@ fn plan(axes: &[&str], fencing: &str) -> Plan {
 
 fn computed(plan: &Plan, threads: Option<usize>) -> Grid {
     let done = AtomicUsize::new(0);
-    let effort = SweepOptions {
+    let options = SweepOptions {
         engine: &Reference,
         limits: Limits::default(),
         threads: threads.and_then(NonZeroUsize::new),
@@ -28,12 +28,12 @@ fn computed(plan: &Plan, threads: Option<usize>) -> Grid {
             done.fetch_add(1, Ordering::Relaxed);
         },
     };
-    let grid = plan.compute(&effort).unwrap();
+    let grid = plan.compute(&options).unwrap();
     assert_eq!(done.into_inner(), plan.cells());
     grid
 }
 
-/// Every cell of a grid: the values of pause and ttl, and what is shown of it.
+/// The pause, ttl and kind of every cell.
 fn kinds(grid: &Grid) -> Vec<(u16, u16, Kind)> {
     let cells = grid.valued_cells();
     cells
@@ -88,10 +88,9 @@ fn without_fencing_the_dense_grid_is_two_inequalities() {
     }
 }
 
-/// Fencing of writes takes the stale writes away, and leaves every lost update.
 #[test]
 #[ignore = "exhaustive"]
-fn fencing_of_writes_leaves_the_lost_updates_and_fencing_of_reads_leaves_nothing() {
+fn lost_updates_survive_fencing_of_writes_but_not_of_reads() {
     let axes = ["pause=6..20", "ttl=6..20"];
     let fenced = computed(&plan(&axes, "on"), None);
     for (pause, ttl, kind) in kinds(&fenced) {
@@ -113,7 +112,7 @@ fn fencing_of_writes_leaves_the_lost_updates_and_fencing_of_reads_leaves_nothing
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_number_of_threads_changes_nothing() {
+fn the_grid_is_independent_of_the_thread_count() {
     let plan = plan(&["pause=9..14", "ttl=11..15"], "off");
     let one = computed(&plan, Some(1));
     for threads in [2, 7, 64] {
@@ -122,17 +121,17 @@ fn the_number_of_threads_changes_nothing() {
 }
 
 #[test]
-fn a_sweep_that_is_stopped_knows_what_it_has_done() {
+fn a_stopped_sweep_keeps_finished_cells() {
     let plan = plan(&["pause=1..5", "ttl=1..5"], "off");
     let (stop, done) = (AtomicBool::new(false), AtomicUsize::new(0));
-    let effort = SweepOptions {
+    let options = SweepOptions {
         engine: &Reference,
         limits: Limits::default(),
         threads: NonZeroUsize::new(1),
         stop: &stop,
         on_cell: &|| stop.store(done.fetch_add(1, Ordering::Relaxed) == 6, Ordering::Relaxed),
     };
-    let grid = plan.compute(&effort).unwrap();
+    let grid = plan.compute(&options).unwrap();
     assert!(!grid.is_complete());
     assert_eq!(grid.count(Kind::Unknown), 25 - 7);
     assert_eq!(grid.count(Kind::Clean), 7);

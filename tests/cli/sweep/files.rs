@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::process::{fencepost, stdout};
 
-/// Runs a sweep that writes a file of this option, and gives the file.
+/// Runs a sweep with this output option and returns the file's content.
 fn written(option: &str, arguments: &[&str]) -> Vec<u8> {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("file");
@@ -35,7 +35,7 @@ fn the_table_has_a_line_for_each_cell() {
 }
 
 #[test]
-fn standard_output_has_the_table_alone() {
+fn csv_on_standard_output_replaces_the_grid() {
     let output = fencepost(&[
         "sweep",
         "pause=11..12",
@@ -54,7 +54,7 @@ fn standard_output_has_the_table_alone() {
 }
 
 #[test]
-fn the_json_says_everything() {
+fn the_json_has_axes_cells_boundaries_and_formula() {
     let arguments = [
         "pause=10..12",
         "ttl=11..12",
@@ -110,13 +110,13 @@ fn the_svg_is_xml_with_title_axes_units_legend_and_boundary() {
     assert_eq!(root.attribute("width"), Some("800"));
     let title = root.first_element_child().expect("a title comes first");
     assert!(title.has_tag_name("title"));
-    let spoken = title.text().expect("the title says something");
+    let title_text = title.text().expect("the title says something");
     assert!(
-        spoken.starts_with("Sweep of pause-against-lease, fencing off, ")
-            && spoken.ends_with(
+        title_text.starts_with("Sweep of pause-against-lease, fencing off, ")
+            && title_text.ends_with(
                 ": longest pause, in ticks (pause) against length of a lease, in ticks (ttl)"
             ),
-        "{spoken}"
+        "{title_text}"
     );
     let found = title.next_sibling_element().expect("what was found");
     assert!(found.has_tag_name("desc"));
@@ -146,7 +146,7 @@ fn the_svg_is_xml_with_title_axes_units_legend_and_boundary() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_png_is_a_picture_of_800_pixels() {
+fn the_png_is_800_pixels_wide() {
     for arguments in [&["pause=8..16", "ttl=10..15"][..], &["B.arrives=1..300"]] {
         let png = written("--png", arguments);
         let reader = png::Decoder::new(std::io::Cursor::new(png))
@@ -158,7 +158,7 @@ fn the_png_is_a_picture_of_800_pixels() {
 }
 
 #[test]
-fn a_file_that_was_there_is_replaced_or_left_alone() {
+fn an_existing_file_is_replaced_only_on_success() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("cells.csv");
     std::fs::write(&path, "precious").unwrap();

@@ -2,6 +2,6 @@
 
 mod command;
 mod dense;
+mod errors;
 mod files;
-mod mistakes;
 mod thresholds;

@@ -8,7 +8,7 @@ use crate::process::{fencepost, stderr, stdout};
 
 #[test]
 #[ignore = "exhaustive"]
-fn where_each_system_begins_to_fail() {
+fn suggested_sweeps_find_the_recorded_boundaries() {
     let mut found = String::new();
     for (name, text) in catalogue::entries() {
         let commands = text

@@ -1,7 +1,7 @@
 //! Distributed search gives the single-process result, and a failure reaches every process.
 
 mod command;
-mod together;
+mod in_process;
 
 use std::net::TcpListener;
 

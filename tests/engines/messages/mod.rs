@@ -9,7 +9,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::common::{asked_of, model, violable, violated};
 
-/// A lock that is kept until it is given back.
+/// A lock without expiry.
 const LOCK: &str = "name = \"messages\"
 [service.lock]
 code = '''
@@ -26,8 +26,8 @@ operation release
 '''
 ";
 
-/// What somebody does who asks until he has the lock, and gives it back.
-const PATIENT: &str = "code = '''
+/// A client that retries until it has the lock, then releases it.
+const RETRYING_CLIENT: &str = "code = '''
 loop
   wait any
   acquire: want
@@ -38,15 +38,15 @@ loop
 '''
 ";
 
-/// The properties that are violated: the engines agree about them, and about the cost of the cheapest
+/// The violated properties. Asserts that the engines agree on them and on the lengths of the
 /// counterexamples.
-fn finds(model: &Model) -> PropertySet {
+fn violations(model: &Model) -> PropertySet {
     let limits = Limits::default();
     let asked = asked_of(model);
-    let plain = fencepost_search::explore(&Reference, model, asked, &limits).expect("no mistake");
+    let plain = fencepost_search::explore(&Reference, model, asked, &limits).expect("no error");
     let fast = cross_checked(|| fencepost_search::explore(&Fast::default(), model, asked, &limits))
-        .expect("no mistake");
-    let stock = fencepost_search::explore(
+        .expect("no error");
+    let stateright = fencepost_search::explore(
         &StaterightBfs { threads: 1 },
         model,
         violable(model),
@@ -63,35 +63,35 @@ fn finds(model: &Model) -> PropertySet {
             property.name()
         );
     }
-    let stock = violated(&stock.expect("no mistake"));
+    let stateright = violated(&stateright.expect("no error"));
     let transitions = found.iter().filter(|property| !property.is_about_loops());
-    assert_eq!(stock, transitions.collect());
+    assert_eq!(stateright, transitions.collect());
     found
 }
 
 fn is_stuck(text: &str) -> bool {
-    finds(&model(text)).contains(Property::StuckLock)
+    violations(&model(text)).contains(Property::StuckLock)
 }
 
-/// Where only progress is asked for, nobody keeps a ledger of promises.
+/// With only this property, the monitors keep no ledger of promises.
 #[test]
-fn progress_can_be_asked_for_alone() {
+fn work_done_can_be_checked_alone() {
     let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));
-    let model = file.expect("no mistake").model(None, &[]);
+    let model = file.expect("no error").model(None, &[]);
     let asked = [Property::WorkDone].into_iter().collect();
     let found = fencepost_search::explore(
         &Fast::default(),
-        &model.expect("no mistake"),
+        &model.expect("no error"),
         asked,
         &Limits::default(),
     );
-    assert!(violated(&found.expect("no mistake")).is_empty());
+    assert!(violated(&found.expect("no error")).is_empty());
 }
 
-/// Each call takes one tick there and one back, and is never given up. One lost answer, and the lock belongs
-/// to somebody who does not know it, and is refused by his own lock for ever.
+/// A request and a reply take one tick each. If a reply is lost, the client owns the lock without
+/// knowing it, and its own grant refuses its retries for ever.
 #[test]
-fn a_lost_answer_leaves_a_lock_that_nobody_holds() {
+fn a_lost_reply_leaves_the_lock_stuck() {
     let client = "[client.worker]\ncopies = 2\ncode = '''
 loop
   wait any
@@ -110,11 +110,12 @@ delay = [1, 1]
     )));
 }
 
-/// One client gives up before any answer can be there, sends the release after it, and is gone. If all
-/// messages take two ticks the release comes second. If some take one, it can overtake the request, because
-/// who has given up waiting has ended the connection: then the lock is taken for nobody.
+/// A client times out before any reply can arrive, sends a release and stops. If every message
+/// takes two ticks, the release arrives second. If some take one, it can overtake the request,
+/// because the timeout closed the connection. The lock is then granted to a client that has
+/// stopped.
 #[test]
-fn what_a_call_that_was_given_up_has_left_can_be_overtaken() {
+fn a_timed_out_request_can_be_overtaken() {
     let clients = "[client.hasty]\ncode = '''
 acquire: want
          lock.acquire within 1
@@ -123,17 +124,17 @@ release: send lock.release
 '''
 ";
     let with = |delay: &str| {
-        format!("{LOCK}{clients}[client.patient]\n{PATIENT}[network]\ndelay = {delay}\n")
+        format!("{LOCK}{clients}[client.patient]\n{RETRYING_CLIENT}[network]\ndelay = {delay}\n")
     };
     assert!(!is_stuck(&with("[2, 2]")));
     assert!(is_stuck(&with("[1, 2]")));
 }
 
-/// A request for the lock arrives twice. It was refused, and comes again when the lock is free: then the lock is
-/// taken for somebody who has asked anew since, and is refused by his own lock for ever.
+/// The request is refused, and its duplicate arrives when the lock is free. The client then owns
+/// the lock without knowing it, and its retries are refused for ever.
 #[test]
-fn a_request_that_arrives_twice_can_take_the_lock_for_nobody() {
-    let client = format!("[client.worker]\ncopies = 2\n{PATIENT}");
+fn a_duplicated_request_can_leave_the_lock_stuck() {
+    let client = format!("[client.worker]\ncopies = 2\n{RETRYING_CLIENT}");
     let with = |duplicates: u8| {
         let network = "[network]\ndelay = [1, 1]\n[network.lock.acquire]\n";
         format!("{LOCK}{client}{network}duplicates = {duplicates}\n")
@@ -142,9 +143,9 @@ fn a_request_that_arrives_twice_can_take_the_lock_for_nobody() {
     assert!(is_stuck(&with(1)));
 }
 
-/// Who sends the release after the request leaves a free lock behind, unless the first overtakes the second.
+/// A release sent after the request frees the lock, unless it overtakes the request.
 #[test]
-fn what_was_sent_later_comes_first_only_where_messages_are_reordered() {
+fn messages_overtake_each_other_only_with_reordering() {
     let clients = "[client.hasty]\ncode = '''
 acquire: send lock.acquire
 release: send lock.release
@@ -153,17 +154,17 @@ release: send lock.release
 ";
     let with = |reorder: bool| {
         let network = "[network]\ndelay = [1, 3]\n";
-        format!("{LOCK}{clients}[client.patient]\n{PATIENT}{network}reorder = {reorder}\n")
+        format!("{LOCK}{clients}[client.patient]\n{RETRYING_CLIENT}{network}reorder = {reorder}\n")
     };
     assert!(!is_stuck(&with(false)));
     assert!(is_stuck(&with(true)));
 }
 
-/// The lock is given back only when the store has answered, and nobody can take it before. But who begins anew
-/// gives back what an earlier life has left, and a write of that life is still under way. After three ticks it can
-/// arrive with that of the next holder, who takes the lock after one tick and writes after two.
+/// A client releases the lock only after the store has replied. But after a restart it releases its
+/// earlier grant while the write is still in flight. After three ticks that write can arrive with
+/// the one of the next holder, which acquires after one tick and writes after two.
 #[test]
-fn a_write_outlives_who_has_sent_it() {
+fn a_write_in_flight_survives_its_senders_restart() {
     let rest = "[service.store]
 code = '''
 state
@@ -190,16 +191,16 @@ delay = [1, 3]
 [adversary]
 worker.restart = ";
     let is_stale = |restarts: u8| {
-        let found = finds(&model(&format!("{LOCK}{rest}{restarts}\n")));
+        let found = violations(&model(&format!("{LOCK}{rest}{restarts}\n")));
         found.contains(Property::StaleOverwrite)
     };
     assert!(!is_stale(0));
     assert!(is_stale(1));
 }
 
-/// An answer is there after two ticks. Whose clock shows three after the first has given up before.
+/// The reply takes two ticks. A client whose clock shows three after one tick times out first.
 #[test]
-fn whoever_waits_for_an_answer_looks_at_his_own_clock() {
+fn a_call_times_out_on_the_callers_clock() {
     let client = "[client.worker]
 copies = 2
 code = '''
@@ -223,24 +224,23 @@ delay = [1, 1]
     )));
 }
 
-/// Redlock, three servers, two clients, any pause. With perfect clocks and servers that forget nothing it keeps
-/// its promise for executions of any length, and who stops in time believes nothing wrong. The data are not
-/// safe all the same.
+/// Three servers, two clients and any pause. With exact clocks and no restarts, grants never
+/// overlap, and with the validity check beliefs do not either. Writes are unprotected all the same.
 #[test]
 #[ignore = "exhaustive"]
-fn redlock_keeps_its_promise_and_the_data_are_not_safe() {
+fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
     let found = |set: &[&str]| {
         let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));
         let set = set
             .iter()
             .map(|set| Override::parse(set).expect("a setting"));
         let model = file
-            .expect("no mistake")
+            .expect("no error")
             .model(None, &set.collect::<Vec<_>>());
-        let model = model.expect("no mistake");
+        let model = model.expect("no error");
         let limits = Limits::default();
         let fast = fencepost_search::explore(&Fast::default(), &model, violable(&model), &limits);
-        let fast = fast.expect("no mistake of the model");
+        let fast = fast.expect("no runtime error");
         assert!(fast.cut_off.is_none());
         violated(&fast)
     };
@@ -255,12 +255,12 @@ fn redlock_keeps_its_promise_and_the_data_are_not_safe() {
     assert_eq!(found(&["validity-check=false"]), expected);
 }
 
-/// What it remembers of messages depends on what is asked.
+/// The monitors' state for messages depends on the selected properties.
 #[test]
 #[ignore = "exhaustive"]
-fn each_property_alone_has_its_verdict() {
+fn each_property_has_the_same_verdict_when_checked_alone() {
     let text = fencepost::catalogue::text("redis-single").expect("a model of the catalogue");
-    let file = ModelFile::parse("redis-single.toml", text).expect("it has no mistake");
+    let file = ModelFile::parse("redis-single.toml", text).expect("a valid model");
     let model = file
         .model(Some("plain-delete"), &[])
         .expect("a variant of it");
@@ -270,11 +270,11 @@ fn each_property_alone_has_its_verdict() {
         asked_of(&model),
         &Limits::default(),
     );
-    let together = violated(&together.expect("no mistake"));
+    let together = violated(&together.expect("no error"));
     for property in asked_of(&model).iter() {
         let alone = [property].into_iter().collect();
         let alone = fencepost_search::explore(&Fast::default(), &model, alone, &Limits::default());
-        let is_violated = violated(&alone.expect("no mistake")).contains(property);
+        let is_violated = violated(&alone.expect("no error")).contains(property);
         assert_eq!(
             is_violated,
             together.contains(property),
@@ -284,11 +284,11 @@ fn each_property_alone_has_its_verdict() {
     }
 }
 
-/// Two servers give the lock to everybody: whoever comes second in a tick overlaps the first, and that servers and
-/// clients are alike does not hide it.
+/// Two servers grant the lock to every caller. Server and client symmetry must not hide that the
+/// second grant of a tick overlaps the first.
 #[test]
-fn whatever_arrives_second_in_a_tick_is_noticed() {
-    let found = finds(&model(
+fn an_overlap_within_one_tick_is_detected() {
+    let found = violations(&model(
         "name = \"everybody\"
 [service.lock]
 servers = 2
@@ -315,10 +315,10 @@ delay = [1, 1]
     assert!(found.contains(Property::GrantOverlap) && found.contains(Property::DoubleGrant));
 }
 
-/// A write and the release of its lock arrive in one tick, each at its own service: either can be first, whichever
-/// service the file describes first.
+/// A write and a release arrive at different services in the same tick. Either can be first, in
+/// whichever order the file declares the services.
 #[test]
-fn what_arrives_in_one_tick_does_so_in_any_order() {
+fn messages_of_one_tick_arrive_in_any_order() {
     let store = "[service.store]
 code = '''
 state
@@ -346,18 +346,17 @@ delay = [2, 2]
     for services in [[lock, store], [store, lock]] {
         let text = format!("{name}\n{}{client}", services.concat());
         assert!(
-            finds(&model(&text)).contains(Property::UnlockedWrite),
+            violations(&model(&text)).contains(Property::UnlockedWrite),
             "{text}"
         );
     }
 }
 
-/// Whoever gives the lock back while he is cut off from it goes on, and it stays taken. He does not, if he asks
-/// until he is heard and the partition comes to an end; if it lasts for ever, nobody else gets the lock.
+/// The client continues after its release fails. Retrying helps only if the partition heals.
 #[test]
-fn a_release_that_is_cut_off_leaves_the_lock_taken() {
+fn a_release_lost_to_a_partition_leaves_the_lock_stuck() {
     let with = |release: &str, partition: &str| {
-        let client = PATIENT.replace("lock.release", release);
+        let client = RETRYING_CLIENT.replace("lock.release", release);
         is_stuck(&format!(
             "{LOCK}[client.worker]\ncopies = 2\n{client}[network]\npartition = {partition}\n"
         ))
@@ -369,10 +368,10 @@ fn a_release_that_is_cut_off_leaves_the_lock_taken() {
     assert!(with("retry lock.release", "1"));
 }
 
-/// A message that arrives while its way is cut is lost. If the partition is between others, it is not.
+/// A partition between other nodes does not affect the message.
 #[test]
-fn a_partition_takes_what_arrives_meanwhile() {
-    let client = format!("[client.worker]\ncopies = 2\n{PATIENT}");
+fn a_partition_drops_messages_that_arrive_during_it() {
+    let client = format!("[client.worker]\ncopies = 2\n{RETRYING_CLIENT}");
     let with = |between: &str| {
         let rest = "[service.other]\ncode = '''\noperation ask\n'''\n[network]\ndelay = [1, 1]\n";
         let partition = format!("{{ between = {between}, times = 1, length = 1 }}");
@@ -382,14 +381,14 @@ fn a_partition_takes_what_arrives_meanwhile() {
     assert!(!with("[\"worker\", \"other\"]"));
 }
 
-/// A server that the two others do not reach is down for them and itself, though every client reaches it.
+/// This holds although every client still reaches the server.
 #[test]
-fn whoever_is_cut_off_from_most_seems_down() {
+fn a_server_cut_off_from_the_majority_counts_as_down() {
     let with = |line: &str| {
         let lock = LOCK
             .replace("code", "servers = 3\nquorum = 3\ncode")
             .replace("acquire\n", &format!("acquire\n{line}"));
-        let client = PATIENT.replace("lock.acquire", "lock.acquire from all");
+        let client = RETRYING_CLIENT.replace("lock.acquire", "lock.acquire from all");
         let client = client.replace("lock.release", "lock.release from all");
         is_stuck(&format!(
             "{lock}[client.worker]\n{client}[network]\npartition = {{ between = [\"lock\"], times = 1 }}\n"
@@ -399,10 +398,10 @@ fn whoever_is_cut_off_from_most_seems_down() {
     assert!(with("  no answer if me is down\n"));
 }
 
-/// An operation that always says yes is answered no by nobody but a server that is down. What the client does then
-/// is a way like any other: what it has remembered for it is still there.
+/// An operation that never refuses still fails if its server is down. A variable that only the
+/// failure branch reads must not be reset as dead.
 #[test]
-fn who_asks_a_server_that_is_down_remembers_what_for() {
+fn variables_stay_live_on_the_failure_branch_of_a_call() {
     let with = |crashes: u8| {
         let rest = "[service.other]
 code = '''
@@ -421,14 +420,14 @@ loop
 '''
 [adversary]
 other.crash = ";
-        let found = finds(&model(&format!("{LOCK}{rest}{crashes}\n")));
+        let found = violations(&model(&format!("{LOCK}{rest}{crashes}\n")));
         found.contains(Property::BeliefOverlap)
     };
     assert!(!with(0));
     assert!(with(1));
 }
 
-/// Two numbers that one step takes from a counter are two, whatever stands in a state.
+/// Normalising counters to ranks must keep the two values apart.
 #[test]
 fn a_counter_that_is_raised_twice_in_a_step_gives_two_numbers() {
     let with = |condition: &str| {
@@ -457,15 +456,15 @@ loop
 '''
 "
         );
-        finds(&model(&format!("{LOCK}{counter}{client}"))).contains(Property::BeliefOverlap)
+        violations(&model(&format!("{LOCK}{counter}{client}"))).contains(Property::BeliefOverlap)
     };
     assert!(!with("one is other"));
     assert!(!with("one > other"));
     assert!(with("one < other"));
 }
 
-/// One of two servers is enough. As long as everybody reaches both, they agree; a partition lets each client have
-/// one for itself.
+/// The quorum is one of two servers. They agree while every client reaches both; a partition gives
+/// each client a server of its own.
 #[test]
 fn a_partition_between_servers_splits_the_lock() {
     let lock = LOCK.replace("code", "servers = 2\nquorum = 1\ncode");
@@ -477,7 +476,7 @@ acquire: if lock.acquire from any
 ";
     let with = |partitions: u8| {
         let network = format!("[network]\npartition = {partitions}\n");
-        finds(&model(&format!("{lock}{client}{network}"))).contains(Property::DoubleGrant)
+        violations(&model(&format!("{lock}{client}{network}"))).contains(Property::DoubleGrant)
     };
     assert!(!with(0));
     assert!(with(1));

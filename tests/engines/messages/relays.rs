@@ -4,12 +4,12 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::common::model;
 
-/// The properties that are violated: the engines agree.
-fn finds(text: &str) -> PropertySet {
-    super::finds(&model(text))
+/// The violated properties, on which the engines must agree.
+fn violations(text: &str) -> PropertySet {
+    super::violations(&model(text))
 }
 
-/// A lock that is over after four ticks.
+/// A lock with a lease of four ticks.
 const LOCK: &str = "[service.lock]
 code = '''
 state
@@ -20,8 +20,8 @@ operation acquire
   owner = caller for 4
 ";
 
-/// Two clients write one after the other, and a mirror is told of both. A third gets the lock as soon as the mirror
-/// has what was written last.
+/// Two clients write in turn, and each write is forwarded to a mirror. A third client gets the lock
+/// once the mirror has the last write.
 const MIRROR: &str = "name = \"mirror\"
 [service.log]
 code = '''
@@ -67,10 +67,11 @@ acquire: if not mirror.acquire(x)
 delay = [1, 2]
 ";
 
-/// They are sent on behalf of different clients, and still the second cannot overtake the first.
+/// The order holds even for messages sent on behalf of different clients.
 #[test]
 fn between_two_servers_messages_keep_their_order() {
-    let is_stuck = |more: &str| finds(&format!("{MIRROR}{more}")).contains(Property::StuckLock);
+    let is_stuck =
+        |more: &str| violations(&format!("{MIRROR}{more}")).contains(Property::StuckLock);
     assert!(!is_stuck(""));
     assert!(is_stuck("reorder = true\n"));
 }
@@ -78,14 +79,14 @@ fn between_two_servers_messages_keep_their_order() {
 #[test]
 fn a_message_between_servers_can_be_lost() {
     let lost = "[network.mirror.note]\nloss = 1\n";
-    assert!(finds(&format!("{MIRROR}{lost}")).contains(Property::StuckLock));
+    assert!(violations(&format!("{MIRROR}{lost}")).contains(Property::StuckLock));
 }
 
-/// A gateway hands writes on. Each client asks in time, and what it has asked for may be done when its lease of four
-/// ticks is over, and another client's write before it. Through one gateway they keep their order.
+/// A gateway forwards writes. Each client sends in time, but its write can land after its lease has
+/// expired and after another client's write. A single gateway keeps them in order.
 #[test]
 #[ignore = "exhaustive"]
-fn a_write_that_is_handed_on_is_judged_by_when_its_client_asked() {
+fn a_forwarded_write_belongs_to_the_grant_under_which_it_was_sent() {
     let with = |gateways: u8, delay: &str| {
         format!(
             "name = \"gateway\"
@@ -120,16 +121,16 @@ delay = {delay}
 "
         )
     };
-    assert!(!finds(&with(2, "[1, 2]")).contains(Property::StaleOverwrite));
-    assert!(!finds(&with(1, "[1, 6]")).contains(Property::StaleOverwrite));
-    assert!(finds(&with(2, "[1, 6]")).contains(Property::StaleOverwrite));
+    assert!(!violations(&with(2, "[1, 2]")).contains(Property::StaleOverwrite));
+    assert!(!violations(&with(1, "[1, 6]")).contains(Property::StaleOverwrite));
+    assert!(violations(&with(2, "[1, 6]")).contains(Property::StaleOverwrite));
 }
 
-/// An unlock is handed on, and its client has the lock anew when it arrives. It means what it meant when its client
-/// sent it, wherever it has taken its time.
+/// The client has reacquired the lock when its forwarded release arrives. The release still refers
+/// to the earlier grant, on whichever hop it was delayed.
 #[test]
 #[ignore = "exhaustive"]
-fn an_unlock_that_is_handed_on_can_come_too_late() {
+fn a_forwarded_release_can_end_a_later_grant() {
     let with = |to_desk: u8, delay: &str| {
         format!(
             "name = \"desk\"
@@ -162,7 +163,7 @@ delay = {delay}
 "
         )
     };
-    let is_late = |text: &str| finds(text).contains(Property::ForeignRelease);
+    let is_late = |text: &str| violations(text).contains(Property::ForeignRelease);
     assert!(!is_late(&with(1, "[1, 1]")));
     assert!(is_late(&with(1, "[1, 5]")));
     assert!(is_late(&with(4, "[1, 1]")));

@@ -40,8 +40,8 @@ impl Chrome {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap();
-        let said = BufReader::new(process.stderr.take().unwrap()).lines();
-        let address = said
+        let log_lines = BufReader::new(process.stderr.take().unwrap()).lines();
+        let address = log_lines
             .map(Result::unwrap)
             .find_map(|line| Some(line.split_once("listening on ")?.1.to_string()));
         let tools = DevTools::connect(&address.expect("Chromium says where it listens"));
@@ -52,7 +52,7 @@ impl Chrome {
         }
     }
 
-    /// Opens the address anew and waits until something is shown.
+    /// Loads the address and waits until the page has content.
     pub(crate) fn open(&self, address: &str) {
         self.visit(
             address,
@@ -60,9 +60,9 @@ impl Chrome {
         );
     }
 
-    /// Opens the address anew and waits until this condition holds.
+    /// Loads the address and waits until the condition `shown` holds.
     pub(crate) fn visit(&self, address: &str, shown: &str) {
-        // Between addresses that differ behind the `#` only, a browser stays on its page.
+        // A change of the fragment alone would not reload the page.
         self.call("Page.navigate", json!({ "url": "about:blank" }));
         self.wait_for("location.href === 'about:blank'");
         self.call("Page.navigate", json!({ "url": address }));
@@ -72,9 +72,9 @@ impl Chrome {
     /// The value of an expression of JavaScript as text.
     pub(crate) fn text(&self, expression: &str) -> String {
         let expression = format!("String({expression})");
-        let answer = self.call("Runtime.evaluate", json!({ "expression": expression }));
-        let text = answer["result"]["value"].as_str();
-        text.unwrap_or_else(|| panic!("{answer}")).to_string()
+        let response = self.call("Runtime.evaluate", json!({ "expression": expression }));
+        let text = response["result"]["value"].as_str();
+        text.unwrap_or_else(|| panic!("{response}")).to_string()
     }
 
     /// Whether an expression of JavaScript is true.
@@ -87,8 +87,8 @@ impl Chrome {
         let begin = Instant::now();
         while !self.holds(condition) {
             let page = || self.text("document.body.innerText");
-            let waited = begin.elapsed();
-            assert!(waited < Duration::from_secs(20), "{condition}: {}", page());
+            let is_hung = begin.elapsed() > crate::process::WATCHDOG;
+            assert!(!is_hung, "{condition}: {}", page());
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -114,7 +114,7 @@ impl Chrome {
         self.call("Emulation.setDeviceMetricsOverride", size);
     }
 
-    /// Makes the page believe that its reader likes it "dark", or "light".
+    /// Emulates the colour scheme "dark" or "light".
     pub(crate) fn prefer(&self, scheme: &str) {
         let feature = json!({ "name": "prefers-color-scheme", "value": scheme });
         self.call(
@@ -123,38 +123,38 @@ impl Chrome {
         );
     }
 
-    /// Keeps a picture of the page if the environment variable `SCREENSHOTS` names a directory.
+    /// Saves a screenshot if the environment variable `SCREENSHOTS` names a directory.
     pub(crate) fn picture(&self, name: &str) {
         let Some(directory) = std::env::var_os("SCREENSHOTS") else {
             return;
         };
         let picture = self.call("Page.captureScreenshot", json!({}));
-        keep(
+        save_base64(
             &picture,
             &PathBuf::from(directory).join(format!("{name}.png")),
         );
     }
 
-    /// Prints the page as a PDF. It is kept like a picture.
+    /// Prints the page as a PDF, which is saved like a screenshot.
     pub(crate) fn print(&self, name: &str) {
         let printed = self.call("Page.printToPDF", json!({ "printBackground": false }));
         if let Some(directory) = std::env::var_os("SCREENSHOTS") {
-            keep(
+            save_base64(
                 &printed,
                 &PathBuf::from(directory).join(format!("{name}.pdf")),
             );
         }
     }
 
-    /// Makes the page believe that it is shown on a "screen", or in "print".
+    /// Emulates the media type "screen" or "print".
     pub(crate) fn show_as(&self, media: &str) {
         self.call("Emulation.setEmulatedMedia", json!({ "media": media }));
     }
 
-    /// What the page has complained about so far, on its console or by a failure.
-    pub(crate) fn complaints(&self) -> Vec<String> {
+    /// The page's console messages and exceptions so far.
+    pub(crate) fn console_messages(&self) -> Vec<String> {
         self.text("0");
-        self.tools.borrow().complaints.clone()
+        self.tools.borrow().console_messages.clone()
     }
 
     fn call(&self, method: &str, parameters: Value) -> Value {
@@ -162,15 +162,15 @@ impl Chrome {
     }
 }
 
-/// Writes what the browser sends as text.
-fn keep(sent: &Value, file: &Path) {
+/// Decodes the base64 data of a response into a file.
+fn save_base64(response: &Value, file: &Path) {
     let mut decode = Command::new("base64")
         .arg("--decode")
         .stdin(Stdio::piped())
         .stdout(std::fs::File::create(file).unwrap())
         .spawn()
         .unwrap();
-    let text = sent["data"].as_str().unwrap();
+    let text = response["data"].as_str().unwrap();
     std::io::Write::write_all(&mut decode.stdin.take().unwrap(), text.as_bytes()).unwrap();
     assert!(decode.wait().unwrap().success());
 }
@@ -182,8 +182,8 @@ impl Drop for Chrome {
     }
 }
 
-/// The browser: the environment variable `CHROME`, or where distributions put it. Without one the
-/// tests fail: whoever asks for them wants them run.
+/// The path in `CHROME`, or a usual install location. Without a browser the tests fail rather than
+/// skip.
 fn executable() -> PathBuf {
     let usual = [
         "/usr/bin/chromium",

@@ -11,8 +11,8 @@ pub(crate) struct DevTools {
     socket: WebSocket<MaybeTlsStream<TcpStream>>,
     session: Option<String>,
     calls: u64,
-    /// What the page wrote to its console or failed at.
-    pub(crate) complaints: Vec<String>,
+    /// The page's console messages and exceptions.
+    pub(crate) console_messages: Vec<String>,
 }
 
 impl DevTools {
@@ -23,7 +23,7 @@ impl DevTools {
             socket,
             session: None,
             calls: 0,
-            complaints: Vec::new(),
+            console_messages: Vec::new(),
         };
         let tab = tools.call("Target.createTarget", json!({ "url": "about:blank" }));
         let attach = json!({ "targetId": tab["targetId"], "flatten": true });
@@ -54,19 +54,19 @@ impl DevTools {
                 assert!(message["error"].is_null(), "{method}: {message}");
                 return message["result"].take();
             }
-            self.complaints.extend(complaint(&message));
+            self.console_messages.extend(console_message(&message));
         }
     }
 }
 
-fn complaint(event: &Value) -> Option<String> {
-    let complains = [
+fn console_message(event: &Value) -> Option<String> {
+    let methods = [
         "Log.entryAdded",
         "Runtime.exceptionThrown",
         "Runtime.consoleAPICalled",
     ];
     let method = event["method"].as_str()?;
-    complains
+    methods
         .contains(&method)
         .then(|| event["params"].to_string())
 }

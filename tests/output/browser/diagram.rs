@@ -4,9 +4,9 @@ use fencepost::check::Run;
 use fencepost::report::{TraceFormat, files};
 
 use super::chrome::Chrome;
-use crate::runs::{checked, hostile, invocation, wandering};
+use crate::runs::{checked, hostile, invocation, long_run};
 
-/// A page on which Mermaid draws this text; then the title says how that went.
+/// A page on which Mermaid draws this text and reports the result in the title.
 fn page(text: &str) -> String {
     let mermaid = std::env::var("MERMAID").expect(
         "no Mermaid: `npm install mermaid`, and set MERMAID to the path of its dist/mermaid.min.js",
@@ -58,7 +58,7 @@ fn mermaid_draws_counterexamples_loops_and_long_traces() {
     );
     draw(
         &chrome,
-        wandering(&["resource.fencing=on"], 200),
+        long_run(&["resource.fencing=on"], 200),
         "mermaid-long",
     );
     draw(
@@ -77,7 +77,7 @@ fn mermaid_draws_counterexamples_loops_and_long_traces() {
 
 #[test]
 #[ignore = "needs Chromium and Mermaid: apt-get install chromium npm; npm install mermaid"]
-fn names_are_text_in_a_diagram() {
+fn hostile_names_are_rendered_as_text() {
     let chrome = Chrome::start();
     draw(&chrome, hostile(), "mermaid-hostile");
     assert_eq!(chrome.text("typeof hacked"), "undefined");

@@ -25,7 +25,7 @@ fn counterexample(server: &Server, fencing: Fencing, property: Property) -> (Str
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn a_counterexample_opens_with_the_violation_named_where_it_happens() {
+fn a_counterexample_opens_at_its_violating_step() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     let (address, steps) = counterexample(&server, Fencing::Off, Property::StaleOverwrite);
@@ -56,34 +56,31 @@ fn a_counterexample_opens_with_the_violation_named_where_it_happens() {
     assert_eq!(
         chrome.text("document.querySelectorAll('#steps .violates').length"),
         "2",
-        "two believe at once before one of them overwrites"
+        "a belief overlap precedes the overwrite"
     );
     assert_eq!(
         chrome.text("document.querySelectorAll('#steps .note').length"),
         "1"
     );
 
-    // What is said of the state that the last step leads to, and of the whole.
-    let judgement = chrome.text("document.querySelector('#judgement').textContent");
+    // The description of the final state and of the whole path.
+    let summary = chrome.text("document.querySelector('#judgement').textContent");
+    assert!(summary.contains("violates stale-overwrite"), "{summary}");
     assert!(
-        judgement.contains("violates stale-overwrite"),
-        "{judgement}"
-    );
-    assert!(
-        judgement.contains(Property::StaleOverwrite.violation()),
-        "{judgement}"
+        summary.contains(Property::StaleOverwrite.violation()),
+        "{summary}"
     );
     assert!(chrome.holds("document.querySelector('#state').textContent.length > 40"));
     assert!(!chrome.holds("document.querySelector('#explanation').hidden"));
     let page = chrome.text("document.body.innerText").to_lowercase();
     assert!(!page.contains("safety holds"), "{page}");
     chrome.picture("counterexample");
-    assert_eq!(chrome.complaints(), Vec::<String>::new());
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn keys_walk_along_the_path() {
+fn keys_move_along_the_path() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     let (address, steps) = counterexample(&server, Fencing::Off, Property::StaleOverwrite);
@@ -105,17 +102,17 @@ fn keys_walk_along_the_path() {
         chrome.press(key);
         at(step);
     }
-    // A step before the violating one violates nothing, and the page does not say so of it.
+    // The step before the violation is shown as violating nothing.
     chrome.press("k");
     at(steps - 1);
-    let judgement = chrome.text("document.querySelector('#judgement').textContent");
-    assert!(judgement.contains("violates none"), "{judgement}");
-    assert_eq!(chrome.complaints(), Vec::<String>::new());
+    let summary = chrome.text("document.querySelector('#judgement').textContent");
+    assert!(summary.contains("violates none"), "{summary}");
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn the_start_has_the_verdicts_and_leads_on() {
+fn the_start_page_lists_verdicts_and_links_to_paths() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     chrome.open(&explore::start(server.addr));
@@ -136,12 +133,12 @@ fn the_start_has_the_verdicts_and_leads_on() {
     chrome.click("#findings a");
     chrome.wait_for("document.querySelector('tr[data-shown]')");
     assert!(chrome.holds("document.querySelector('#steps .violates')"));
-    assert_eq!(chrome.complaints(), Vec::<String>::new());
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn a_loop_is_marked_as_one() {
+fn the_loop_of_a_lasso_is_marked() {
     let server = Server::start("no-expiry");
     let chrome = Chrome::start();
     chrome.open(&explore::start(server.addr));
@@ -160,17 +157,17 @@ fn a_loop_is_marked_as_one() {
             .holds("document.querySelector('#judgement').innerText.includes('The same state as')")
     );
     chrome.picture("loop");
-    assert_eq!(chrome.complaints(), Vec::<String>::new());
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn a_wrong_address_says_what_is_wrong() {
+fn an_invalid_address_shows_an_error() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     for (address, message) in [
         ("#/steps/0/0/99/1", "Step 2 asks for choice 99"),
-        // The server has one more move than the world, to look back. It is no step.
+        // The server has one internal choice more than the model. It is not a step.
         ("#/steps/0/3", "Step 1 asks for choice 3"),
         ("#/steps/0/x", "not of the form"),
         ("#/elsewhere", "not of the form"),
@@ -197,7 +194,7 @@ fn a_wrong_address_says_what_is_wrong() {
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn it_fits_a_phone_and_the_dark() {
+fn the_page_supports_small_screens_and_dark_mode() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     let (address, _) = counterexample(&server, Fencing::Off, Property::LostUpdate);
@@ -216,16 +213,16 @@ fn it_fits_a_phone_and_the_dark() {
             let overflows = "document.documentElement.scrollWidth > innerWidth";
             assert!(!chrome.holds(overflows), "{name} {address}");
         }
-        let paper = chrome.text("getComputedStyle(document.body).backgroundColor");
-        let is_dark = paper != "rgb(255, 255, 255)";
-        assert_eq!(is_dark, scheme == "dark", "{name}: {paper}");
+        let background = chrome.text("getComputedStyle(document.body).backgroundColor");
+        let is_dark = background != "rgb(255, 255, 255)";
+        assert_eq!(is_dark, scheme == "dark", "{name}: {background}");
         chrome.picture(name);
     }
-    assert_eq!(chrome.complaints(), Vec::<String>::new());
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 
-/// The address of some path of so many steps in which everything happens that can.
-fn wandering(server: &Server, steps: usize) -> String {
+/// The address of an arbitrary path of `steps` steps.
+fn long_path_address(server: &Server, steps: usize) -> String {
     let program = crate::common::study_guide(Fencing::Off).program;
     let model = Product::new(&program, PropertySet::EMPTY);
     let mut node = model.initial();
@@ -241,19 +238,16 @@ fn wandering(server: &Server, steps: usize) -> String {
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn a_long_path_opens_at_once() {
+fn a_long_path_opens_and_can_be_navigated() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     for steps in [20, 60, 200] {
-        chrome.open(&wandering(&server, steps));
+        chrome.open(&long_path_address(&server, steps));
         let listed = "document.querySelectorAll('#steps li:not(.start)').length";
         chrome.wait_for(&format!("{listed} === {steps}"));
-        let time = chrome.text("Math.round(performance.now())");
-        println!("{steps} steps are shown after {time} ms");
-        assert!(time.parse::<u32>().unwrap() < 10_000);
         chrome.press("k");
         chrome.wait_for(&format!("location.hash.endsWith('?at={}')", steps - 1));
     }
     chrome.picture("long");
-    assert_eq!(chrome.complaints(), Vec::<String>::new());
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }

@@ -8,7 +8,7 @@ use fencepost_trace::Trace;
 use fencepost_trace::timeline::{Style, draw};
 use proptest::prelude::*;
 
-use super::worlds::*;
+use super::fixtures::*;
 use crate::common::effort::cases;
 
 /// A printed lease: start, end, and the servers that granted it.
@@ -73,25 +73,26 @@ fn overlap(leases: &[Printed]) -> bool {
         })
 }
 
-/// What the reader works out, what the text says, and what the monitor says all agree.
+/// Asserts that the recomputed overlap, the printed label and the monitor agree, and returns the
+/// result.
 fn agrees(trace: &Trace) -> bool {
     let text = draw(trace, Property::GrantOverlap, Style::default());
-    let worked_out = overlap(&leases(&text));
-    assert_eq!(worked_out, text.contains("OVERLAP"), "{text}");
-    let judged = trace.violation(Property::GrantOverlap).is_some();
-    assert_eq!(worked_out, judged, "{text}");
-    worked_out
+    let recomputed = overlap(&leases(&text));
+    assert_eq!(recomputed, text.contains("OVERLAP"), "{text}");
+    let monitored = trace.violation(Property::GrantOverlap).is_some();
+    assert_eq!(recomputed, monitored, "{text}");
+    recomputed
 }
 
 #[test]
-fn the_cheapest_overlap_can_be_worked_out_from_the_text() {
+fn an_overlap_can_be_recomputed_from_the_timeline() {
     let model = with_fault("grants-while-held");
     assert!(agrees(&violation(&model, Property::GrantOverlap)));
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn a_corrupted_run_with_an_innocent_lock_can_be_worked_out_from_the_text() {
+fn a_corrupted_run_without_overlap_shows_disjoint_leases() {
     for fencing in [Fencing::Off, Fencing::On] {
         assert!(!agrees(&violation(
             &study_guide(fencing),
@@ -102,10 +103,10 @@ fn a_corrupted_run_with_an_innocent_lock_can_be_worked_out_from_the_text() {
     assert!(!agrees(&violation(&drifting, Property::StaleOverwrite)));
 }
 
-fn walked(model: &Model, choices: &[u8]) -> Trace {
+fn replayed(model: &Model, choices: &[u8]) -> Trace {
     let model = checked(model);
-    let events = walk(&model, choices);
-    Trace::replay(&model, &events, None).expect("the model makes no mistake")
+    let events = path_of(&model, choices);
+    Trace::replay(&model, &events, None).expect("no runtime error")
 }
 
 proptest! {
@@ -122,7 +123,7 @@ proptest! {
             true => with_fault("grants-while-held"),
             false => with_clients(Fencing::Off, clients, ttl),
         };
-        let overlaps = agrees(&walked(&model, &choices));
+        let overlaps = agrees(&replayed(&model, &choices));
         prop_assert!(is_defective || !overlaps);
     }
 }

@@ -1,9 +1,9 @@
 //! Tests of trace replay, timelines, SVG images and explanations.
 
 mod audit;
-mod pictures;
+mod explanations;
+mod fixtures;
+mod random_paths;
 mod replay;
-mod stories;
+mod svg;
 mod unanswered;
-mod walks;
-mod worlds;

@@ -5,9 +5,9 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::Property;
 use fencepost_trace::{Trace, describe_event, describe_node, timeline};
 
-use super::worlds::*;
+use super::fixtures::*;
 
-/// A path on which A runs so many rounds, one step a tick, and nobody else does anything.
+/// A path on which only A runs, for `rounds` rounds at one step per tick.
 fn rounds_of_a(model: &Model, rounds: usize, steps: usize) -> Trace {
     let act = Event::Act {
         thread: 0,
@@ -24,7 +24,7 @@ fn rounds_of_a(model: &Model, rounds: usize, steps: usize) -> Trace {
 }
 
 #[test]
-fn replaying_twice_gives_the_same() {
+fn replay_is_deterministic() {
     let model = study_guide(Fencing::On);
     let found = counterexample(&model, Property::LostUpdate).expect("fencing does not prevent it");
     let replay = || Trace::of_choices(&checked(&model), &found.choices, found.loop_from);
@@ -59,7 +59,7 @@ fn a_release_truncates_the_lease_of_its_own_client() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn faults_read_as_a_phrase() {
+fn faults_are_summarised_in_one_phrase() {
     let drifting = violation(&counters_that_drift(Fencing::On), Property::StaleOverwrite);
     assert_eq!(
         drifting.faults().to_string(),
@@ -70,7 +70,7 @@ fn faults_read_as_a_phrase() {
 }
 
 #[test]
-fn a_second_write_goes_on_from_the_first() {
+fn a_second_write_appends_to_the_first() {
     let program = r#""acquire", "read", "write", "write", "release""#;
     let trace = rounds_of_a(&with_program(Fencing::Off, program), 1, 4);
     let last = trace.steps.last().expect("there are steps");
@@ -78,7 +78,7 @@ fn a_second_write_goes_on_from_the_first() {
 }
 
 #[test]
-fn longer_names_are_joined_and_long_values_say_that_they_are_abridged() {
+fn long_names_are_joined_and_long_values_are_abridged() {
     let mut model = study_guide(Fencing::Off);
     std::sync::Arc::make_mut(&mut model.program).clients[0].name = "w1".to_string();
     let trace = rounds_of_a(&model, 2, 4);
@@ -91,13 +91,13 @@ fn longer_names_are_joined_and_long_values_say_that_they_are_abridged() {
 }
 
 #[test]
-fn events_read_like_sentences() {
+fn events_are_described() {
     let trace = violation(&study_guide(Fencing::Off), Property::StaleOverwrite);
     insta::assert_snapshot!(sentences(&trace));
 }
 
 #[test]
-fn refusals_and_partial_attempts_read_like_sentences() {
+fn refusals_and_partial_attempts_are_described() {
     let trace = violation(&counters_that_drift(Fencing::On), Property::FalseRejection);
     insta::assert_snapshot!(sentences(&trace));
 }
@@ -110,7 +110,7 @@ fn sentences(trace: &Trace) -> String {
 }
 
 #[test]
-fn a_node_reads_like_a_table() {
+fn a_state_is_described_as_a_table() {
     let drifting = violation(&counters_that_drift(Fencing::On), Property::StaleOverwrite);
     let last = drifting.steps.last().expect("there are steps");
     let first = describe_node(&drifting, &drifting.initial);
@@ -119,7 +119,7 @@ fn a_node_reads_like_a_table() {
 }
 
 #[test]
-fn colour_adds_nothing_but_escapes() {
+fn colour_adds_only_escape_sequences() {
     let trace = violation(&study_guide(Fencing::On), Property::LostUpdate);
     let plain = timeline::Style::default();
     let colored = timeline::Style {

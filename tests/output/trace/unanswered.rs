@@ -7,9 +7,9 @@ use fencepost_trace::explanation::explain;
 use fencepost_trace::timeline::{Style, draw};
 use fencepost_trace::{Trace, describe_event, svg};
 
-use super::worlds::*;
+use super::fixtures::*;
 
-/// A lock whose grants last as long as this says, and clients that do this.
+/// A lock with this lease length and this client code.
 fn lock(length: &str, client: &str, rest: &str) -> Model {
     model(&format!(
         "name = \"lock\"\nsummary = \"A lock\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
@@ -22,9 +22,9 @@ fn lock(length: &str, client: &str, rest: &str) -> Model {
 const HOLDS: &str = "  acquire: want\n           retry lock.acquire\n           hold\n  \
                      release: drop\n           lock.release\n";
 
-/// The timeline of a trace, its sentences and its story.
-fn told_of(trace: &Trace, property: Property) -> String {
-    let story = explain(trace, property);
+/// The timeline, event descriptions and explanation of a trace.
+fn trace_text(trace: &Trace, property: Property) -> String {
+    let explanation = explain(trace, property);
     let wide = Style {
         width: 400,
         ..Style::default()
@@ -32,42 +32,48 @@ fn told_of(trace: &Trace, property: Property) -> String {
     let events = (0..trace.steps.len()).map(|position| describe_event(trace, position));
     let events: Vec<String> = events.collect();
     format!(
-        "{}\n{}\n{story}",
+        "{}\n{}\n{explanation}",
         draw(trace, property, wide),
         events.join("\n")
     )
 }
 
-/// The same of the cheapest violation.
-fn told(model: &Model, property: Property) -> String {
-    told_of(&violation(model, property), property)
+/// The same text for the cheapest violation.
+fn violation_text(model: &Model, property: Property) -> String {
+    trace_text(&violation(model, property), property)
 }
 
 #[track_caller]
-fn says(told: &str, these: &[&str], not_these: &[&str]) {
-    for text in these {
-        assert!(told.contains(text), "no {text:?} in\n{told}");
+fn assert_mentions(violation_text: &str, present: &[&str], absent: &[&str]) {
+    for text in present {
+        assert!(
+            violation_text.contains(text),
+            "no {text:?} in\n{violation_text}"
+        );
     }
-    for text in not_these {
-        assert!(!told.contains(text), "{text:?} in\n{told}");
+    for text in absent {
+        assert!(
+            !violation_text.contains(text),
+            "{text:?} in\n{violation_text}"
+        );
     }
 }
 
 #[test]
-fn who_is_cut_off_is_not_denied() {
+fn a_partitioned_client_is_not_described_as_denied() {
     let cut_off = lock("", HOLDS, "[network]\npartition = 1\n");
-    says(
-        &told(&cut_off, StuckLock),
+    assert_mentions(
+        &violation_text(&cut_off, StuckLock),
         &["asks, nobody answers", "A asks and nobody answers"],
         &["denied", "held by nobody"],
     );
 }
 
 #[test]
-fn a_release_in_vain_is_told_with_what_became_of_it() {
+fn a_lost_release_is_described_as_lost() {
     let lost = "[network.lock.release]\nloss = 1\n";
-    says(
-        &told(&lock("", HOLDS, lost), StuckLock),
+    assert_mentions(
+        &violation_text(&lock("", HOLDS, lost), StuckLock),
         &[
             "calls release: no answer",
             "A's release: lost",
@@ -75,15 +81,15 @@ fn a_release_in_vain_is_told_with_what_became_of_it() {
         ],
         &["lease ends"],
     );
-    let travels = "[network.lock]\ndelay = [1, 1]\n[network.lock.release]\nloss = 1\n";
-    says(
-        &told(&lock("", HOLDS, travels), StuckLock),
+    let delayed = "[network.lock]\ndelay = [1, 1]\n[network.lock.release]\nloss = 1\n";
+    assert_mentions(
+        &violation_text(&lock("", HOLDS, delayed), StuckLock),
         &["At tick 4, A's release (sent at tick 3) is lost"],
         &["lease ends"],
     );
 }
 
-/// Every fault that the head of a counterexample counts has a row.
+/// Every fault that a counterexample's heading counts has a row.
 #[test]
 fn a_lost_request_has_a_row() {
     let pays = "  acquire: want\n           if not lock.acquire\n             continue\n           hold\n  \
@@ -94,8 +100,8 @@ fn a_lost_request_has_a_row() {
          owner = caller for 4\noperation finish\n  done = yes\n'''\n[client.worker]\ncopies = 2\ncode = '''\n\
          loop\n  wait any\n{pays}'''\n[network.lock.finish]\nloss = 2\n"
     ));
-    says(
-        &told(&jobs, DuplicateEffect),
+    assert_mentions(
+        &violation_text(&jobs, DuplicateEffect),
         &[
             "finish: no answer",
             "A's finish: lost",
@@ -105,23 +111,22 @@ fn a_lost_request_has_a_row() {
     );
 }
 
-/// A step that only goes back to the beginning of the loop asks for nothing.
+/// A step that only jumps back to the start of the loop is not shown as a call.
 #[test]
-fn after_a_time_out_the_round_ends() {
+fn a_timeout_is_described_as_ending_the_round() {
     let gives_up = "  acquire: want\n           if not lock.acquire within 2\n             continue\n           hold\n  \
                     save:    store.save\n           drop\n";
     let store = "[service.store]\ncode = '''\nstate\n  value: data\noperation save\n  write value\n'''\n\
                  [network]\ndelay = [2, 2]\n";
-    says(
-        &told(&lock(" for 6", gives_up, store), WorkDone),
+    assert_mentions(
+        &violation_text(&lock(" for 6", gives_up, store), WorkDone),
         &["acquire: no answer", "A ends its round", "ends its round"],
         &["A: acquire"],
     );
 }
 
-/// The first lease of each server is none that is renewed.
 #[test]
-fn a_first_lease_is_not_renewed() {
+fn a_first_lease_is_not_described_as_a_renewal() {
     let one_by_one = model(
         "name = \"servers\"\nsummary = \"Two servers, asked one by one\"\n[service.lock]\nservers = 2\n\
          quorum = 2\ncode = '''\nstate\n  owner: grant\noperation acquire\n  \
@@ -130,15 +135,15 @@ fn a_first_lease_is_not_renewed() {
          one:     for each s in server of lock\n             lock.acquire at s\n             wait 1\n  \
          work:    hold\n           wait 7\n           drop\n'''\n",
     );
-    says(
-        &told(&one_by_one, BeliefOverlap),
+    assert_mentions(
+        &violation_text(&one_by_one, BeliefOverlap),
         &["gets 1 of 2 leases", "on server 1 of 2"],
         &["renews"],
     );
 }
 
-/// A trace of the catalogue's Redis with replicas, and the cheapest violation of `double-grant` there: to look for it
-/// takes long.
+/// Replays the cheapest `double-grant` violation of `redis-failover`. The path is given because the
+/// search is slow.
 fn failover(variant: &str, choices: &[usize]) -> Trace {
     let model = of_catalogue("redis-failover", variant, &[]);
     let trace = Trace::of_choices(&checked(&model), choices, None);
@@ -147,11 +152,11 @@ fn failover(variant: &str, choices: &[usize]) -> Trace {
 }
 
 #[test]
-fn a_copy_of_a_promise_makes_a_holder() {
+fn a_replicated_promise_counts_towards_a_grant() {
     let choices = [0, 0, 4, 0, 0, 0, 0, 3, 0, 2, 2, 3, 1, 0, 0, 1, 2];
-    let told = told_of(&failover("wait-for-one", &choices), DoubleGrant);
-    says(
-        &told,
+    let violation_text = trace_text(&failover("wait-for-one", &choices), DoubleGrant);
+    assert_mentions(
+        &violation_text,
         &["copy on server", "B's grant from tick 3 begins"],
         &["does not confirm"],
     );
@@ -161,5 +166,5 @@ fn a_copy_of_a_promise_makes_a_holder() {
 fn a_picture_shows_the_failover() {
     let cut_off = failover("cut-off", &[0, 0, 0, 6, 0, 0, 0, 3]);
     let picture = svg::draw(&cut_off);
-    says(&picture, &["former server 1", "is cut off"], &[]);
+    assert_mentions(&picture, &["former server 1", "is cut off"], &[]);
 }

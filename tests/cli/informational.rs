@@ -1,0 +1,153 @@
+//! The informational subcommands: `models`, `schema`, `completions` and `man`.
+
+use std::process::Command;
+
+use fencepost::catalogue;
+use fencepost::report::catalogue as report;
+use serde_json::Value;
+
+use crate::process::fencepost;
+
+fn stdout(arguments: &[&str]) -> String {
+    let output = fencepost(arguments);
+    assert_eq!(output.status.code(), Some(0), "{arguments:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+const SUBCOMMANDS: [&str; 13] = [
+    "check",
+    "explore",
+    "sweep",
+    "margin",
+    "run",
+    "study",
+    "models",
+    "new",
+    "fmt",
+    "export",
+    "schema",
+    "completions",
+    "man",
+];
+
+#[test]
+fn the_catalogue_readme_is_up_to_date() {
+    let page = include_str!("../../models/README.md");
+    assert!(
+        report::markdown(&catalogue::models()) == page,
+        "models/README.md has drifted: cargo run -- models --format markdown > models/README.md"
+    );
+}
+
+#[test]
+fn models_lists_the_catalogue_as_text() {
+    let text = stdout(&["models"]);
+    for (name, _) in catalogue::entries() {
+        assert!(text.contains(&format!("{name}: ")), "{name}");
+    }
+    insta::assert_snapshot!(stdout(&["models", "study-guide", "--format", "human"]));
+}
+
+#[test]
+fn models_lists_the_catalogue_as_json() {
+    let catalogue: Value = serde_json::from_str(&stdout(&["models", "--format", "json"])).unwrap();
+    let models = catalogue["models"].as_array().unwrap();
+    assert_eq!(models.len(), catalogue::entries().len());
+    let first = &models[0];
+    assert_eq!(first["name"], "study-guide");
+    assert_eq!(first["path"], "models/study-guide.toml");
+    assert_eq!(first["variants"][1]["name"], "fenced");
+    assert_eq!(first["variants"][1]["expect"]["lost-update"], "violated");
+}
+
+#[test]
+fn a_printed_model_passes_its_check() {
+    let text = stdout(&["models", "no-expiry"]);
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("my-lock.toml");
+    std::fs::write(&file, text).unwrap();
+    assert_eq!(
+        fencepost(&["check", file.to_str().unwrap()]).status.code(),
+        Some(0)
+    );
+}
+
+#[test]
+fn an_unknown_model_is_an_error_with_a_suggestion() {
+    for arguments in [
+        &["models", "study-gide"][..],
+        &["models", "study-gide", "--format", "json"],
+    ] {
+        let output = fencepost(arguments);
+        let message = String::from_utf8(output.stderr).unwrap();
+        assert_eq!(output.status.code(), Some(2));
+        assert!(message.contains("did you mean `study-guide`?"), "{message}");
+    }
+}
+
+#[test]
+fn the_schema_is_printed() {
+    assert_eq!(
+        stdout(&["schema"]),
+        include_str!("../../docs/model.schema.json")
+    );
+}
+
+#[test]
+fn completions_cover_every_subcommand_in_every_shell() {
+    for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
+        let script = stdout(&["completions", shell]);
+        for subcommand in SUBCOMMANDS {
+            assert!(script.contains(subcommand), "{shell}: {subcommand}");
+        }
+    }
+}
+
+#[test]
+fn every_subcommand_has_a_man_page() {
+    let page = stdout(&["man"]);
+    assert!(page.contains(".TH FENCEPOST 1"), "{page}");
+    let directory = tempfile::tempdir().unwrap();
+    stdout(&["man", "--dir", directory.path().to_str().unwrap()]);
+    for subcommand in SUBCOMMANDS {
+        assert!(
+            page.contains(&format!("fencepost\\-{subcommand}")),
+            "{subcommand}"
+        );
+        let file = directory.path().join(format!("fencepost-{subcommand}.1"));
+        assert_eq!(
+            std::fs::read_to_string(file).unwrap(),
+            stdout(&["man", subcommand])
+        );
+    }
+    let output = fencepost(&["man", "chekc"]);
+    assert_eq!(output.status.code(), Some(2));
+}
+
+#[test]
+fn every_help_text_has_examples() {
+    for subcommand in SUBCOMMANDS {
+        let help = stdout(&[subcommand, "--help"]);
+        assert!(
+            help.contains("Examples:\n  fencepost "),
+            "{subcommand}: {help}"
+        );
+    }
+    assert!(stdout(&["--help"]).contains("Examples:\n  fencepost "));
+}
+
+#[test]
+#[ignore = "needs mandoc"]
+fn man_pages_pass_mandoc_lint() {
+    let directory = tempfile::tempdir().unwrap();
+    stdout(&["man", "--dir", directory.path().to_str().unwrap()]);
+    for entry in std::fs::read_dir(directory.path()).unwrap() {
+        let output = Command::new("mandoc")
+            .args(["-T", "lint", "-W", "error"])
+            .arg(entry.unwrap().path())
+            .output()
+            .expect("mandoc is installed");
+        let warnings = String::from_utf8_lossy(&output.stdout);
+        assert!(output.status.success(), "{warnings}");
+    }
+}

@@ -1,0 +1,99 @@
+//! Validates JSON traces and reports against their schemas with a third-party validator.
+//!
+//! Set-up: `apt-get install python3-jsonschema`, then `cargo test --test output formats -- --ignored`.
+
+use std::io::Write;
+use std::path::Path;
+use std::process::Command;
+
+use fencepost::catalogue;
+use fencepost::check::{Conclusion, Run};
+use fencepost::report::{TraceFormat, files, json};
+
+use crate::runs::{checked, hostile, invocation, long_run};
+
+/// Checks the schema itself, and then what is read from standard input against it.
+const VALIDATOR: &str = "\
+import json, sys
+from jsonschema import Draft202012Validator as Validator
+schema = json.load(open(sys.argv[1]))
+Validator.check_schema(schema)
+errors = [f'{list(e.absolute_path)}: {e.message[:200]}' for e in Validator(schema).iter_errors(json.load(sys.stdin))]
+sys.exit('\\n'.join(errors[:5]) or 0)
+";
+
+/// The validator's errors for this text.
+fn validation_errors(schema: &str, text: &str) -> String {
+    let schema = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("docs")
+        .join(schema);
+    let mut python = Command::new("python3")
+        .args(["-c", VALIDATOR])
+        .arg(schema)
+        .stdin(std::process::Stdio::piped())
+        .stderr(std::process::Stdio::piped())
+        .spawn()
+        .expect("python3: apt-get install python3-jsonschema");
+    let mut input = python.stdin.take().expect("a pipe");
+    input
+        .write_all(text.as_bytes())
+        .expect("the validator reads");
+    drop(input);
+    let output = python.wait_with_output().expect("the validator ends");
+    let errors = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(output.status.success() || !errors.is_empty());
+    errors
+}
+
+fn runs() -> Vec<Run> {
+    let short = vec![
+        checked("study-guide", &["resource.fencing=off"]),
+        checked("study-guide", &["resource.fencing=on"]),
+        checked("no-expiry", &["lock.servers=3"]),
+        hostile(),
+        long_run(&["resource.fencing=reads"], 200),
+    ];
+    short.into_iter().chain(long()).collect()
+}
+
+/// Long-form models, which define their own services, values and effects, and may have grants
+/// without a token.
+fn long() -> impl Iterator<Item = Run> {
+    let entries = catalogue::entries().iter();
+    let long = entries.filter(|(_, text)| text.contains("[service."));
+    long.map(|(name, _)| checked(name, &[]))
+}
+
+#[test]
+#[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
+fn traces_match_their_schema() {
+    for file in files::in_form(TraceFormat::Json, &runs(), &invocation()).expect("JSON") {
+        assert_eq!(
+            validation_errors("trace.schema.json", &file.content),
+            "",
+            "{}",
+            file.name
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
+fn reports_match_their_schema() {
+    let report = json::report(&runs(), Conclusion::Fails, &invocation()).expect("JSON");
+    assert_eq!(validation_errors("report.schema.json", &report), "");
+}
+
+#[test]
+#[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
+fn the_schemas_reject_missing_keys() {
+    for (schema, text) in [
+        ("trace.schema.json", "{}"),
+        ("report.schema.json", "{\"format\": 1}"),
+    ] {
+        assert!(
+            validation_errors(schema, text).contains("required"),
+            "{schema}"
+        );
+    }
+}
