@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn code_begins_where_its_first_line_begins() {
+    fn code_offset_is_the_start_of_its_first_line() {
         let toml = "a = 1\ncode = '''\nstate\n  x: id\n'''\n";
         let start = toml.find("state").unwrap();
         assert_eq!(source(toml), Some((start, "state\n  x: id\n".into())));
@@ -156,13 +156,13 @@ mod tests {
     }
 
     #[test]
-    fn escapes_move_places_and_are_refused() {
+    fn code_strings_with_escapes_are_rejected() {
         assert_eq!(source(r#"code = "state\n  x: id""#), None);
         assert_eq!(source("code = '''a\\n'''"), Some((10, "a\\n".into())));
     }
 
     #[test]
-    fn places_in_code_are_places_in_the_file() {
+    fn spans_in_code_map_to_spans_in_the_file() {
         let text = SourceText::file("x.toml", "code = '''\n  a b\n'''");
         let source = Source { text, span: 11..17 };
         assert_eq!(source.line_and_column(&(2..3)), (2, 3));

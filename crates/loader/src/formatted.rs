@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn only_code_in_several_lines_is_touched() {
+    fn only_multi_line_code_is_formatted() {
         let text = "name='x' # as   it is\n[service.a]\ncode='''\nstate\n    x:id\n'''  \n\
                     [service.b]\ncode = 'loop   '\n[other.c]\ncode='''\nx  y\n'''\n\
                     [client.d]\ncode=\"\"\"loop\n   wait  any\"\"\" # end";
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_short_form_comes_out_as_it_is() {
+    fn a_short_form_is_left_unchanged() {
         let text = "name =  'x'\n[lock]\nttl=3\n[[client]]\nname='A'\nprogram=['acquire']\n";
         assert_eq!(model_text(text), Ok(text.to_string()));
     }

@@ -133,7 +133,8 @@ impl ModelFile {
     ) -> Result<Model, Vec<SpecError>> {
         let document = self.changed(variant, overrides);
         let model = self.builder.model(&document.map_err(|error| vec![error])?);
-        let mut model = model.map_err(|errors| self.blamed(errors, variant, overrides))?;
+        let mut model =
+            model.map_err(|errors| self.attribute_errors(errors, variant, overrides))?;
         if let (Some(name), []) = (variant, overrides) {
             let variant = self.variant(name).map_err(|error| vec![error])?;
             model.expected = variant.expect.keys().copied().collect();
@@ -159,7 +160,7 @@ impl ModelFile {
     }
 
     /// The file itself is valid, so errors are attributed to the first override that breaks it.
-    fn blamed(
+    fn attribute_errors(
         &self,
         errors: Vec<SpecError>,
         variant: Option<&str>,

@@ -38,7 +38,7 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
             put_parameter(root, name, entry.clone())
         }
         [key] if names(keys::TOP).any(|known| known == key) => put(root, &[], key, &entry),
-        ["client", who, key] => put_client(root, who, key, &entry),
+        ["client", client_name, key] => put_client(root, client_name, key, &entry),
         ["service", service, key] | [service, key] if has_key(root, service, key) => {
             put(root, &["service", service], key, &entry)
         }
@@ -317,12 +317,18 @@ fn name_of(copy: &Node) -> Option<&str> {
 }
 
 /// `client.A.length`, `client.worker.copies`, `client.*.pace`.
-fn put_client(root: &mut Node, who: &str, key: &str, entry: &Entry) -> Result<(), SpecError> {
+fn put_client(
+    root: &mut Node,
+    client_name: &str,
+    key: &str,
+    entry: &Entry,
+) -> Result<(), SpecError> {
     let known = client_names(root);
-    let has =
-        |name: &str, keys: &[String]| (who == "*" || who == name) && keys.iter().any(|k| k == key);
+    let has = |name: &str, keys: &[String]| {
+        (client_name == "*" || client_name == name) && keys.iter().any(|k| k == key)
+    };
     if !known.iter().any(|(name, keys)| has(name, keys)) {
-        return Err(no_client(&known, who, key, entry));
+        return Err(no_client(&known, client_name, key, entry));
     }
     let clients = root.table_mut().and_then(|root| root.get_mut("client"));
     let kinds = clients.and_then(Node::table_mut);
@@ -339,8 +345,8 @@ fn put_client(root: &mut Node, who: &str, key: &str, entry: &Entry) -> Result<()
             .table_mut()
             .and_then(|kind| kind.get_mut("copies"));
         for copy in copies.and_then(Node::list_mut).into_iter().flatten() {
-            let is_meant = who == "*" || name_of(copy) == Some(who);
-            if is_meant && copy.entry(key).is_some() && key != "name" {
+            let is_selected = client_name == "*" || name_of(copy) == Some(client_name);
+            if is_selected && copy.entry(key).is_some() && key != "name" {
                 put(copy, &[], key, entry)?;
             }
         }
@@ -348,20 +354,27 @@ fn put_client(root: &mut Node, who: &str, key: &str, entry: &Entry) -> Result<()
     Ok(())
 }
 
-fn no_client(known: &[(String, Vec<String>)], who: &str, key: &str, entry: &Entry) -> SpecError {
+fn no_client(
+    known: &[(String, Vec<String>)],
+    client_name: &str,
+    key: &str,
+    entry: &Entry,
+) -> SpecError {
     let names = || known.iter().map(|(name, _)| name.as_str());
-    let of_who = known.iter().filter(|(name, _)| who == "*" || name == who);
-    let keys: Vec<&str> = of_who
+    let selected = known
+        .iter()
+        .filter(|(name, _)| client_name == "*" || name == client_name);
+    let keys: Vec<&str> = selected
         .flat_map(|(_, keys)| keys.iter().map(String::as_str))
         .collect();
-    if who != "*" && !names().any(|name| name == who) {
-        let title = format!("there is no client {}", quoted(who));
+    if client_name != "*" && !names().any(|name| name == client_name) {
+        let title = format!("there is no client {}", quoted(client_name));
         let label = format!("the clients are {}", listed(names(), "and"));
         return SpecError::at(&entry.key_place, title, label)
-            .help(did_you_mean(who, names()))
+            .help(did_you_mean(client_name, names()))
             .help(["`client.*` selects all clients"]);
     }
-    let title = format!("client {} has no key {}", quoted(who), quoted(key));
+    let title = format!("client {} has no key {}", quoted(client_name), quoted(key));
     let label = if keys.is_empty() {
         "it has no parameters of its own; its kind has".to_string()
     } else {
@@ -381,8 +394,8 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
     let all = || settable.iter().chain(&of_faults);
     let full: Vec<&String> = all().filter(|full| full.ends_with(&end)).collect();
     let help = did_you_mean(&entry.key, all()).or_else(|| {
-        let meant = listed(&full, "or");
-        (!full.is_empty()).then(|| format!("did you mean {meant}?"))
+        let suggestions = listed(&full, "or");
+        (!full.is_empty()).then(|| format!("did you mean {suggestions}?"))
     });
     SpecError::at(&entry.key_place, title, "unknown key")
         .note(format!("the keys are {}", listed(&settable, "and")))

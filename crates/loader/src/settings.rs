@@ -101,8 +101,8 @@ impl Settings {
         let differs = |(key, value): &(&String, &String)| self.0.get(*key) != Some(*value);
         let put = other.0.iter().filter(differs);
         let put = put.map(|(key, value)| change(key, Some(value.clone())));
-        let gone = self.0.keys().filter(|key| !other.0.contains_key(*key));
-        put.chain(gone.map(|key| change(key, None))).collect()
+        let removed = self.0.keys().filter(|key| !other.0.contains_key(*key));
+        put.chain(removed.map(|key| change(key, None))).collect()
     }
 }
 
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn variants_differ_in_what_they_set() {
+    fn the_differences_between_variants_are_listed() {
         assert_eq!(
             changes("study-guide", "unfenced", "fenced"),
             [r#"resource.fencing = "on""#]

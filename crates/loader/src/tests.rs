@@ -210,7 +210,7 @@ fn code_sources_and_component_parameters_are_validated() {
 }
 
 #[test]
-fn copies_have_names() {
+fn invalid_copies_are_rejected() {
     let found = |copies: &str| errors(&long("").replace("copies = 2", copies)).join("\n");
     assert!(found("copies = []").contains("must be a list of at least one client"));
     assert!(found("copies = 9").contains("must be a whole number from 1 to 8"));
@@ -264,8 +264,8 @@ fn expansion_preserves_the_model() {
             let text = file.expanded(Some(&variant.name), &[]).unwrap();
             let long = read(&format!("{name} in full"), &text);
             let long = long.model(None, &[]).unwrap();
-            let laid_out = Formatted::of_text(name, text).unwrap();
-            assert_eq!(laid_out.difference(), None, "{name} {}", variant.name);
+            let formatted = Formatted::of_text(name, text).unwrap();
+            assert_eq!(formatted.difference(), None, "{name} {}", variant.name);
             if file.is_short() {
                 let [one, other] = [&short, &long].map(|model| without_spans(&model.program));
                 assert_eq!(one, other, "{name} {}", variant.name);
@@ -348,7 +348,7 @@ fn set(file: &ModelFile, set: &str) -> Result<Model, String> {
 }
 
 #[test]
-fn everything_that_is_listed_can_be_set() {
+fn every_listed_key_can_be_overridden() {
     let text = long(PARAMETERS).replace("for 5", "for ttl");
     let file = read("a.toml", &text);
     let line = |key: &str| {
@@ -409,7 +409,7 @@ fn unknown_override_keys_get_suggestions() {
 }
 
 #[test]
-fn the_option_for_fencing_finds_the_rule() {
+fn the_fencing_override_sets_a_parameter_or_a_component() {
     let rule = Override::new("resource.fencing", "writes");
     let file = read("a.toml", &long(PARAMETERS).replace("for 5", "for ttl"));
     let model = file.model(None, std::slice::from_ref(&rule)).unwrap();
@@ -459,7 +459,7 @@ fn only_numeric_keys_can_be_swept() {
 }
 
 #[test]
-fn code_can_lie_beside_the_model() {
+fn code_can_be_loaded_from_a_file_beside_the_model() {
     let directory = tempfile::tempdir().unwrap();
     let code = format!("code = '''\n{LOCK}'''");
     let text = long("").replace(&code, "file = \"cell.lock\"");
@@ -517,7 +517,7 @@ fn a_reserved_choice_word_is_reported_once() {
 }
 
 #[test]
-fn a_fault_that_never_happens_is_none() {
+fn a_fault_budget_of_zero_equals_none() {
     let program = |rules: &str| -> std::sync::Arc<Program> {
         let file = ModelFile::parse("a.toml", &long(rules));
         let file = file.unwrap_or_else(|found| panic!("{rules}: {}", found[0]));
@@ -546,16 +546,19 @@ fn a_thread_pause_rule_overrides_its_node() {
         let rules = program.adversary.pauses.iter();
         rules.map(|rule| rule.of.clone()).collect()
     };
-    // Threads 0 and 2 are the hearts of the two clients.
-    let (hearts, works) = (
+    // Threads 0 and 2 are the `heart` threads of the two clients.
+    let (heartbeats, works) = (
         [0, 2].map(PauseTarget::Thread),
         [1, 3].map(PauseTarget::Thread),
     );
     for all in ["pauses = \"any\"", "worker.pauses = \"any\""] {
-        let of = |heart: &str| pauses(&format!("{all}\nworker.heart.pauses = {heart}"));
+        let of = |heartbeat: &str| pauses(&format!("{all}\nworker.heart.pauses = {heartbeat}"));
         assert_eq!(of("\"none\""), [works.to_vec()], "{all}");
         let both = of("{ count = 1, length = 2 }");
-        assert!(both.len() == 2 && both.contains(&hearts.to_vec()), "{all}");
+        assert!(
+            both.len() == 2 && both.contains(&heartbeats.to_vec()),
+            "{all}"
+        );
         assert!(both.contains(&works.to_vec()), "{all}");
     }
     let one = pauses("pauses = \"any\"\nA.heart.pauses = \"none\"");

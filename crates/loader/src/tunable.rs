@@ -82,12 +82,12 @@ impl Tunable {
                 (Kind::Plain, Some(Amount::Number(_))) => false,
                 _ => true,
             };
-        let least = match kind {
-            Kind::Delay(least) => least,
+        let min = match kind {
+            Kind::Delay(min) => min,
             Kind::Plain if !is_duration => (*quantity.range.start()).into(),
             _ => 0,
         };
-        let (most, scale) = match timing {
+        let (max, scale) = match timing {
             Some(timing) if is_duration => (
                 MAX_DURATION,
                 timing.durations.iter().copied().fold(timing.step, i64::max),
@@ -99,7 +99,7 @@ impl Tunable {
             key,
             is_duration,
             configured: configured.map(magnitude),
-            range: least..=most,
+            range: min..=max,
             scale,
             kind,
             overrides: overrides.to_vec(),
@@ -131,7 +131,7 @@ impl Tunable {
             }
         };
         let (key, value) = match &self.kind {
-            Kind::Delay(least) => (&self.key, format!("[{},{}]", toml(*least), toml(value))),
+            Kind::Delay(min) => (&self.key, format!("[{},{}]", toml(*min), toml(value))),
             Kind::Length { table, .. } if value == 0 => (table, "none".to_string()),
             Kind::Length {
                 table,

@@ -46,7 +46,7 @@ impl CallGraph {
     }
 
     fn add(&mut self, system: &System, block: &[Stmt], total: &mut Summary) {
-        walk(block, &mut |stmt| {
+        for_each_stmt(block, &mut |stmt| {
             let Summary { size, chooses } = match stmt {
                 Stmt::Call { procedure, .. } => self.call(system, *procedure),
                 _ => Summary {
@@ -91,7 +91,7 @@ impl CallGraph {
     pub(crate) fn chooses(&self, procedure: &Procedure) -> bool {
         let mut chooses = false;
         for block in &procedure.blocks {
-            walk(block, &mut |stmt| match stmt {
+            for_each_stmt(block, &mut |stmt| match stmt {
                 Stmt::Choose(..) => chooses = true,
                 Stmt::Call { procedure, .. } => chooses |= self.summary(*procedure).chooses,
                 _ => {}
@@ -101,15 +101,17 @@ impl CallGraph {
     }
 }
 
-fn walk(block: &[Stmt], visit: &mut impl FnMut(&Stmt)) {
+fn for_each_stmt(block: &[Stmt], visit: &mut impl FnMut(&Stmt)) {
     for stmt in block {
         visit(stmt);
         match stmt {
             Stmt::If(_, then, otherwise) => {
-                [then, otherwise].into_iter().for_each(|it| walk(it, visit));
+                [then, otherwise]
+                    .into_iter()
+                    .for_each(|it| for_each_stmt(it, visit));
             }
-            Stmt::Switch(_, cases) => cases.iter().for_each(|it| walk(it, visit)),
-            Stmt::While(_, body) => walk(body, visit),
+            Stmt::Switch(_, cases) => cases.iter().for_each(|it| for_each_stmt(it, visit)),
+            Stmt::While(_, body) => for_each_stmt(body, visit),
             _ => {}
         }
     }

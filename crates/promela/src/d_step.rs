@@ -19,7 +19,7 @@ const MIN_SIZE: usize = 4;
 pub(crate) fn group(block: &mut Block) {
     let mut grouper = Grouper::default();
     for stmt in &*block {
-        stmt.walk(0, &mut |stmt, _| {
+        stmt.for_each_nested(0, &mut |stmt, _| {
             if let Stmt::Goto(label) = stmt {
                 *grouper.jumps.entry(*label).or_default() += 1;
             }
@@ -69,7 +69,7 @@ impl Grouper {
         // For each label, the jumps into the prefix minus the jumps out of it.
         let mut crossing = BTreeMap::<usize, isize>::new();
         for (length, stmt) in (1..).zip(block) {
-            stmt.walk(0, &mut |stmt, depth| {
+            stmt.for_each_nested(0, &mut |stmt, depth| {
                 size += 1;
                 is_allowed &= depth < MAX_DEPTH;
                 match stmt {

@@ -24,9 +24,13 @@ pub(crate) enum Stmt {
 
 impl Stmt {
     /// Visits this statement and all nested ones, with their nesting depth.
-    pub(crate) fn walk(&self, depth: usize, visit: &mut impl FnMut(&Stmt, usize)) {
+    pub(crate) fn for_each_nested(&self, depth: usize, visit: &mut impl FnMut(&Stmt, usize)) {
         visit(self, depth);
-        let mut nested = |block: &Block| block.iter().for_each(|it| it.walk(depth + 1, visit));
+        let mut nested = |block: &Block| {
+            block
+                .iter()
+                .for_each(|it| it.for_each_nested(depth + 1, visit));
+        };
         match self {
             Stmt::If(branches, otherwise) => {
                 branches.iter().for_each(|(_, block)| nested(block));

@@ -74,7 +74,7 @@ pub fn transitions(model: &dyn NextState, state: &Slots) -> Result<Vec<Transitio
 ///
 /// # Errors
 /// On a run-time error in the model.
-pub fn walk(model: &dyn NextState, most: usize) -> Result<SearchSummary, String> {
+pub fn walk(model: &dyn NextState, max_states: usize) -> Result<SearchSummary, String> {
     let mut initial = model.initial();
     rename(model, &mut initial);
     let mut summary = SearchSummary {
@@ -95,7 +95,7 @@ pub fn walk(model: &dyn NextState, most: usize) -> Result<SearchSummary, String>
                 if visited.contains(&after) {
                     continue;
                 }
-                if visited.len() == most {
+                if visited.len() == max_states {
                     summary.is_complete = false;
                     continue;
                 }

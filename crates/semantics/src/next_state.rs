@@ -4,7 +4,7 @@
 //! [`Group`]s with declared read and write sets: a group behaves identically in all states that
 //! agree on its read set. The tick is partitioned into [`TickPart`]s over disjoint slots.
 
-use crate::property::PropertySet;
+use crate::property::name::PropertySet;
 
 /// A state vector.
 pub type Slots = [u16];
@@ -136,8 +136,8 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
         &[]
     }
     /// Whether an urgency condition holds.
-    fn is_due(&self, due: usize, state: &Slots) -> bool {
-        let _ = due;
+    fn is_due(&self, index: usize, state: &Slots) -> bool {
+        let _ = index;
         !self.can_tick(state)
     }
     /// Indices of the [`NextState::dues`] that can recur without a tick. Time can only stop in a cycle of states

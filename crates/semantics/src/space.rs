@@ -43,7 +43,8 @@ pub trait StateSpace {
 pub struct InterpretedSpace {
     /// The product to explore.
     pub checked: Product,
-    lagged: std::sync::OnceLock<ClassId>,
+    /// The first counter class whose ranks were inexact.
+    inexact_class: std::sync::OnceLock<ClassId>,
     taken: Arc<crate::coverage::CoverageRecorder>,
     /// `None` if the program cannot stop time.
     traps: Option<Traps<ProductState>>,
@@ -59,7 +60,7 @@ impl InterpretedSpace {
         InterpretedSpace {
             traps: may_stop_time(&checked.world.program).then(Traps::default),
             checked,
-            lagged: std::sync::OnceLock::new(),
+            inexact_class: std::sync::OnceLock::new(),
             taken,
         }
     }
@@ -71,21 +72,21 @@ impl InterpretedSpace {
     }
 
     fn transition(&self, node: &ProductState, event: &Event) -> Transition<ProductState> {
-        let told = self
+        let step = self
             .checked
             .told(node, event)
             .map_err(|error| error.to_string())?;
-        if let Some(class) = told.lagged {
-            let _ = self.lagged.set(class); // The first one counts.
+        if let Some(class) = step.lagged {
+            let _ = self.inexact_class.set(class); // The first one counts.
         }
-        self.taken.note(event, &told.lines, &told.branches);
-        let faults = u8::try_from(told.faults).unwrap_or(u8::MAX);
+        self.taken.note(event, &step.lines, &step.branches);
+        let faults = u8::try_from(step.faults).unwrap_or(u8::MAX);
         Ok((
             TransitionLabel {
                 faults,
-                marks: told.marks,
+                marks: step.marks,
             },
-            told.node,
+            step.node,
         ))
     }
 }
@@ -119,7 +120,7 @@ impl StateSpace for InterpretedSpace {
     }
 
     fn lagged(&self) -> Option<ClassId> {
-        self.lagged.get().copied()
+        self.inexact_class.get().copied()
     }
 
     fn stops_time(
@@ -190,15 +191,15 @@ impl StateSpace for SlotSpace<'_> {
     }
 
     fn stops_time(&self, state: &Vec<u16>, _: &[Transition<Vec<u16>>]) -> Option<String> {
-        let rules = self.rules;
-        let dues = rules.recurring_dues();
+        let model = self.rules;
+        let conditions = model.recurring_dues();
         let trap = Traps::default().find(state, |state| {
-            if !dues.iter().any(|due| rules.is_due(*due, state)) || rules.is_cut(state) {
+            if !conditions.iter().any(|it| model.is_due(*it, state)) || model.is_cut(state) {
                 return None;
             }
-            let all = naive::transitions(rules, state).ok()?.into_iter();
+            let all = naive::transitions(model, state).ok()?.into_iter();
             Some(all.filter(|it| it.0.faults == 0).map(|it| it.1).collect())
         });
-        (trap.is_some() && rules.doubts() == 0).then(|| trap::MESSAGE.into())
+        (trap.is_some() && model.doubts() == 0).then(|| trap::MESSAGE.into())
     }
 }

@@ -15,7 +15,7 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
         (Cutoff::BufferedSnapshot, program.has_buffered_snapshots()),
         (
             Cutoff::PauseRules,
-            order_matters(&program.adversary.pauses)
+            depends_on_order(&program.adversary.pauses)
                 || crash_rules_compete(&program.adversary.crashes),
         ),
         (
@@ -66,7 +66,7 @@ fn crash_rules_compete(rules: &[CrashRule]) -> bool {
 }
 
 /// Whether taking each pause from the first rule that has one left can lose an execution.
-fn order_matters(rules: &[PauseRule]) -> bool {
+fn depends_on_order(rules: &[PauseRule]) -> bool {
     let rules: Vec<&PauseRule> = rules.iter().filter(|it| it.count != Some(0)).collect();
     let length = |rule: &PauseRule| rule.length.map_or(u32::MAX, u32::from);
     rules.iter().enumerate().any(|(at, first)| {

@@ -60,7 +60,11 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
     let mut calls: Vec<Call> = Vec::new();
     for (at, seen) in step.seen.iter().enumerate() {
         let (stage, thread, server) = match *seen {
-            Observation::Sent { letter, server, .. } => (Stage::Sent, letter, server),
+            Observation::Sent {
+                letter: message_id,
+                server,
+                ..
+            } => (Stage::Sent, message_id, server),
             Observation::Called {
                 thread,
                 server,
@@ -119,15 +123,17 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
     );
     let mut stage = Stage::Executed(Response::Later);
     let (thread, service, server, operation) = match step.event {
-        Event::Deliver { letter, .. } => {
-            let (link, old) = message(program, before, letter)?;
+        Event::Deliver {
+            letter: message_id, ..
+        } => {
+            let (link, old) = message(program, before, message_id)?;
             if let DeliveryStage::Answers { .. } = old.way {
-                stage = match message(program, &step.after, letter)?.1.way {
+                stage = match message(program, &step.after, message_id)?.1.way {
                     DeliveryStage::Lost => Stage::ReplyLost,
                     _ => Stage::ReplyDelivered,
                 };
             }
-            (letter, link.service, link.server, old.operation)
+            (message_id, link.service, link.server, old.operation)
         }
         Event::Proceed { thread, server, .. } => match variables::line(program, before, thread)? {
             Instruction::Call(call) => (thread, call.service, server, call.operation),
@@ -207,7 +213,10 @@ pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
             }
             let (from, to, is_copy) = match step.seen.get(at) {
                 Some(Observation::Renumbered { from, to }) => (*from, *to, false),
-                Some(Observation::Doubled { letter, copy }) => (*letter, *copy, true),
+                Some(Observation::Doubled {
+                    letter: message_id,
+                    copy,
+                }) => (*message_id, *copy, true),
                 _ => continue,
             };
             for (key, entry) in latest.clone().into_iter().filter(|(key, _)| key.0 == from) {

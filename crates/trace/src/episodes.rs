@@ -25,7 +25,9 @@ impl Step {
     /// Equal for steps that differ only in times and values.
     fn class(&self, program: &Program) -> impl Eq + Hash {
         let (link, event) = match &self.event {
-            Event::Deliver { letter, .. } => (program.network.link_of(*letter), None),
+            Event::Deliver {
+                letter: message_id, ..
+            } => (program.network.link_of(*message_id), None),
             event => (None, event.as_time().is_none().then_some(event)),
         };
         let seen = self.seen.iter().filter_map(|seen| match *seen {
@@ -54,17 +56,17 @@ impl Trace {
     #[must_use]
     pub fn episodes(&self) -> Vec<Range<usize>> {
         let positions: Vec<_> = (0..self.steps.len()).collect();
-        let mut stands_alone = vec![self.program().timing.is_none(); positions.len()];
+        let mut is_separate = vec![self.program().timing.is_none(); positions.len()];
         for class in self.similar(positions.iter().copied()) {
             for (index, position) in class.iter().enumerate() {
-                stands_alone[*position] |=
+                is_separate[*position] |=
                     class.len() < MIN_REPEATS || index == 0 || index == class.len() - 1;
             }
         }
         let is_silent = |position: &usize| self.steps[*position].is_silent();
         let mut episodes = Vec::new();
         for run in positions.chunk_by(|one, next| {
-            !stands_alone[*one] && !stands_alone[*next] && self.loop_from != Some(*next)
+            !is_separate[*one] && !is_separate[*next] && self.loop_from != Some(*next)
         }) {
             let visible: Vec<_> = run.iter().copied().filter(|it| !is_silent(it)).collect();
             let repeated = match visible.len() {

@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_becomes_markup() {
+    fn markup_characters_are_escaped() {
         assert_eq!(
             markup("<b a=\"x\" c='y'>&\u{1}"),
             "&lt;b a=&quot;x&quot; c=&#39;y&#39;&gt;&amp;\u{fffd}"

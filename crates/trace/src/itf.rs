@@ -71,9 +71,9 @@ fn meta(trace: &Trace, metadata: &Metadata) -> Value {
 
 fn states(trace: &Trace) -> Vec<Value> {
     let steps = view::steps(trace).into_iter().map(Some);
-    let led_by = std::iter::once(None).chain(steps);
-    let led_by = led_by.zip(trace.snapshots()).enumerate();
-    led_by
+    let with_steps = std::iter::once(None).chain(steps);
+    let with_steps = with_steps.zip(trace.snapshots()).enumerate();
+    with_steps
         .map(|(index, (step, state))| self::state(trace, index, step, &state))
         .collect()
 }

@@ -8,9 +8,10 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::Property;
 
 use super::narrate::network::Delivery;
+use super::timeline;
 use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
-use super::timeline::rows::{Line, rows, unmarked};
+use super::timeline::rows::{Line, unmarked};
 use super::{Trace, clocks, phrase, time};
 
 /// The diagram, with the violation of `property` highlighted.
@@ -25,7 +26,7 @@ pub fn draw(trace: &Trace, property: Property) -> String {
     diagram.title(property);
     diagram.participants();
     let mut in_loop = false;
-    for line in rows(trace, [property].into_iter().collect()) {
+    for line in timeline::lines(trace, [property].into_iter().collect()) {
         match line {
             Line::Row(row) => diagram.row(&row),
             Line::Remark(_) if in_loop => diagram.end(),
@@ -97,7 +98,7 @@ impl Diagram<'_> {
             _ => format!("t={}{}:", at(row.tick), self.clocks(row)),
         };
         match (self.addressee(row), &row.delivery) {
-            (Some((client, whom)), _) => self.exchange(row, client, whom, &tick),
+            (Some((client, callee)), _) => self.exchange(row, client, callee, &tick),
             (None, Some(delivery)) => self.delivery(row, delivery, &tick),
             (None, None) => self.notes(row, &tick),
         }
@@ -107,22 +108,22 @@ impl Diagram<'_> {
     }
 
     /// A request and its reply.
-    fn exchange(&mut self, row: &Row, client: ClientId, whom: ServiceId, tick: &str) {
-        let (client, role_of) = (id(client), role(self.trace, whom));
+    fn exchange(&mut self, row: &Row, client: ClientId, callee: ServiceId, tick: &str) {
+        let (client, role_of) = (id(client), role(self.trace, callee));
         // Delayed messages get an open arrow.
         let arrow = if row.is_send { "-)" } else { "->>" };
         for (_, does, _) in &row.actions {
             self.put(&format!("{client}{arrow}{role_of}: {tick} {}", text(does)));
         }
-        let said = words(&row.services[usize::from(whom)], |style| !is_mark(style));
-        if !said.is_empty() {
+        let reply_text = words(&row.services[usize::from(callee)], |style| !is_mark(style));
+        if !reply_text.is_empty() {
             let arrow = if refuses(row) { "--x" } else { "-->>" };
-            self.put(&format!("{role_of}{arrow}{client}: {}", text(&said)));
+            self.put(&format!("{role_of}{arrow}{client}: {}", text(&reply_text)));
         }
         for (other, cell) in (0..).zip(&row.services) {
-            let meanwhile = words(cell, |style| !is_mark(style));
-            if other != whom && !meanwhile.is_empty() {
-                self.note(&role(self.trace, other), &meanwhile);
+            let other_text = words(cell, |style| !is_mark(style));
+            if other != callee && !other_text.is_empty() {
+                self.note(&role(self.trace, other), &other_text);
             }
         }
         self.marks(row);
@@ -149,11 +150,11 @@ impl Diagram<'_> {
             Some((service, _)) => Some(role(self.trace, service)),
             None => client.map(id),
         };
-        let whom = role(self.trace, delivery.service);
+        let callee = role(self.trace, delivery.service);
         let sentence = text(&delivery.sentence(program));
         match sender {
             Some(client) if delivery.is_reply => {
-                self.put(&format!("{whom}--x{client}: {tick} {sentence}"));
+                self.put(&format!("{callee}--x{client}: {tick} {sentence}"));
             }
             Some(client) => {
                 let arrow = if delivery.outcome.is_none() {
@@ -161,9 +162,9 @@ impl Diagram<'_> {
                 } else {
                     "->>"
                 };
-                self.put(&format!("{client}{arrow}{whom}: {tick} {sentence}"));
+                self.put(&format!("{client}{arrow}{callee}: {tick} {sentence}"));
             }
-            None => self.note_at(&whom, tick, &delivery.sentence(program)),
+            None => self.note_at(&callee, tick, &delivery.sentence(program)),
         }
         for (client, does, _) in &row.actions {
             self.note(&id(*client), does);
@@ -293,7 +294,7 @@ mod tests {
     use super::text;
 
     #[test]
-    fn whatever_could_be_syntax_becomes_an_entity() {
+    fn mermaid_syntax_is_escaped_as_entities() {
         assert_eq!(text("A [0, 10), token 1"), "A [0, 10), token 1");
         assert_eq!(
             text("a;b #x; %%{init}%%"),

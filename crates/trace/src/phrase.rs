@@ -13,7 +13,7 @@ pub(super) fn listed(items: &[String]) -> String {
     match items {
         [] => String::new(),
         [one] => one.clone(),
-        [firsts @ .., last] => format!("{} and {last}", firsts.join(", ")),
+        [leading @ .., last] => format!("{} and {last}", leading.join(", ")),
     }
 }
 
@@ -174,10 +174,10 @@ pub(super) fn third_person(verb: &str) -> String {
         && !first.ends_with("ey")
         && !first.ends_with("oy")
         && !first.ends_with("uy");
-    let hisses = ["s", "x", "z", "ch", "sh", "o"];
+    let sibilants = ["s", "x", "z", "ch", "sh", "o"];
     let first = if consonant_y {
         format!("{}ies", &first[..first.len() - 1])
-    } else if hisses.iter().any(|end| first.ends_with(end)) {
+    } else if sibilants.iter().any(|end| first.ends_with(end)) {
         format!("{first}es")
     } else {
         format!("{first}s")

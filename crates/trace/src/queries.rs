@@ -127,17 +127,6 @@ impl Trace {
         self.before(position).memory[usize::from(thread)][usize::from(data)].as_ref()
     }
 
-    /// The value that the thread writes, or would write, in a step.
-    #[must_use]
-    pub fn written(&self, position: usize, thread: ThreadId, data: DataId) -> DataValue {
-        let client = self.program().client_of(thread);
-        super::value::appended(
-            self.program(),
-            self.memory_before(position, thread, data),
-            client,
-        )
-    }
-
     /// The position of the first step that violates the property.
     #[must_use]
     pub fn violation(&self, property: Property) -> Option<usize> {
@@ -221,14 +210,14 @@ impl Trace {
     pub(super) fn lease_groups(&self) -> Vec<LeaseGroup> {
         let mut groups: Vec<LeaseGroup> = Vec::new();
         for lease in &self.leases {
-            let alike = groups.iter_mut().rev().find(|group| {
+            let matching = groups.iter_mut().rev().find(|group| {
                 (group.lock, group.client, group.token) == (lease.lock, lease.client, lease.token)
                     && (group.start, group.end, group.promised)
                         == (lease.start, lease.end, lease.promised)
                     && (group.ended, group.is_copy) == (lease.ended, lease.is_copy)
                     && group.servers.last() < Some(&lease.server)
             });
-            match alike {
+            match matching {
                 Some(group) => group.servers.push(lease.server),
                 None => groups.push(LeaseGroup {
                     lock: lease.lock,

@@ -182,13 +182,13 @@ impl Replay<'_> {
         let clocks = self.program.adversary.clocks.all.iter();
         let state = self.now.node.state.clocks.all.iter();
         for ((clock, state), shown) in clocks.zip(state).zip(&mut self.now.clocks) {
-            let beat = &clock.beats[usize::from(state.beat)];
+            let phase = &clock.beats[usize::from(state.beat)];
             // Rounding absolute readings keeps the error from accumulating.
             let reading =
-                |time| i128::from(time) * i128::from(beat.rate.own) / i128::from(beat.rate.of);
+                |time| i128::from(time) * i128::from(phase.rate.own) / i128::from(phase.rate.of);
             let moves = match self.program.timing {
                 Some(_) => reading(self.tick + event.duration()) - reading(self.tick),
-                None => beat.moves.into(),
+                None => phase.moves.into(),
             };
             *shown = shown.saturating_add(moves.try_into().unwrap_or(i64::MAX));
         }

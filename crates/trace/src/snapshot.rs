@@ -146,12 +146,12 @@ impl Trace {
         } else {
             "running"
         };
-        let is_away = variables::is_idle(self.program(), now, thread);
+        let is_idle = variables::is_idle(self.program(), now, thread);
         let next = variables::label(self.program(), now, thread);
         ClientState {
             client: it.name.clone(),
             status,
-            next: next.filter(|_| !is_away && !variables::is_stopped(now, thread)),
+            next: next.filter(|_| !is_idle && !variables::is_stopped(now, thread)),
             token: now.tokens[usize::from(id)].iter().find_map(|token| *token),
             memory: now.memory[usize::from(thread)]
                 .first()

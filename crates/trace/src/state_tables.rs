@@ -48,13 +48,13 @@ impl Trace {
     /// The tables of the initial state and of the state after each of these steps.
     pub fn situations_after(&self, positions: impl Iterator<Item = usize>) -> Vec<StateTables> {
         let mut before = (0, &self.initial);
-        let mut situations = vec![self.tables_at(before, before)];
+        let mut tables = vec![self.tables_at(before, before)];
         for step in positions.map(|it| &self.steps[it]) {
             let now = (step.seen_at(), &step.after);
-            situations.push(self.tables_at(before, now));
+            tables.push(self.tables_at(before, now));
             before = now;
         }
-        situations
+        tables
     }
 
     fn tables_at(&self, before: (u64, &Frame), now: (u64, &Frame)) -> StateTables {
@@ -81,20 +81,20 @@ impl Trace {
         let mut rows: Vec<(Vec<String>, Vec<u8>)> = Vec::new();
         for server in 0..servers {
             let own = cells(now, server);
-            let is_alike = |(other, alike): &&mut (Vec<String>, Vec<u8>)| {
-                *other == own && is_up(alike[0]) == is_up(server)
+            let is_same_group = |(other, group): &&mut (Vec<String>, Vec<u8>)| {
+                *other == own && is_up(group[0]) == is_up(server)
             };
-            match rows.iter_mut().find(is_alike) {
-                Some((_, alike)) => alike.push(server),
+            match rows.iter_mut().find(is_same_group) {
+                Some((_, group)) => group.push(server),
                 None => rows.push((own, vec![server])),
             }
         }
-        let row = |(own, alike): (Vec<String>, Vec<u8>)| {
+        let row = |(own, group): (Vec<String>, Vec<u8>)| {
             // Merged servers may have differed before; compare with one that changed.
-            let were = alike.iter().map(|server| cells(before, *server));
+            let were = group.iter().map(|server| cells(before, *server));
             let were = were.into_iter().find(|were| *were != own);
-            let mut name = capital(&variables::servers(self.program(), service, &alike));
-            if !is_up(alike[0]) {
+            let mut name = capital(&variables::servers(self.program(), service, &group));
+            if !is_up(group[0]) {
                 name += ", down";
             }
             row(name, &were.unwrap_or_else(|| own.clone()), own)

@@ -1,6 +1,6 @@
 //! Formats protected values as the list of their writers, abridging long ones.
 
-use fencepost_language::program::{ClientId, Program};
+use fencepost_language::program::{ClientId, DataId, Program, ThreadId};
 
 use super::{DataValue, Trace};
 
@@ -33,6 +33,17 @@ fn ends_with_full_run(program: &Program, value: &[ClientId]) -> bool {
 }
 
 impl Trace {
+    /// The value that the thread writes, or would write, in a step.
+    #[must_use]
+    pub fn written(&self, position: usize, thread: ThreadId, data: DataId) -> DataValue {
+        let client = self.program().client_of(thread);
+        appended(
+            self.program(),
+            self.memory_before(position, thread, data),
+            client,
+        )
+    }
+
     /// Formats a value as `'AB'`, or `'w1+w2'` if client names are longer. Long values lose their
     /// middle and gain their length.
     #[must_use]

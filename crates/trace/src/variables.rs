@@ -19,7 +19,7 @@ pub(super) fn label(program: &Program, now: &Frame, thread: ThreadId) -> Option<
 fn rest<'a>(program: &'a Program, now: &Frame, thread: ThreadId) -> Option<&'a YieldPoint> {
     let pc = pc(now, thread)?;
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
-    code.rests.iter().find(|rest| rest.pc == pc)
+    code.rests.iter().find(|point| point.pc == pc)
 }
 
 fn pc(now: &Frame, thread: ThreadId) -> Option<Pc> {
@@ -45,7 +45,7 @@ pub(super) fn is_stopped(now: &Frame, thread: ThreadId) -> bool {
 pub(super) fn is_idle(program: &Program, now: &Frame, thread: ThreadId) -> bool {
     let is_first = || {
         let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
-        code.rests.first().map(|rest| rest.pc) == pc(now, thread)
+        code.rests.first().map(|point| point.pc) == pc(now, thread)
     };
     match line(program, now, thread) {
         Some(Instruction::WaitAny) => true,
@@ -258,13 +258,13 @@ pub(super) fn of_service(trace: &Trace, now: &Frame, service: ServiceId) -> Vec<
             .chain(down)
             .collect();
         match rows.iter_mut().find(|(other, _)| *other == own) {
-            Some((_, alike)) => alike.push(server),
+            Some((_, group)) => group.push(server),
             None => rows.push((own, vec![server])),
         }
     }
     rows.into_iter()
-        .map(|(own, alike)| {
-            let name = capital(&servers(program, service, &alike));
+        .map(|(own, group)| {
+            let name = capital(&servers(program, service, &group));
             std::iter::once(name).chain(own).collect()
         })
         .collect()

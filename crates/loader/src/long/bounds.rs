@@ -25,8 +25,8 @@ pub(super) fn of(adversary: &AdversaryDecl, times: &Times) -> Vec<String> {
 }
 
 pub(super) fn in_flight(service: &ServiceDecl) -> Option<String> {
-    let most = service.delay?.under_way?;
-    let messages = counted(most, "message");
+    let max = service.delay?.under_way?;
+    let messages = counted(max, "message");
     Some(format!(
         "at most {messages} in flight from a thread to a server of {}",
         service.name
@@ -101,7 +101,7 @@ fn count(rule: &PauseDecl) -> Option<String> {
     Some(format!(
         "at most {}{}",
         counted(count, "pause"),
-        whose(rule)
+        owner_suffix(rule)
     ))
 }
 
@@ -109,12 +109,12 @@ fn length(rule: &PauseDecl, times: &Times) -> Option<String> {
     let length = rule.length?;
     Some(format!(
         "no pause{} longer than {}",
-        whose(rule),
+        owner_suffix(rule),
         times.described(length)
     ))
 }
 
-fn whose(rule: &PauseDecl) -> String {
+fn owner_suffix(rule: &PauseDecl) -> String {
     if rule.of.is_empty() {
         String::new()
     } else {

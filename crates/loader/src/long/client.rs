@@ -103,7 +103,7 @@ fn copies(
             .filter_map(|node| copy(reader, &field, node, names))
             .collect(),
         _ => {
-            let count = most_clients();
+            let count = max_clients();
             let number = reader.number(&field, 1..=count);
             (0..number.unwrap_or(1))
                 .map(|_| plain(names.letter()))
@@ -112,7 +112,7 @@ fn copies(
     }
 }
 
-fn most_clients() -> u16 {
+fn max_clients() -> u16 {
     u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX)
 }
 

@@ -81,15 +81,15 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
         // Only `now` can observe an offset, and timed models do not have it.
         _ if reader.times.is_timed() => check_offsets(reader, field).map(|()| Offset::Any),
         Value::List(list) => {
-            let most = i16::try_from(*keys::CLOCK_TICKS.end()).unwrap_or(i16::MAX);
+            let max = i16::try_from(*keys::CLOCK_TICKS.end()).unwrap_or(i16::MAX);
             let mut all = Vec::new();
             for node in list {
                 let path = field.path.clone();
                 let one = Field { path, node };
                 let value = reader.value(&one)?;
                 let value = i16::try_from(value).ok();
-                let Some(value) = value.filter(|value| (-most..=most).contains(value)) else {
-                    let allowed = format!("whole numbers from -{most} to {most}");
+                let Some(value) = value.filter(|value| (-max..=max).contains(value)) else {
+                    let allowed = format!("whole numbers from -{max} to {max}");
                     reader.errors.push(one.must_be(&allowed));
                     return None;
                 };

@@ -75,12 +75,12 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
     if let Some(entry) = named(IN_FLIGHT) {
         let path = format!("{table}.{IN_FLIGHT}");
         let node = &entry.node;
-        let most = reader.number(&Field { path, node }, keys::IN_FLIGHT);
+        let max = reader.number(&Field { path, node }, keys::IN_FLIGHT);
         // A placeholder avoids also reporting the invalid key as missing.
-        let most = most.and_then(|most| u8::try_from(most).ok()).unwrap_or(1);
+        let max = max.and_then(|max| u8::try_from(max).ok()).unwrap_or(1);
         let services = reader.decl.services[of.clone()].iter_mut();
         let delays = services.filter_map(|service| service.delay.as_mut());
-        if delays.map(|delay| delay.under_way = Some(most)).count() == 0 {
+        if delays.map(|delay| delay.under_way = Some(max)).count() == 0 {
             reader.errors.push(needs_delay(entry, table));
         }
     }
@@ -109,9 +109,9 @@ pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
 }
 
 /// The error for `[1, "any"]`.
-fn unbounded_range(most: &Node) -> SpecError {
+fn unbounded_range(max: &Node) -> SpecError {
     let title = "the maximum delay must be a number of ticks";
-    SpecError::at(&most.place, title, "`any` is not allowed here").help([
+    SpecError::at(&max.place, title, "`any` is not allowed here").help([
         "write a number, as in `delay = [1, 8]`; or `delay = \"any\"` with `under-way = 2` for an unbounded delay",
     ])
 }
@@ -125,13 +125,13 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
         return Some(None);
     }
     if matches!(&node.value, Value::Text(word) if word == "any") {
-        let least = if reader.times.is_timed() { 0 } else { 1 };
+        let min = if reader.times.is_timed() { 0 } else { 1 };
         return Some(Some(Delay {
             endless: true,
-            ..Delay::new(least, least)
+            ..Delay::new(min, min)
         }));
     }
-    let (least, most) = match &node.value {
+    let (min, max) = match &node.value {
         _ if node.whole().is_some() => (node, node),
         Value::Text(_) if reader.times.is_timed() || times::has_unit(node) => (node, node),
         Value::List(list) if list.len() == 2 => (&list[0], &list[1]),
@@ -142,21 +142,21 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
             return None;
         }
     };
-    if matches!(&most.value, Value::Text(word) if word == "any") {
-        reader.errors.push(unbounded_range(most));
+    if matches!(&max.value, Value::Text(word) if word == "any") {
+        reader.errors.push(unbounded_range(max));
         return None;
     }
     let mut ticks = |node| {
         let path = field.path.clone();
         reader.time(&Field { path, node }, keys::DELAY)
     };
-    let (least, most) = (ticks(least)?, ticks(most)?);
-    if reader.times.length(most) < reader.times.length(least) {
-        let [least, most] = [least, most].map(|time| reader.times.in_toml(time));
+    let (min, max) = (ticks(min)?, ticks(max)?);
+    if reader.times.length(max) < reader.times.length(min) {
+        let [min, max] = [min, max].map(|time| reader.times.in_toml(time));
         let title = "the minimum delay exceeds the maximum";
-        let error = SpecError::at(&node.place, title, format!("write `[{most}, {least}]`"));
+        let error = SpecError::at(&node.place, title, format!("write `[{max}, {min}]`"));
         reader.errors.push(error);
         return None;
     }
-    Some(Some(Delay::new(least, most)))
+    Some(Some(Delay::new(min, max)))
 }

@@ -69,11 +69,11 @@ fn describe_delay(delay: Delay, times: &Times) -> String {
     if delay.endless {
         return format!("messages{overtake} take any time");
     }
-    let most = times.described(delay.most);
+    let max = times.described(delay.most);
     match delay.least == delay.most {
-        true => format!("messages{overtake} take {most}"),
+        true => format!("messages{overtake} take {max}"),
         false => format!(
-            "messages{overtake} take {} to {most}",
+            "messages{overtake} take {} to {max}",
             times.brief(delay.least)
         ),
     }

@@ -178,9 +178,9 @@ fn copies() -> Value {
         "required": ["name"],
         "additionalProperties": { "type": ["integer", "boolean", "string"] },
     });
-    let most = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
+    let max = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
     json!({ "anyOf": [
-        number_or_expression(&(1..=most)),
+        number_or_expression(&(1..=max)),
         list(json!({ "anyOf": [name, with_parameters] }), MAX_CLIENTS),
     ] })
 }

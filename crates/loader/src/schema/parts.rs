@@ -73,8 +73,8 @@ pub(super) fn budget(range: &std::ops::RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [one_of(["any", "none"]), number(range)] })
 }
 
-pub(super) fn list(items: Value, most: usize) -> Value {
-    json!({ "type": "array", "items": items, "minItems": 1, "maxItems": most })
+pub(super) fn list(items: Value, max: usize) -> Value {
+    json!({ "type": "array", "items": items, "minItems": 1, "maxItems": max })
 }
 
 pub(super) fn words() -> Value {

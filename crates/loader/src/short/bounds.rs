@@ -15,13 +15,13 @@ pub(super) fn of(short: &Short) -> Vec<String> {
 fn per_client(short: &Short, what: &str, bound: impl Fn(&ClientSetup) -> Bound) -> Vec<String> {
     let first = short.clients.first().and_then(&bound);
     match first {
-        Some(most) if short.clients.iter().all(|client| bound(client) == first) => {
-            vec![format!("at most {} for each client", often(most, what))]
+        Some(max) if short.clients.iter().all(|client| bound(client) == first) => {
+            vec![format!("at most {} for each client", often(max, what))]
         }
         _ => {
             let phrase = |client: &ClientSetup| {
-                let most = bound(client)?;
-                Some(format!("at most {} for {}", often(most, what), client.name))
+                let max = bound(client)?;
+                Some(format!("at most {} for {}", often(max, what), client.name))
             };
             short.clients.iter().filter_map(phrase).collect()
         }

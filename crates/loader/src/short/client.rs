@@ -43,14 +43,14 @@ impl Code<'_> {
     }
 
     fn state(&mut self) {
-        if self.looks_at_clock() {
+        if self.checks_deadline() {
             self.line("state");
             self.line("  deadline: timer              # lease expiry on the local clock");
             self.line("");
         }
     }
 
-    fn looks_at_clock(&self) -> bool {
+    fn checks_deadline(&self) -> bool {
         self.client.program.contains(&Step::CheckDeadline)
     }
 
@@ -96,7 +96,7 @@ impl Code<'_> {
     }
 
     fn acquire(&mut self) {
-        let heading = if self.looks_at_clock() {
+        let heading = if self.checks_deadline() {
             "acquire, and look at the clock"
         } else {
             "acquire"
@@ -147,10 +147,10 @@ impl Code<'_> {
 
     /// Omits the test of a step's reply when it cannot affect control flow.
     fn with_needed_check(&self, index: usize, lines: &[String]) -> Vec<String> {
-        let goes_on_anyway = self.same_either_way(index) || !self.is_refused(index);
+        let ignores_result = self.has_equal_branches(index) || !self.is_refused(index);
         let checked = steps::giving_up(lines, &self.on_lost_lock(index));
         match (steps::unchecked_step(lines), self.refusal_condition(index)) {
-            (Some(unchecked), _) if goes_on_anyway => unchecked,
+            (Some(unchecked), _) if ignores_result => unchecked,
             (Some(unchecked), Some(condition)) => {
                 steps::conditional(condition, &checked, &unchecked)
             }
@@ -212,7 +212,7 @@ impl Code<'_> {
     }
 
     /// Whether success and failure continue at the same step.
-    fn same_either_way(&self, index: usize) -> bool {
+    fn has_equal_branches(&self, index: usize) -> bool {
         let next = index + 1;
         next == self.client.program.len() || self.next_release(index) == Some(next)
     }
@@ -225,8 +225,10 @@ impl Code<'_> {
 
     fn breaks(&self, index: usize) -> bool {
         let asks = self.client.program[index] == Step::Write && self.short.fencing == Fencing::Ask;
-        let looks = self.client.program[index] == Step::CheckDeadline;
-        let must_ask = asks || looks || (self.is_refused(index) && !self.same_either_way(index));
+        let is_deadline_check = self.client.program[index] == Step::CheckDeadline;
+        let must_ask = asks
+            || is_deadline_check
+            || (self.is_refused(index) && !self.has_equal_branches(index));
         must_ask && self.next_release(index).is_none()
     }
 

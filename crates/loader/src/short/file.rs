@@ -49,7 +49,12 @@ fn kinds(short: &Short) -> Vec<Kind<'_>> {
     let mut kinds: Vec<Kind<'_>> = Vec::new();
     for client in &short.clients {
         match kinds.last_mut() {
-            Some(kind) if kind.copies.iter().all(|other| are_alike(other, client)) => {
+            Some(kind)
+                if kind
+                    .copies
+                    .iter()
+                    .all(|other| have_same_setup(other, client)) =>
+            {
                 kind.copies.push(client);
             }
             _ => kinds.push(Kind {
@@ -63,7 +68,7 @@ fn kinds(short: &Short) -> Vec<Kind<'_>> {
     kinds
 }
 
-fn are_alike(one: &ClientSetup, other: &ClientSetup) -> bool {
+fn have_same_setup(one: &ClientSetup, other: &ClientSetup) -> bool {
     let name = one.name.clone();
     *one == ClientSetup {
         name,

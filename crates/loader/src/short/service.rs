@@ -52,7 +52,7 @@ fn operation(block: &str) -> Option<&str> {
 
 /// Whether code has this call, and not just a longer one.
 fn calls(code: &str, call: &str) -> bool {
-    let goes_on = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     code.match_indices(call)
-        .any(|(place, _)| !code[place + call.len()..].starts_with(goes_on))
+        .any(|(place, _)| !code[place + call.len()..].starts_with(is_name_char))
 }

@@ -39,7 +39,7 @@ pub(crate) enum Expiry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Reach {
     All,
-    /// Any non-empty subset, chosen anew in each attempt. The counters drift apart (study guide,
+    /// Any non-empty subset, chosen again in each attempt. The counters drift apart (study guide,
     /// 5.2), tokens can no longer be renamed to their rank, and attempts have to be bounded.
     Any,
 }

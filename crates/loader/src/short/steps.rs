@@ -52,10 +52,10 @@ pub(super) fn unchecked_step(lines: &[String]) -> Option<Vec<String>> {
         return Some(vec![format!("{label} {call}")]);
     }
     // `seen = store.write(seen)`: the next use tests it again.
-    let is_looked_at = lines
+    let is_result_used = lines
         .get(1)
         .is_some_and(|line| line.trim().ends_with("is none"));
-    is_looked_at.then(|| vec![first.clone()])
+    is_result_used.then(|| vec![first.clone()])
 }
 
 /// Merges two versions of a labelled step into one that chooses between them.

@@ -91,7 +91,7 @@ fn times(bound: Bound, unbounded: &str, what: &str) -> String {
     match bound {
         None => unbounded.to_string(),
         Some(1) => format!("1 {what}"),
-        Some(most) => format!("up to {}", often(most, what)),
+        Some(max) => format!("up to {}", often(max, what)),
     }
 }
 

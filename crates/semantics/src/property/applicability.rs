@@ -43,11 +43,11 @@ impl Property {
                 .or_else(|| asked.no_guarded_write())
                 .or_else(|| asked.no_exclusive_guard())
                 .or_else(|| asked.no_refused_write()),
-            Property::StuckLock => asked.no_want().or_else(|| asked.nobody_asks_for_ever()),
+            Property::StuckLock => asked.no_want().or_else(|| asked.no_endless_attempt()),
             Property::WorkDone => asked
                 .no_want()
                 .or_else(|| asked.no_write())
-                .or_else(|| asked.nobody_asks_for_ever()),
+                .or_else(|| asked.no_endless_attempt()),
         }
     }
 
@@ -220,7 +220,7 @@ impl Applicability<'_> {
         )
     }
 
-    fn nobody_asks_for_ever(&self) -> Option<String> {
+    fn no_endless_attempt(&self) -> Option<String> {
         // An attempt also stays open if its thread is paused alone, and a `retry` asks without one.
         let pauses_threads = self.program.adversary.pauses.iter().any(|rule| {
             rule.length.is_none()
@@ -231,11 +231,11 @@ impl Applicability<'_> {
         let acquisitions = self.program.acquisitions();
         let retries = acquisitions.is_incomplete || !acquisitions.known.is_empty();
         let mut threads = 0..count(self.program.threads.len());
-        let hands_over = threads.any(|thread| {
+        let passes_attempt = threads.any(|thread| {
             let mut lines = (0..).take(self.program.thread_code(thread).lines.len());
             lines.any(|pc| self.program.hands_over_attempt(thread, pc))
         });
-        let asks = pauses_threads || retries || hands_over;
+        let asks = pauses_threads || retries || passes_attempt;
         because(
             !(self.attempt_can_stay_open() || self.can_want_again() || asks),
             "every client's attempts are bounded, so none asks for ever",
@@ -276,7 +276,7 @@ impl Applicability<'_> {
             .into_iter()
             .any(|(code, can_begin_again)| {
                 can_begin_again && code.lines.iter().any(is_want)
-                    || control_flow::can_come_again(code, is_want)
+                    || control_flow::can_repeat_for_ever(code, is_want)
             })
     }
 

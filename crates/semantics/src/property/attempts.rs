@@ -51,7 +51,7 @@ impl Attempts {
         }
     }
 
-    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
         match *input.seen {
             Observation::Wanted(client, lock)
             | Observation::Held { client, lock, .. }

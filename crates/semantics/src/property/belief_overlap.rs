@@ -6,7 +6,7 @@ use super::beliefs::belief_change;
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 
 /// Stateless: checks the other clients' beliefs when one begins.
 #[derive(Debug)]
@@ -20,7 +20,7 @@ fn begins(input: &Input<'_>) -> Option<(ClientId, LockId)> {
 }
 
 impl Monitor for BeliefOverlap {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         let overlaps = begins(input).is_some_and(|(client, lock)| {
             ghost.is_excluded(client, lock, |other, lock| {
                 ghost.beliefs.believes(memory, other, lock)
@@ -29,9 +29,9 @@ impl Monitor for BeliefOverlap {
         overlaps.into()
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((client, lock)) = begins(input) {
-            for (other, lock) in ghost.rivals(client, lock) {
+            for (other, lock) in ghost.conflicting(client, lock) {
                 ghost.beliefs.add_reads(other, lock, footprint);
             }
         }

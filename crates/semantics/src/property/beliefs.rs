@@ -54,7 +54,7 @@ impl Beliefs {
         }
     }
 
-    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((client, lock, _)) = belief_change(input.seen) {
             self.0.add_write(client, lock, footprint);
         }

@@ -13,7 +13,9 @@ fn successors(code: &Code, pc: Pc) -> Vec<Pc> {
     match &code.lines[pc] {
         Instruction::Jump(to) => vec![usize::from(*to)],
         Instruction::Branch(_, otherwise) => vec![pc + 1, usize::from(*otherwise)],
-        Instruction::Either(ways) => ways.iter().map(|way| usize::from(*way)).collect(),
+        Instruction::Either(branches) => {
+            branches.iter().map(|branch| usize::from(*branch)).collect()
+        }
         line if ends(line) => Vec::new(),
         _ => vec![pc + 1],
     }
@@ -83,7 +85,7 @@ pub(crate) fn can_stay_after(
 }
 
 /// Whether a matching instruction can be executed infinitely often.
-pub(crate) fn can_come_again(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
+pub(crate) fn can_repeat_for_ever(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
     let rounds = unbounded_loops(code, reached(code, vec![0], |_| false));
     rounds.iter().flatten().any(|pc| is_kind(&code.lines[*pc]))
 }
@@ -218,7 +220,7 @@ fn is_reached_unchecked(code: &Code, target: Pc, place: &Place) -> bool {
         Instruction::Branch(condition, otherwise)
             if is_plain && usize::from(*otherwise) != pc + 1 =>
         {
-            says_caller(condition, place, next == pc + 1)
+            implies_caller(condition, place, next == pc + 1)
         }
         _ => false,
     };
@@ -250,15 +252,15 @@ fn is_reached_unchecked(code: &Code, target: Pc, place: &Place) -> bool {
 }
 
 /// Whether this result of a condition implies that the caller holds the lock.
-fn says_caller(condition: &Expr, place: &Place, outcome: bool) -> bool {
+fn implies_caller(condition: &Expr, place: &Place, outcome: bool) -> bool {
     let is_field = |expr: &Expr| matches!(expr, Expr::Load(other) if other == place);
     match condition {
-        Expr::Not(inner) => says_caller(inner, place, !outcome),
+        Expr::Not(inner) => implies_caller(inner, place, !outcome),
         Expr::And(one, other) if outcome => {
-            says_caller(one, place, true) || says_caller(other, place, true)
+            implies_caller(one, place, true) || implies_caller(other, place, true)
         }
         Expr::Or(one, other) if !outcome => {
-            says_caller(one, place, false) || says_caller(other, place, false)
+            implies_caller(one, place, false) || implies_caller(other, place, false)
         }
         Expr::Is(one, other) if outcome => {
             is_field(one) && **other == Expr::Caller || is_field(other) && **one == Expr::Caller

@@ -10,7 +10,7 @@ use super::ghost_state::GhostState;
 use super::jobs::Jobs;
 use super::layout::{Footprint, Layout, SlotIndex, get, set};
 use super::uses::Uses;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::{Observation, ObservedValue};
 use crate::next_state::{IDS_PER_POOL, Owner, SlotType};
 
@@ -106,11 +106,11 @@ impl JobSlots {
                     )
                 }),
         );
-        let mut list = |of: &str, length, most, meaning| {
+        let mut list = |of: &str, length, max, meaning| {
             range((1..=length).map(|at| {
                 layout.add(
                     format!("{effect} done for {of} {at}"),
-                    most,
+                    max,
                     Owner::World,
                     meaning,
                 )
@@ -223,26 +223,26 @@ fn range(slots: impl Iterator<Item = SlotIndex>) -> Range<SlotIndex> {
 }
 
 /// Adds a name to a sorted list.
-fn add(memory: &mut [u16], list: &Range<SlotIndex>, name: u16) -> Ruling {
+fn add(memory: &mut [u16], list: &Range<SlotIndex>, name: u16) -> MonitorResult {
     let list = &mut memory[usize::from(list.start)..usize::from(list.end)];
     if list.contains(&name) {
-        return Ruling::Violated;
+        return MonitorResult::Violated;
     }
     if list[0] != 0 {
-        return Ruling::Full;
+        return MonitorResult::Full;
     }
     list[0] = name;
     list.sort_unstable();
-    Ruling::Holds
+    MonitorResult::Holds
 }
 
 impl Monitor for DuplicateEffect {
-    fn judge(&self, _: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, _: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         let Observation::Effect { effect, job, .. } = *input.seen else {
-            return Ruling::Holds;
+            return MonitorResult::Holds;
         };
         let Some(done) = self.of(effect) else {
-            return Ruling::Holds;
+            return MonitorResult::Holds;
         };
         if let (Some(highest), ObservedValue::Counter(job)) = (done.highest, job) {
             set(memory, highest, get(memory, highest).max(job));
@@ -251,14 +251,14 @@ impl Monitor for DuplicateEffect {
             return add(memory, list, name);
         }
         let Some(bit) = done.bit(job) else {
-            return Ruling::Holds;
+            return MonitorResult::Holds;
         };
         let is_done = get(memory, bit) == 1;
         set(memory, bit, 1);
         is_done.into()
     }
 
-    fn touches(&self, _: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, _: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Observation::Effect { effect, .. } = *input.seen
             && let Some(done) = self.of(effect)
         {

@@ -1,11 +1,10 @@
 //! The state predicates from which the liveness properties are built.
 
-use fencepost_language::acquisitions::CallSite;
+use fencepost_language::acquisitions::{Acquisition, CallSite};
 use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::liveness::WaiterFact;
 use crate::interpreter::signal::Activity;
 
 /// The most fact bits that monitors use. The rest are reserved for thread fairness.
@@ -21,7 +20,7 @@ pub(crate) enum Fact {
     /// A fact for `starvation`, about one client and a lock.
     Waiter(ClientId, LockId, WaiterFact),
     /// Neither the lock nor a conflicting one has a holder.
-    Unheld(LockId),
+    NoHolder(LockId),
     /// One of these threads, which run the same code, belongs to a holder and is paused or waits for an answer.
     HolderHung(LockId, Vec<ThreadId>),
     /// One of these clients is a holder, and the threads listed with it have all ended.
@@ -59,13 +58,13 @@ impl View<'_> {
                     .any(|(thread, call)| activity(*thread) == Activity::Retrying(*call))
             }
             Fact::Queued(lock, sites) => self.queued(*lock, sites).next().is_some(),
-            Fact::Unheld(lock) => !self.is_held(*lock),
+            Fact::NoHolder(lock) => !self.is_held(*lock),
             Fact::HolderHung(lock, threads) => threads.iter().any(|thread| {
-                self.stands_for_holder(ghost.client(*thread), *lock)
+                self.is_effective_holder(ghost.client(*thread), *lock)
                     && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
             }),
             Fact::HolderEnded(lock, clients) => clients.iter().any(|(client, threads)| {
-                self.stands_for_holder(*client, *lock)
+                self.is_effective_holder(*client, *lock)
                     && threads.iter().all(|it| activity(*it) == Activity::Stopped)
             }),
             Fact::Waiter(client, lock, fact) => fact.holds(self, *client, *lock),
@@ -73,7 +72,7 @@ impl View<'_> {
                 only.is_none_or(|it| it == client)
                     && (ghost.attempts.wants(memory, client, *other)
                         || self.queued(*other, sites).any(|it| it == client))
-                    && self.stands_for_holder(client, *lock)
+                    && self.is_effective_holder(client, *lock)
             }),
             Fact::BelievesWithoutLease(client, lock) => {
                 ghost.beliefs.believes(memory, *client, *lock)
@@ -118,7 +117,7 @@ impl View<'_> {
     }
 
     /// Whether a client is a holder, or would be the only one if it believed so. A belief can come and go in a loop.
-    fn stands_for_holder(&self, client: ClientId, lock: LockId) -> bool {
+    fn is_effective_holder(&self, client: ClientId, lock: LockId) -> bool {
         self.has_lock(client, lock)
             && (self.ghost.beliefs.believes(self.memory, client, lock) || !self.is_held(lock))
     }
@@ -126,7 +125,7 @@ impl View<'_> {
 
 impl Fact {
     /// Adds the slots that the fact reads.
-    pub(crate) fn touches(&self, ghost: &GhostState, footprint: &mut Footprint) {
+    pub(crate) fn add_footprint(&self, ghost: &GhostState, footprint: &mut Footprint) {
         if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted, ..) = self {
             ghost
                 .attempts
@@ -140,7 +139,7 @@ impl Fact {
                     .add_reads(ghost.client(site.thread), *lock, footprint);
             }
         }
-        if let Fact::Unheld(lock)
+        if let Fact::NoHolder(lock)
         | Fact::HolderHung(lock, _)
         | Fact::HolderEnded(lock, _)
         | Fact::HolderAsks(lock, ..)
@@ -155,7 +154,69 @@ impl Fact {
             }
         }
         if let Fact::Waiter(client, lock, fact) = self {
-            fact.touches(ghost, *client, *lock, footprint);
+            fact.add_footprint(ghost, *client, *lock, footprint);
+        }
+    }
+}
+
+/// A state predicate about one client and one lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum WaiterFact {
+    /// It is running with an open attempt, or it retries or is blocked in one of these acquisitions.
+    Asks(Vec<Acquisition>),
+    /// It has a live quorum.
+    Owns,
+    /// A quorum of servers could promise it the lock without an overlap.
+    Free,
+    /// It is between two tries of one of these `retry`s.
+    Polls(Vec<(ThreadId, Pc)>),
+}
+
+impl WaiterFact {
+    fn holds(&self, view: &View<'_>, client: ClientId, lock: LockId) -> bool {
+        let (ghost, memory) = (view.ghost, view.memory);
+        let retries = |thread, pc| (view.activity)(thread) == Activity::Retrying(pc);
+        let owns = |client, lock| ghost.ledger.holds_quorum(memory, lock, client);
+        match self {
+            WaiterFact::Asks(calls) => {
+                ghost.attempts.wants(memory, client, lock) && (view.is_running)(client)
+                    || calls.iter().any(|it| {
+                        it.is_retry && retries(it.site.thread, it.site.pc)
+                            || it.blocks && view.queued(lock, &[it.site]).next().is_some()
+                    })
+            }
+            WaiterFact::Owns => owns(client, lock),
+            WaiterFact::Free if ghost.sharing.is_implicit() => {
+                !ghost.is_excluded(client, lock, owns)
+            }
+            WaiterFact::Free => ghost.ledger.is_quorum(lock, |server| {
+                !ghost.is_excluded(client, lock, |other, lock| {
+                    ghost.ledger.runs(memory, lock, server, other)
+                })
+            }),
+            WaiterFact::Polls(calls) => calls.iter().any(|it| retries(it.0, it.1)),
+        }
+    }
+
+    fn add_footprint(
+        &self,
+        ghost: &GhostState,
+        client: ClientId,
+        lock: LockId,
+        footprint: &mut Footprint,
+    ) {
+        match self {
+            WaiterFact::Asks(_) => {
+                ghost.attempts.add_reads(client, lock, footprint);
+                ghost.beliefs.add_reads(client, lock, footprint);
+            }
+            WaiterFact::Owns => ghost.ledger.add_quorum_reads(lock, client, footprint),
+            WaiterFact::Free => {
+                for (other, lock) in ghost.conflicting(client, lock) {
+                    ghost.ledger.add_quorum_reads(lock, other, footprint);
+                }
+            }
+            WaiterFact::Polls(_) => {}
         }
     }
 }

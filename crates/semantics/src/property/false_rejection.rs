@@ -5,7 +5,7 @@ use fencepost_language::program::{LockId, ThreadId};
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: the ledger knows the newest grant and whose leases are live.
@@ -24,16 +24,16 @@ fn refused(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> 
 }
 
 impl Monitor for FalseRejection {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         let ledger = &ghost.ledger;
         let is_false = refused(ghost, input).is_some_and(|(lock, thread)| {
-            ledger.is_newest(memory, lock, ghost.bearer(thread))
+            ledger.is_newest(memory, lock, ghost.principal(thread))
                 && ledger.holds_quorum(memory, lock, ghost.client(thread))
         });
         is_false.into()
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((lock, thread)) = refused(ghost, input) {
             ghost.ledger.add_order_reads(lock, footprint);
             ghost

@@ -129,7 +129,7 @@ pub(crate) fn release() -> Vec<Instruction> {
 }
 
 /// `if owner is caller`, `owner = nobody`.
-pub(crate) fn careful_release() -> Vec<Instruction> {
+pub(crate) fn checked_release() -> Vec<Instruction> {
     vec![
         Instruction::Branch(owner_is(Expr::Caller), 2),
         Instruction::Clear(owner()),

@@ -4,7 +4,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::{ClearedBy, Observation};
 
 /// Stateless: reads the ledger. A crash, an internal action or a `revoke` is not a violation.
@@ -12,7 +12,7 @@ use crate::interpreter::observation::{ClearedBy, Observation};
 pub(super) struct ForeignRelease;
 
 impl Monitor for ForeignRelease {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         let Observation::Cleared {
             lock,
             server,
@@ -21,13 +21,13 @@ impl Monitor for ForeignRelease {
             thread,
         } = *input.seen
         else {
-            return Ruling::Holds;
+            return MonitorResult::Holds;
         };
         let is_foreign = by != client || ghost.ledger.is_late(memory, lock, thread);
         (is_foreign && ghost.ledger.runs(memory, lock, server, client)).into()
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         let Observation::Cleared {
             lock,
             server,

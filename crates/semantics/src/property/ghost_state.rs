@@ -9,7 +9,7 @@ use super::beliefs::Beliefs;
 use super::context::Input;
 use super::count::count;
 use super::layout::{Footprint, Layout};
-use super::ledger::{Bearer, Ledger};
+use super::ledger::{Ledger, Principal};
 use super::snapshots::Snapshots;
 use super::uses::Uses;
 
@@ -66,8 +66,8 @@ impl GhostState {
     }
 
     /// A thread acts under its client's grant, a message under the grant at the time of sending.
-    pub(crate) fn bearer(&self, thread: ThreadId) -> Bearer {
-        self.ledger.bearer(thread)
+    pub(crate) fn principal(&self, thread: ThreadId) -> Principal {
+        self.ledger.principal(thread)
     }
 
     pub(crate) fn guard(&self, data: DataId) -> Option<LockId> {
@@ -88,7 +88,7 @@ impl GhostState {
     }
 
     /// The clients and locks that [`GhostState::is_excluded`] asks about.
-    pub(crate) fn rivals(
+    pub(crate) fn conflicting(
         &self,
         client: ClientId,
         lock: LockId,
@@ -127,10 +127,10 @@ impl GhostState {
     }
 
     /// Adds the footprint of detecting a grant and of [`GhostState::record`].
-    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
-        self.ledger.touches(input, footprint);
-        self.beliefs.touches(input, footprint);
-        self.attempts.touches(input, footprint);
-        self.snapshots.touches(input, footprint);
+    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        self.ledger.add_footprint(input, footprint);
+        self.beliefs.add_footprint(input, footprint);
+        self.attempts.add_footprint(input, footprint);
+        self.snapshots.add_footprint(input, footprint);
     }
 }

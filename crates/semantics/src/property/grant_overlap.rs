@@ -3,7 +3,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: checks the live leases of the same server to other clients.
@@ -13,7 +13,7 @@ use crate::interpreter::observation::Observation;
 pub(super) struct GrantOverlap;
 
 impl Monitor for GrantOverlap {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         match *input.seen {
             Observation::Granted {
                 lock,
@@ -29,11 +29,11 @@ impl Monitor for GrantOverlap {
                     }))
                 .into()
             }
-            _ => Ruling::Holds,
+            _ => MonitorResult::Holds,
         }
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Observation::Granted {
             lock,
             server,
@@ -41,7 +41,7 @@ impl Monitor for GrantOverlap {
             ..
         } = *input.seen
         {
-            for (other, lock) in ghost.rivals(client, lock) {
+            for (other, lock) in ghost.conflicting(client, lock) {
                 ghost.ledger.add_reads(lock, server, other, footprint);
             }
         }

@@ -93,7 +93,7 @@ impl LateCalls {
     }
 
     /// The server and client whose lease a message for this operation can release.
-    pub(super) fn means(
+    pub(super) fn target(
         &self,
         message: ThreadId,
         operation: u8,
@@ -111,10 +111,10 @@ impl LateCalls {
         by: ThreadId,
         has_lease: bool,
     ) {
-        let meant = self.at(Some(by)).map(|at| get(memory, at));
+        let stored = self.at(Some(by)).map(|at| get(memory, at));
         let now = if has_lease { THIS } else { NEXT };
-        let means = meant.filter(|meant| *meant != NONE).unwrap_or(now);
-        self.put(memory, message, means);
+        let target = stored.filter(|stored| *stored != NONE).unwrap_or(now);
+        self.put(memory, message, target);
     }
 
     /// Records a new lease requested by `by`. Releases become late if they precede it on the same
@@ -127,20 +127,25 @@ impl LateCalls {
         by: Option<ThreadId>,
     ) {
         for call in self.of(server, client) {
-            let meant = get(memory, call.at);
-            let means = match by.filter(|by| call.link.contains(by)) {
-                _ if meant == NONE => NONE,
+            let stored = get(memory, call.at);
+            let target = match by.filter(|by| call.link.contains(by)) {
+                _ if stored == NONE => NONE,
                 Some(by) if call.message < by => EARLIER,
                 Some(_) => THIS,
-                None if meant == NEXT => NEXT,
+                None if stored == NEXT => NEXT,
                 None => EARLIER,
             };
-            set(memory, call.at, means);
+            set(memory, call.at, target);
         }
     }
 
     /// Adds the footprint of [`LateCalls::begins`].
-    pub(super) fn touches(&self, server: ServerId, client: ClientId, footprint: &mut Footprint) {
+    pub(super) fn add_footprint(
+        &self,
+        server: ServerId,
+        client: ClientId,
+        footprint: &mut Footprint,
+    ) {
         self.of(server, client)
             .for_each(|call| footprint.change(call.at));
     }
@@ -154,7 +159,7 @@ impl LateCalls {
         })
     }
 
-    pub(super) fn gone(&self, memory: &mut [u16], message: ThreadId) {
+    pub(super) fn remove_message(&self, memory: &mut [u16], message: ThreadId) {
         self.put(memory, message, NONE);
     }
 
@@ -164,13 +169,13 @@ impl LateCalls {
     }
 
     pub(super) fn duplicated(&self, memory: &mut [u16], message: ThreadId, copy: ThreadId) {
-        let means = self.at(Some(message)).map_or(NONE, |at| get(memory, at));
-        self.put(memory, copy, means);
+        let target = self.at(Some(message)).map_or(NONE, |at| get(memory, at));
+        self.put(memory, copy, target);
     }
 
-    fn put(&self, memory: &mut [u16], message: ThreadId, means: u16) {
+    fn put(&self, memory: &mut [u16], message: ThreadId, target: u16) {
         let at = self.at(Some(message));
-        at.into_iter().for_each(|at| set(memory, at, means));
+        at.into_iter().for_each(|at| set(memory, at, target));
     }
 }
 
@@ -184,9 +189,9 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
         let mut lines = program.codes[usize::from(code)].lines.iter();
         lines.any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
     });
-    let comes_late =
+    let can_arrive_late =
         program.network.reorders(service) || program.adversary.doubles(service) != Some(0);
-    let comes_by_itself = waits || comes_late || uses.is_granted_to_others(lock);
+    let can_be_granted_later = waits || can_arrive_late || uses.is_granted_to_others(lock);
     let to_it = || {
         let links = program.network.links.iter();
         links.filter(|link| link.service == service)
@@ -209,7 +214,7 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
     };
     let links = program.network.links.iter().filter(can_give_back);
     links
-        .filter(|link| comes_by_itself || is_overtaken(link))
+        .filter(|link| can_be_granted_later || is_overtaken(link))
         .collect()
 }
 

@@ -15,22 +15,22 @@ impl Layout {
     pub(crate) fn add(
         &mut self,
         name: String,
-        most: u16,
+        max: u16,
         owner: Owner,
         meaning: SlotType,
     ) -> SlotIndex {
         let at = u16::try_from(self.slots.len()).expect("a state has fewer slots than 65,536");
         self.slots.push(Slot {
             name,
-            most,
+            most: max,
             owner,
             meaning,
         });
         at
     }
 
-    pub(crate) fn plain(&mut self, name: String, most: u16, owner: Owner) -> SlotIndex {
-        self.add(name, most, owner, SlotType::Plain)
+    pub(crate) fn plain(&mut self, name: String, max: u16, owner: Owner) -> SlotIndex {
+        self.add(name, max, owner, SlotType::Plain)
     }
 
     pub(crate) fn finish(self) -> Vec<Slot> {

@@ -54,12 +54,12 @@ struct Lease {
     has_an_end: bool,
 }
 
-/// Who acts under a grant.
+/// A client or message that acts under a grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Bearer {
-    /// A client, under its latest.
+pub(crate) enum Principal {
+    /// A client, under its latest grant.
     Client(ClientId),
-    /// A message, under that of its client when it was sent.
+    /// A message, under its client's grant when it was sent.
     Message(ThreadId),
 }
 
@@ -68,8 +68,8 @@ pub(crate) enum Bearer {
 struct Order {
     /// The grant rank of each client that can be granted the lock and each message that can write
     /// guarded data: 1 for the oldest, 0 for none.
-    ranks: Vec<(Bearer, SlotIndex)>,
-    /// Whether the highest rank is the latest grant. False once that grant has no bearer left.
+    ranks: Vec<(Principal, SlotIndex)>,
+    /// Whether the highest rank is the latest grant. False once that grant has no principal left.
     newest: SlotIndex,
 }
 
@@ -195,19 +195,21 @@ impl Ledger {
     }
 
     /// The rank of a grant, from 1 for the oldest; 0 if it is under none.
-    pub(crate) fn rank(&self, memory: &[u16], lock: LockId, bearer: Bearer) -> u16 {
+    pub(crate) fn rank(&self, memory: &[u16], lock: LockId, principal: Principal) -> u16 {
         self.order(lock)
-            .map_or(0, |order| order.rank(memory, bearer))
+            .map_or(0, |order| order.rank(memory, principal))
     }
 
-    pub(crate) fn is_newest(&self, memory: &[u16], lock: LockId, bearer: Bearer) -> bool {
+    pub(crate) fn is_newest(&self, memory: &[u16], lock: LockId, principal: Principal) -> bool {
         self.order(lock)
-            .is_some_and(|order| order.is_newest(memory, bearer))
+            .is_some_and(|order| order.is_newest(memory, principal))
     }
 
-    pub(crate) fn bearer(&self, thread: ThreadId) -> Bearer {
+    pub(crate) fn principal(&self, thread: ThreadId) -> Principal {
         let client = self.clients_of.get(usize::from(thread));
-        client.map_or(Bearer::Message(thread), |client| Bearer::Client(*client))
+        client.map_or(Principal::Message(thread), |client| {
+            Principal::Client(*client)
+        })
     }
 
     /// Whether a call targets a superseded lease.
@@ -283,40 +285,43 @@ impl Ledger {
             } => self.join(memory, lock, server, client),
             Observation::Idle(client, lock) => {
                 if let Some(order) = self.order(lock) {
-                    order.remove(memory, Bearer::Client(client));
+                    order.remove(memory, Principal::Client(client));
                 }
             }
             Observation::Sent {
-                letter,
+                letter: message,
                 thread,
                 operation,
                 ..
             } => {
                 for order in self.orders() {
-                    let rank = order.rank(memory, self.bearer(thread));
-                    order.put(memory, Bearer::Message(letter), rank);
+                    let rank = order.rank(memory, self.principal(thread));
+                    order.put(memory, Principal::Message(message), rank);
                 }
-                for (lock, server, client) in self.released_by(letter, operation) {
+                for (lock, server, client) in self.released_by(message, operation) {
                     let has_lease = self.has_lease(memory, lock, server, client);
                     let late = &self.locks[usize::from(lock)].late;
-                    late.sent(memory, letter, thread, has_lease);
+                    late.sent(memory, message, thread, has_lease);
                 }
             }
-            Observation::Gone(letter) => {
+            Observation::Gone(message) => {
                 for order in self.orders() {
-                    order.remove(memory, Bearer::Message(letter));
+                    order.remove(memory, Principal::Message(message));
                 }
                 self.locks
                     .iter()
-                    .for_each(|entry| entry.late.gone(memory, letter));
+                    .for_each(|entry| entry.late.remove_message(memory, message));
             }
-            Observation::Doubled { letter, copy } => {
+            Observation::Doubled {
+                letter: message,
+                copy,
+            } => {
                 self.locks
                     .iter()
-                    .for_each(|entry| entry.late.duplicated(memory, letter, copy));
+                    .for_each(|entry| entry.late.duplicated(memory, message, copy));
                 for order in self.orders() {
-                    let rank = order.rank(memory, Bearer::Message(letter));
-                    order.put(memory, Bearer::Message(copy), rank);
+                    let rank = order.rank(memory, Principal::Message(message));
+                    order.put(memory, Principal::Message(copy), rank);
                 }
             }
             Observation::Renumbered { from, to } => {
@@ -324,9 +329,9 @@ impl Ledger {
                     .iter()
                     .for_each(|entry| entry.late.renumbered(memory, from, to));
                 for order in self.orders() {
-                    let rank = order.rank(memory, Bearer::Message(from));
-                    order.put(memory, Bearer::Message(to), rank);
-                    order.put(memory, Bearer::Message(from), 0);
+                    let rank = order.rank(memory, Principal::Message(from));
+                    order.put(memory, Principal::Message(to), rank);
+                    order.put(memory, Principal::Message(from), 0);
                 }
             }
             Observation::Ticked => self.all_leases().for_each(|lease| lease.tick(memory)),
@@ -346,7 +351,7 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
         match *input.seen {
             Observation::Granted {
                 lock,
@@ -358,7 +363,7 @@ impl Ledger {
                     lease.add_changes(footprint);
                     self.locks[usize::from(lock)]
                         .late
-                        .touches(server, client, footprint);
+                        .add_footprint(server, client, footprint);
                 }
             }
             Observation::Joined {
@@ -378,38 +383,38 @@ impl Ledger {
                     .for_each(|order| order.add_changes(footprint));
             }
             Observation::Sent {
-                letter,
+                letter: message,
                 thread,
                 operation,
                 ..
             } => {
-                for (lock, server, client) in self.released_by(letter, operation) {
+                for (lock, server, client) in self.released_by(message, operation) {
                     self.ended_by(lock, server, client)
                         .for_each(|lease| footprint.read(lease.runs));
                     let late = &self.locks[usize::from(lock)].late;
-                    let at = late.at(Some(letter));
+                    let at = late.at(Some(message));
                     at.into_iter().for_each(|at| footprint.write(at));
                     let of_sender = late.at(Some(thread));
                     of_sender.into_iter().for_each(|at| footprint.read(at));
                 }
                 for order in self.orders() {
-                    if let Some(at) = order.at(Bearer::Message(letter)) {
+                    if let Some(at) = order.at(Principal::Message(message)) {
                         order
-                            .at(self.bearer(thread))
+                            .at(self.principal(thread))
                             .into_iter()
                             .for_each(|rank| footprint.read(rank));
                         footprint.write(at);
                     }
                 }
             }
-            Observation::Gone(letter) => {
+            Observation::Gone(message) => {
                 for order in self.orders() {
-                    if order.at(Bearer::Message(letter)).is_some() {
+                    if order.at(Principal::Message(message)).is_some() {
                         order.add_changes(footprint);
                     }
                 }
                 let all = self.locks.iter();
-                all.filter_map(|entry| entry.late.at(Some(letter)))
+                all.filter_map(|entry| entry.late.at(Some(message)))
                     .for_each(|at| footprint.write(at));
             }
             Observation::Doubled {
@@ -418,14 +423,14 @@ impl Ledger {
             }
             | Observation::Renumbered { from, to } => {
                 for order in self.orders() {
-                    for letter in [from, to] {
-                        let at = order.at(Bearer::Message(letter));
+                    for message in [from, to] {
+                        let at = order.at(Principal::Message(message));
                         at.into_iter().for_each(|at| footprint.change(at));
                     }
                 }
                 for entry in &self.locks {
                     let all = [from, to].into_iter();
-                    all.filter_map(|letter| entry.late.at(Some(letter)))
+                    all.filter_map(|message| entry.late.at(Some(message)))
                         .for_each(|at| footprint.change(at));
                 }
             }
@@ -455,10 +460,10 @@ impl Ledger {
 
     /// Copies the client's longest live lease, if any, to a server.
     fn join(&self, memory: &mut [u16], lock: LockId, server: ServerId, client: ClientId) {
-        let lefts = self
+        let remaining_times = self
             .leases_of(lock, client)
             .filter_map(|lease| lease.length(memory));
-        let last = lefts.reduce(later);
+        let last = remaining_times.reduce(later);
         if let (Some(length), Some(lease)) = (last, self.lease(lock, server, client)) {
             lease.begin(memory, length);
         }
@@ -484,7 +489,7 @@ impl Ledger {
     ) -> impl Iterator<Item = (LockId, Option<ServerId>, ClientId)> {
         let locks = (0..).zip(&self.locks);
         locks.filter_map(move |(lock, entry)| {
-            let (server, client) = entry.late.means(message, operation)?;
+            let (server, client) = entry.late.target(message, operation)?;
             Some((lock, server, client))
         })
     }
@@ -742,20 +747,20 @@ impl Order {
             .filter(|link| guarded.iter().any(|data| uses.can_touch(link, *data, true)))
             .collect();
         let messages = writing.iter().map(|link| usize::from(link.room));
-        let most = count(clients.iter().flatten().count() + messages.sum::<usize>());
+        let max = count(clients.iter().flatten().count() + messages.sum::<usize>());
         let mut ranks = Vec::new();
         for client in clients.iter().flatten() {
             let name = &program.clients[usize::from(*client)].name;
             let name = format!("{name}: order of its grant{of}");
-            let at = layout.plain(name, most.into(), Owner::Client(*client));
-            ranks.push((Bearer::Client(*client), at));
+            let at = layout.plain(name, max.into(), Owner::Client(*client));
+            ranks.push((Principal::Client(*client), at));
         }
         for link in writing {
             for message in link.letters() {
                 let name = message_name(program, link, message);
                 let name = format!("{name}: order of its grant{of}");
-                let at = layout.plain(name, most.into(), message_owner(program, link));
-                ranks.push((Bearer::Message(message), at));
+                let at = layout.plain(name, max.into(), message_owner(program, link));
+                ranks.push((Principal::Message(message), at));
             }
         }
         let newest = layout.plain(format!("newest grant{of} stands"), 1, Owner::World);
@@ -766,43 +771,43 @@ impl Order {
         self.ranks.iter().map(|(_, at)| *at)
     }
 
-    fn at(&self, bearer: Bearer) -> Option<SlotIndex> {
-        let known = self.ranks.iter().find(|(other, _)| *other == bearer);
+    fn at(&self, principal: Principal) -> Option<SlotIndex> {
+        let known = self.ranks.iter().find(|(other, _)| *other == principal);
         known.map(|(_, at)| *at)
     }
 
-    fn rank(&self, memory: &[u16], bearer: Bearer) -> u16 {
-        self.at(bearer).map_or(0, |rank| get(memory, rank))
+    fn rank(&self, memory: &[u16], principal: Principal) -> u16 {
+        self.at(principal).map_or(0, |rank| get(memory, rank))
     }
 
-    fn put(&self, memory: &mut [u16], bearer: Bearer, rank: u16) {
-        let at = self.at(bearer);
+    fn put(&self, memory: &mut [u16], principal: Principal, rank: u16) {
+        let at = self.at(principal);
         at.into_iter().for_each(|at| set(memory, at, rank));
     }
 
-    fn is_newest(&self, memory: &[u16], bearer: Bearer) -> bool {
-        let rank = self.rank(memory, bearer);
+    fn is_newest(&self, memory: &[u16], principal: Principal) -> bool {
+        let rank = self.rank(memory, principal);
         let is_highest = self.all().all(|other| get(memory, other) <= rank);
         rank > 0 && is_highest && get(memory, self.newest) == 1
     }
 
     /// The client's grant is the newest from now on.
     fn append(&self, memory: &mut [u16], client: ClientId) {
-        self.remove(memory, Bearer::Client(client));
+        self.remove(memory, Principal::Client(client));
         let ranks = self.all().map(|rank| get(memory, rank));
         let highest = ranks.max().unwrap_or(0);
-        self.put(memory, Bearer::Client(client), highest + 1);
+        self.put(memory, Principal::Client(client), highest + 1);
         set(memory, self.newest, 1);
     }
 
-    /// Removes a bearer, and closes the gap if it was the last of its rank.
-    fn remove(&self, memory: &mut [u16], bearer: Bearer) {
-        let own = self.rank(memory, bearer);
+    /// Removes a principal, and closes the gap if it was the last of its rank.
+    fn remove(&self, memory: &mut [u16], principal: Principal) {
+        let own = self.rank(memory, principal);
         if own == 0 {
             return;
         }
-        let was_newest = self.is_newest(memory, bearer);
-        self.put(memory, bearer, 0);
+        let was_newest = self.is_newest(memory, principal);
+        self.put(memory, principal, 0);
         if self.all().any(|rank| get(memory, rank) == own) {
             return;
         }

@@ -27,7 +27,6 @@ use super::{Property, PropertySet, marks};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::CallStage;
 use crate::next_state::AcceptanceCondition;
-pub(crate) use starvation::WaiterFact;
 
 /// A predicate over one transition, about one lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -263,7 +262,7 @@ impl Liveness {
         wanted: &BTreeSet<LockId>,
         base: &AcceptanceCondition,
     ) -> Option<()> {
-        let with = self.fact(Fact::Unheld(lock))?;
+        let with = self.fact(Fact::NoHolder(lock))?;
         self.loops.push(AcceptanceCondition {
             with,
             ..base.clone()
@@ -294,10 +293,10 @@ impl Liveness {
         nested: &[LockId],
         base: &AcceptanceCondition,
     ) -> Option<()> {
-        let is_meant = |client| only.is_none_or(|it| it == client);
+        let is_selected = |client| only.is_none_or(|it| it == client);
         let mut by_code: BTreeMap<_, Vec<ThreadId>> = BTreeMap::new();
         for thread in candidates(ghost, lock)
-            .filter(|it| is_meant(*it))
+            .filter(|it| is_selected(*it))
             .flat_map(|it| ghost.threads(it))
             .filter(|it| program.is_working_thread(*it))
         {
@@ -314,7 +313,7 @@ impl Liveness {
             .map(|other| Fact::HolderAsks(lock, *other, self.blocking(*other), only))
             .collect();
         let can_end: Vec<_> = candidates(ghost, lock)
-            .filter(|it| is_meant(*it))
+            .filter(|it| is_selected(*it))
             .filter_map(|it| Some((it, program.threads_that_end_work(it)?)))
             .collect();
         let ended = (!can_end.is_empty()).then_some(Fact::HolderEnded(lock, can_end));
@@ -333,7 +332,7 @@ impl Liveness {
             for site in self
                 .repeating(other)
                 .into_iter()
-                .filter(|it| is_meant(ghost.client(it.thread)))
+                .filter(|it| is_selected(ghost.client(it.thread)))
             {
                 self.calls.add(
                     site,
@@ -424,7 +423,12 @@ impl Liveness {
     }
 
     /// Adds the slots that [`Liveness::marks`] reads.
-    pub(super) fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    pub(super) fn add_footprint(
+        &self,
+        ghost: &GhostState,
+        input: &Input<'_>,
+        footprint: &mut Footprint,
+    ) {
         for (client, lock, mark, _) in self.possible(input) {
             match mark {
                 Mark::Granted | Mark::Wanted | Mark::Requested | Mark::Call(..) => {}

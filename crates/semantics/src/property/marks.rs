@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_mark_has_a_bit_of_its_own() {
+    fn marks_have_distinct_bits() {
         let locks = (0..=LOCKS).filter_map(granted);
         let threads = (0..=THREADS).filter_map(acted);
         let all: Vec<u32> = [TICK, WROTE, WANTED]

@@ -37,7 +37,7 @@ mod liveness;
 mod lost_update;
 pub mod marks;
 mod monitors;
-mod name;
+pub(crate) mod name;
 mod snapshots;
 mod stale_overwrite;
 mod stale_read;
@@ -70,11 +70,11 @@ use layout::SlotIndex;
 
 /// A safety monitor.
 trait Monitor: Debug + Send + Sync {
-    /// Judges an input against the ghost state before it, and updates the monitor's own slots.
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling;
+    /// Checks an input against the ghost state before it, and updates the monitor's own slots.
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult;
 
-    /// Adds every slot that [`Monitor::judge`] can read or write for such an input.
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint);
+    /// Adds every slot that [`Monitor::check`] can read or write for such an input.
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint);
 
     /// Slot ranges that must be sorted again after normalisation.
     fn lists(&self) -> Vec<Range<SlotIndex>> {
@@ -84,19 +84,19 @@ trait Monitor: Debug + Send + Sync {
 
 /// A monitor's result for one input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Ruling {
+enum MonitorResult {
     Holds,
     Violated,
     /// The monitor's capacity is exceeded.
     Full,
 }
 
-impl From<bool> for Ruling {
-    fn from(is_violated: bool) -> Ruling {
+impl From<bool> for MonitorResult {
+    fn from(is_violated: bool) -> MonitorResult {
         if is_violated {
-            Ruling::Violated
+            MonitorResult::Violated
         } else {
-            Ruling::Holds
+            MonitorResult::Holds
         }
     }
 }

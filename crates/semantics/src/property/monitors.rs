@@ -1,6 +1,6 @@
 //! The composition of all monitors and their ghost state into one slice of the state vector.
 //!
-//! Every monitor judges an observation before the ghost state records it.
+//! Every monitor checks an observation before the ghost state records it.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ use super::stale_read::StaleRead;
 use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
-use super::{Monitor, Property, PropertySet, Ruling, ledger};
+use super::{Monitor, MonitorResult, Property, PropertySet, ledger};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, CallStage, Signal};
 use crate::next_state::{AcceptanceCondition, Slot, TickPart};
@@ -117,7 +117,7 @@ impl Monitors {
         vec![0; self.slots.len()]
     }
 
-    /// Judges an observation and updates `memory`.
+    /// Checks an observation and updates `memory`.
     pub fn observe(&self, memory: &mut [u16], seen: &Observation) -> MonitorOutput {
         self.observe_with(memory, seen, false)
     }
@@ -162,13 +162,13 @@ impl Monitors {
         if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
             let idle = Observation::Idle(client, lock);
             if !self.ghost.ledger.holds_quorum(memory, lock, client) {
-                self.judge(memory, &idle, false);
+                self.check(memory, &idle, false);
             }
             if *seen == idle {
                 return MonitorOutput::default();
             }
         }
-        self.judge(memory, seen, is_new)
+        self.check(memory, seen, is_new)
     }
 
     /// The client and lock whose grant an observation ends, but only if the client has no quorum any more.
@@ -184,7 +184,7 @@ impl Monitors {
         }
     }
 
-    fn judge(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> MonitorOutput {
+    fn check(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> MonitorOutput {
         let grant = self.ghost.ledger.begins(memory, seen, is_new);
         let input = Input { seen, grant };
         let mut output = MonitorOutput {
@@ -193,10 +193,10 @@ impl Monitors {
             ..MonitorOutput::default()
         };
         for (property, monitor) in &self.monitors {
-            match monitor.judge(&self.ghost, memory, &input) {
-                Ruling::Holds => {}
-                Ruling::Violated => output.violated.insert(*property),
-                Ruling::Full => output.is_full = true,
+            match monitor.check(&self.ghost, memory, &input) {
+                MonitorResult::Holds => {}
+                MonitorResult::Violated => output.violated.insert(*property),
+                MonitorResult::Full => output.is_full = true,
             }
         }
         self.ghost.record(memory, &input);
@@ -207,9 +207,9 @@ impl Monitors {
     /// token, job or provenance.
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Footprint {
-        let mut footprint = self.touched_by(seen);
+        let mut footprint = self.footprint_of(seen);
         if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
-            for at in self.touched_by(&Observation::Idle(client, lock)).writes {
+            for at in self.footprint_of(&Observation::Idle(client, lock)).writes {
                 footprint.change(at);
                 self.ghost
                     .ledger
@@ -219,16 +219,17 @@ impl Monitors {
         footprint.finish()
     }
 
-    fn touched_by(&self, seen: &Observation) -> Footprint {
+    fn footprint_of(&self, seen: &Observation) -> Footprint {
         let input = Input {
             seen,
             grant: self.ghost.ledger.could_begin(seen),
         };
         let mut footprint = Footprint::default();
-        self.ghost.touches(&input, &mut footprint);
-        self.liveness.touches(&self.ghost, &input, &mut footprint);
+        self.ghost.add_footprint(&input, &mut footprint);
+        self.liveness
+            .add_footprint(&self.ghost, &input, &mut footprint);
         for (_, monitor) in &self.monitors {
-            monitor.touches(&self.ghost, &input, &mut footprint);
+            monitor.add_footprint(&self.ghost, &input, &mut footprint);
         }
         footprint
     }
@@ -320,7 +321,7 @@ impl Monitors {
         self.liveness
             .facts
             .iter()
-            .for_each(|fact| fact.touches(&self.ghost, &mut footprint));
+            .for_each(|fact| fact.add_footprint(&self.ghost, &mut footprint));
         footprint.finish().reads
     }
 

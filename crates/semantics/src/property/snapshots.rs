@@ -55,7 +55,7 @@ impl Reader {
             .unwrap_or(NONE)
     }
 
-    fn learn(&self, memory: &mut [u16], version: u16) {
+    fn set_version(&self, memory: &mut [u16], version: u16) {
         put(
             memory,
             self.own,
@@ -68,8 +68,8 @@ impl Reader {
         self.call.filter(|at| get(memory, *at) >= FLAG)
     }
 
-    /// Adds the footprint of [`Reader::learn`]; `is_certain` if it is called in every state.
-    fn learns(&self, is_certain: bool, footprint: &mut Footprint) {
+    /// Adds the footprint of [`Reader::set_version`]; `is_certain` if it is called in every state.
+    fn add_set_version_footprint(&self, is_certain: bool, footprint: &mut Footprint) {
         for at in self.slots() {
             match is_certain && self.call.is_none() {
                 true => footprint.write(at),
@@ -107,10 +107,10 @@ impl Snapshots {
                 .zip(&program.clients)
                 .filter(|(it, _)| uses.can_have_read(*it, data))
             {
-                let mut slot = |who: &str, what, most| {
+                let mut slot = |owner_name: &str, what, max| {
                     layout.plain(
-                        format!("{who}: {what} read of {value}"),
-                        most,
+                        format!("{owner_name}: {what} read of {value}"),
+                        max,
                         Owner::Client(number),
                     )
                 };
@@ -203,7 +203,7 @@ impl Snapshots {
                     && let Some(call) = reader.call
                 {
                     if is_answered && get(memory, call) > FLAG {
-                        reader.learn(memory, get(memory, call) - FLAG);
+                        reader.set_version(memory, get(memory, call) - FLAG);
                     }
                     set(memory, call, NONE);
                 }
@@ -227,7 +227,7 @@ impl Snapshots {
                 if let Some(reader) = self.reader(thread, data) {
                     match reader.open_call(memory) {
                         Some(call) => set(memory, call, FLAG + CURRENT),
-                        None => reader.learn(memory, CURRENT),
+                        None => reader.set_version(memory, CURRENT),
                     }
                 }
             }
@@ -242,7 +242,7 @@ impl Snapshots {
                             writer.slots().for_each(|at| outdate(memory, at));
                             set(memory, call, FLAG + CURRENT);
                         }
-                        None => writer.learn(memory, CURRENT),
+                        None => writer.set_version(memory, CURRENT),
                     }
                 }
             }
@@ -258,10 +258,13 @@ impl Snapshots {
                 self.pairs(from, to)
                     .for_each(|(from, to)| put(memory, to.own, from.basis(memory)));
             }
-            Observation::Heard { letter, thread } => {
-                for (from, to) in self.pairs(letter, thread) {
+            Observation::Heard {
+                letter: message,
+                thread,
+            } => {
+                for (from, to) in self.pairs(message, thread) {
                     if from.slots().any(|at| get(memory, at) > FLAG) {
-                        to.learn(memory, from.basis(memory));
+                        to.set_version(memory, from.basis(memory));
                     }
                 }
             }
@@ -277,18 +280,18 @@ impl Snapshots {
         }
     }
 
-    pub(crate) fn touches(&self, input: &Input<'_>, footprint: &mut Footprint) {
+    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
         match *input.seen {
             Observation::Read(thread, data) => self
                 .reader(thread, data)
                 .into_iter()
-                .for_each(|it| it.learns(true, footprint)),
+                .for_each(|it| it.add_set_version_footprint(true, footprint)),
             Observation::Wrote { thread, data, .. } => {
                 self.outdated_by(thread, data)
                     .for_each(|at| footprint.change(at));
                 self.reader(thread, data)
                     .into_iter()
-                    .for_each(|it| it.learns(true, footprint));
+                    .for_each(|it| it.add_set_version_footprint(true, footprint));
             }
             Observation::Sent {
                 thread: from,
@@ -305,13 +308,13 @@ impl Snapshots {
             } => {
                 for (from, to) in self.pairs(from, to) {
                     from.slots().for_each(|at| footprint.read(at));
-                    to.learns(to.node.is_none(), footprint);
+                    to.add_set_version_footprint(to.node.is_none(), footprint);
                 }
             }
             Observation::Renumbered { from, to } => {
                 for (from, to) in self.pairs(from, to) {
-                    from.learns(false, footprint);
-                    to.learns(true, footprint);
+                    from.add_set_version_footprint(false, footprint);
+                    to.add_set_version_footprint(true, footprint);
                 }
             }
             _ => self

@@ -1,7 +1,7 @@
 //! `stale-overwrite`: a write is accepted under an older grant than one already applied.
 //!
 //! The study guide (5.6) compares tokens. Where tokens follow the order of grants that is the same;
-//! where they do not, the order of grants is what matters to the data, and what is judged here.
+//! where they do not, the order of grants is what matters to the data, and what is checked here.
 
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ThreadId};
 
@@ -9,9 +9,9 @@ use super::context::Input;
 use super::count::count;
 use super::ghost_state::GhostState;
 use super::layout::{Footprint, Layout, SlotIndex, get, message_name, message_owner, set};
-use super::ledger::Bearer;
+use super::ledger::Principal;
 use super::uses::Uses;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 use crate::next_state::Owner;
 
@@ -29,7 +29,7 @@ struct Overtaken {
     guard: LockId,
     /// One bit for each client that can ever write it and be granted the lock, and for each message that
     /// can write it.
-    bearers: Vec<(Bearer, SlotIndex)>,
+    principals: Vec<(Principal, SlotIndex)>,
 }
 
 impl StaleOverwrite {
@@ -41,12 +41,12 @@ impl StaleOverwrite {
             };
             let can_be =
                 |client| uses.can_write(client, data) && uses.can_be_granted(client, guard);
-            let mut bearers = Vec::new();
+            let mut principals = Vec::new();
             for (client, known) in (0..).zip(&program.clients) {
                 if can_be(client) {
                     let name = format!("{}: overtaken in {}", known.name, field.name);
                     let at = layout.plain(name, 1, Owner::Client(client));
-                    bearers.push((Bearer::Client(client), at));
+                    principals.push((Principal::Client(client), at));
                 }
             }
             for link in &program.network.links {
@@ -55,14 +55,14 @@ impl StaleOverwrite {
                         let name = message_name(program, link, message);
                         let name = format!("{name}: overtaken in {}", field.name);
                         let at = layout.plain(name, 1, message_owner(program, link));
-                        bearers.push((Bearer::Message(message), at));
+                        principals.push((Principal::Message(message), at));
                     }
                 }
             }
             overtaken.push(Overtaken {
                 data,
                 guard,
-                bearers,
+                principals,
             });
         }
         StaleOverwrite { overtaken }
@@ -82,7 +82,7 @@ impl StaleOverwrite {
 
     fn bits(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = SlotIndex> {
         self.guarded_by(lock)
-            .filter_map(move |value| value.at(Bearer::Client(client)))
+            .filter_map(move |value| value.at(Principal::Client(client)))
     }
 
     /// The bits that an observation copies: source, destination, and whether the source is cleared.
@@ -92,14 +92,17 @@ impl StaleOverwrite {
         seen: &Observation,
     ) -> Vec<(SlotIndex, SlotIndex, bool)> {
         let (from, to, moves) = match *seen {
-            Observation::Sent { letter, thread, .. } => {
-                (ghost.bearer(thread), Bearer::Message(letter), false)
-            }
-            Observation::Doubled { letter, copy } => {
-                (Bearer::Message(letter), Bearer::Message(copy), false)
-            }
+            Observation::Sent {
+                letter: message,
+                thread,
+                ..
+            } => (ghost.principal(thread), Principal::Message(message), false),
+            Observation::Doubled {
+                letter: message,
+                copy,
+            } => (Principal::Message(message), Principal::Message(copy), false),
             Observation::Renumbered { from, to } => {
-                (Bearer::Message(from), Bearer::Message(to), true)
+                (Principal::Message(from), Principal::Message(to), true)
             }
             _ => return Vec::new(),
         };
@@ -113,25 +116,28 @@ impl StaleOverwrite {
     fn of_message(&self, message: ThreadId) -> impl Iterator<Item = SlotIndex> {
         self.overtaken
             .iter()
-            .filter_map(move |value| value.at(Bearer::Message(message)))
+            .filter_map(move |value| value.at(Principal::Message(message)))
     }
 }
 
 impl Overtaken {
-    /// Marks the bearers of older grants as overtaken, and returns whether the writer is.
-    fn write(&self, ghost: &GhostState, memory: &mut [u16], bearer: Bearer) -> bool {
-        let own = ghost.ledger.rank(memory, self.guard, bearer);
-        for (other, at) in &self.bearers {
+    /// Marks the principals of older grants as overtaken, and returns whether the writer is.
+    fn write(&self, ghost: &GhostState, memory: &mut [u16], principal: Principal) -> bool {
+        let own = ghost.ledger.rank(memory, self.guard, principal);
+        for (other, at) in &self.principals {
             let rank = ghost.ledger.rank(memory, self.guard, *other);
             if 0 < rank && rank < own {
                 set(memory, *at, 1);
             }
         }
-        self.at(bearer).is_some_and(|at| get(memory, at) == 1)
+        self.at(principal).is_some_and(|at| get(memory, at) == 1)
     }
 
-    fn at(&self, bearer: Bearer) -> Option<SlotIndex> {
-        let known = self.bearers.iter().find(|(other, _)| *other == bearer);
+    fn at(&self, principal: Principal) -> Option<SlotIndex> {
+        let known = self
+            .principals
+            .iter()
+            .find(|(other, _)| *other == principal);
         known.map(|(_, at)| *at)
     }
 }
@@ -145,20 +151,20 @@ fn over(input: &Input<'_>) -> Option<(LockId, ClientId)> {
 }
 
 impl Monitor for StaleOverwrite {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         if let Some((lock, client)) = over(input) {
             self.bits(lock, client).for_each(|at| set(memory, at, 0));
         }
         match *input.seen {
             Observation::Wrote { thread, data, .. } => {
-                let bearer = ghost.bearer(thread);
+                let principal = ghost.principal(thread);
                 self.of(data)
-                    .is_some_and(|value| value.write(ghost, memory, bearer))
+                    .is_some_and(|value| value.write(ghost, memory, principal))
                     .into()
             }
             Observation::Gone(message) => {
                 self.of_message(message).for_each(|at| set(memory, at, 0));
-                Ruling::Holds
+                MonitorResult::Holds
             }
             _ => {
                 for (from, to, moves) in self.copied_bits(ghost, input.seen) {
@@ -168,12 +174,12 @@ impl Monitor for StaleOverwrite {
                         set(memory, from, 0);
                     }
                 }
-                Ruling::Holds
+                MonitorResult::Holds
             }
         }
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((lock, client)) = over(input) {
             self.bits(lock, client).for_each(|at| footprint.change(at));
         }
@@ -182,7 +188,7 @@ impl Monitor for StaleOverwrite {
         {
             ghost.ledger.add_order_reads(value.guard, footprint);
             value
-                .bearers
+                .principals
                 .iter()
                 .for_each(|(_, at)| footprint.change(*at));
         }

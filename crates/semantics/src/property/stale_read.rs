@@ -3,7 +3,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: reads the snapshot ghost state.
@@ -11,17 +11,17 @@ use crate::interpreter::observation::Observation;
 pub(super) struct StaleRead;
 
 impl Monitor for StaleRead {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         match *input.seen {
             Observation::Served(thread, data, from) => ghost
                 .snapshots
                 .is_replaced(memory, thread, data, from)
                 .into(),
-            _ => Ruling::Holds,
+            _ => MonitorResult::Holds,
         }
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Observation::Served(thread, data, _) = *input.seen {
             ghost.snapshots.add_reads(thread, data, footprint);
         }

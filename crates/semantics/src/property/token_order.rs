@@ -6,9 +6,9 @@ use super::context::Input;
 use super::count::count;
 use super::ghost_state::GhostState;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
-use super::ledger::Bearer;
+use super::ledger::Principal;
 use super::uses::{Uses, highest};
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 use crate::next_state::{Owner, SlotType};
 
@@ -62,7 +62,7 @@ impl TokenOrder {
                 continue;
             }
             let of = of_lock(program, lock);
-            let (most, meaning) = kind(program, &tokens);
+            let (max, meaning) = kind(program, &tokens);
             let mut pending = Vec::new();
             for (client, known) in (0..)
                 .zip(&program.clients)
@@ -74,19 +74,19 @@ impl TokenOrder {
                     is_pending: layout.plain(format!("{name}: token{of} not shown yet"), 1, owner),
                     floor: layout.add(
                         format!("{name}: highest earlier token{of}"),
-                        most,
+                        max,
                         owner,
                         meaning,
                     ),
                     ceiling: layout.add(
                         format!("{name}: lowest later token{of}"),
-                        most,
+                        max,
                         owner,
                         meaning,
                     ),
                 });
             }
-            let highest = layout.add(format!("highest token{of}"), most, Owner::World, meaning);
+            let highest = layout.add(format!("highest token{of}"), max, Owner::World, meaning);
             locks.push(Tokens {
                 lock,
                 highest,
@@ -115,11 +115,11 @@ pub(super) fn tokens<'a>(uses: &Uses<'a>, lock: LockId) -> impl Iterator<Item = 
 fn kind(program: &Program, tokens: &[&Expr]) -> (u16, SlotType) {
     let mut counters = tokens.iter().filter_map(|token| token.counter_class());
     let Some(class) = counters.next() else {
-        let most = tokens
+        let max = tokens
             .iter()
             .map(|token| highest(token).unwrap_or(u16::MAX))
             .max();
-        return (most.unwrap_or(0).saturating_add(1), SlotType::Plain);
+        return (max.unwrap_or(0).saturating_add(1), SlotType::Plain);
     };
     let known = &program.classes[usize::from(class)];
     match known.ranks {
@@ -147,7 +147,11 @@ impl Tokens {
             let [1, floor, ceiling] = other.slots().map(|at| get(memory, at)) else {
                 continue;
             };
-            let rank = |client| ghost.ledger.rank(memory, self.lock, Bearer::Client(client));
+            let rank = |client| {
+                ghost
+                    .ledger
+                    .rank(memory, self.lock, Principal::Client(client))
+            };
             if rank(other.client) > rank(client) {
                 set(memory, other.floor, floor.max(token));
             } else if is_first == 1 && (ceiling == 0 || token < ceiling) {
@@ -159,7 +163,7 @@ impl Tokens {
 }
 
 impl Monitor for TokenOrder {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         if let Some((lock, client)) = input.grant
             && let Some(tokens) = self.of(lock)
             && let Some(own) = tokens.of(client)
@@ -180,13 +184,13 @@ impl Monitor for TokenOrder {
                 if let Some(own) = self.of(lock).and_then(|it| it.of(client)) {
                     own.reset(memory, [0; 3]);
                 }
-                Ruling::Holds
+                MonitorResult::Holds
             }
-            _ => Ruling::Holds,
+            _ => MonitorResult::Holds,
         }
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((lock, client)) = input.grant
             && let Some(tokens) = self.of(lock)
         {

@@ -7,7 +7,7 @@ use fencepost_language::program::{ClientId, LockId};
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, Ruling};
+use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: the ledger knows whose leases are live.
@@ -23,7 +23,7 @@ fn wrote(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ClientId)> {
 }
 
 impl Monitor for UnlockedWrite {
-    fn judge(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> Ruling {
+    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         let ledger = &ghost.ledger;
         let is_locked = |(lock, client)| ledger.holds_quorum(memory, lock, client);
         wrote(ghost, input)
@@ -31,7 +31,7 @@ impl Monitor for UnlockedWrite {
             .into()
     }
 
-    fn touches(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
+    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
         if let Some((lock, client)) = wrote(ghost, input) {
             ghost.ledger.add_quorum_reads(lock, client, footprint);
         }

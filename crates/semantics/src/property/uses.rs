@@ -165,8 +165,8 @@ impl<'a> Uses<'a> {
         match line {
             Instruction::Clear(place) => Some(place.clone()),
             Instruction::Grant { place, to, .. } => {
-                let is_somebody = matches!(to, Expr::Caller | Expr::Value(Literal::Client(_)));
-                (!is_somebody).then(|| place.clone())
+                let is_client = matches!(to, Expr::Caller | Expr::Value(Literal::Client(_)));
+                (!is_client).then(|| place.clone())
             }
             Instruction::Set(place, _) if matches!(place.ty, Type::Grant(_)) => Some(place.clone()),
             _ => None,
@@ -275,11 +275,11 @@ impl<'a> Uses<'a> {
         let lines = || codes.iter().flat_map(|code| &self.code(*code).lines);
         let is_elsewhere =
             known.service == link.service && known.server.is_some_and(|of| of != link.server);
-        let goes_on_to_others = || {
+        let is_forwarded = || {
             lines()
                 .any(|line| matches!(line, Instruction::Send(call) if call.service == link.service))
         };
-        if is_elsewhere && !goes_on_to_others() {
+        if is_elsewhere && !is_forwarded() {
             return false;
         }
         lines().any(|line| match line {

@@ -30,7 +30,7 @@ pub fn explain(trace: &Trace, property: Property) -> String {
             let length = length(trace, property);
             let mut steps = witness.steps();
             steps.extend(context(trace, length, &witness));
-            story(trace, length, &steps) + &conclusion::of(trace, &witness)
+            narrative(trace, length, &steps) + &conclusion::of(trace, &witness)
         }
         Err(why) if trace.violation(property).is_some() => {
             format!("Concrete replay does not confirm the violation of {name}: {why}.")
@@ -68,14 +68,14 @@ fn length(trace: &Trace, property: Property) -> usize {
 
 /// Tells the chosen steps among the first `length`, with the initial choices, the start and end of every fault, and
 /// what a partition drops. Each instant gets one sentence, followed by a space.
-fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
+fn narrative(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
     let ends_fault = |it: &Observation| {
         matches!(
             it,
             Observation::Resumed(_) | Observation::Restarted(_) | Observation::Rejoined(_)
         )
     };
-    let told = (0..length).filter(|position| {
+    let described = (0..length).filter(|position| {
         let step = &trace.steps[*position];
         let is_partitioned = trace.before(*position).node.state.partition.is_some();
         chosen.contains(position)
@@ -85,7 +85,7 @@ fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
             || is_partitioned && Narration::of(trace, *position).has_loss
     });
     let mut clauses = Vec::new();
-    for (position, count) in without_repeats(trace, told) {
+    for (position, count) in without_repeats(trace, described) {
         let mut own = Narration::of(trace, position).clauses;
         if let Some(last) = own.last_mut() {
             *last += &count;
@@ -111,21 +111,21 @@ fn story(trace: &Trace, length: usize, chosen: &BTreeSet<usize>) -> String {
 
 /// The steps to tell, each with a suffix that counts the similar steps for which it stands in a timed trace.
 fn without_repeats(trace: &Trace, steps: impl Iterator<Item = usize>) -> BTreeMap<usize, String> {
-    let mut told = BTreeMap::new();
+    let mut described = BTreeMap::new();
     for mut class in trace.similar(steps) {
         if trace.program().timing.is_some() && class.len() >= MIN_REPEATS {
             // The conclusion usually refers to the last one, unless they are faults.
             let count = class.len() - usize::from(trace.steps[class[0]].faults == 0);
             let until = time::instant(trace.program(), trace.steps[class[count - 1]].seen_at());
-            told.insert(
+            described.insert(
                 class[0],
                 format!(" (the first of {count} times, until {until})"),
             );
             class.drain(..count);
         }
-        told.extend(class.into_iter().map(|it| (it, String::new())));
+        described.extend(class.into_iter().map(|it| (it, String::new())));
     }
-    told
+    described
 }
 
 /// The steps in which the witness's clients gain, lose or check a lock, from their last grants before the witness.

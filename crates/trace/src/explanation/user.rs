@@ -32,7 +32,7 @@ pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
     let steps = [Some(length), evidence.since]
         .into_iter()
         .filter_map(|it| it?.checked_sub(1));
-    let story = super::story(trace, length, &steps.collect());
+    let narrative = super::narrative(trace, length, &steps.collect());
     let when = match evidence.since {
         Some(steps) => format!("From {}", after(steps)),
         None => format!("At {}", after(length)),
@@ -43,9 +43,9 @@ pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
     match values.is_empty() {
-        true => format!("{story}{when}, {}.", evidence.sentence),
+        true => format!("{narrative}{when}, {}.", evidence.sentence),
         false => format!(
-            "{story}{when}, {}: {}.",
+            "{narrative}{when}, {}: {}.",
             evidence.sentence,
             values.join(", ")
         ),

@@ -31,7 +31,7 @@ impl Narrator<'_> {
                         "{when} acts as holder{}",
                         phrase::of_lock(self.program, lock)
                     );
-                    out.say(format!("{} {text}", self.name(client)));
+                    out.add_clause(format!("{} {text}", self.name(client)));
                     out.row.act(client, &text, TextStyle::Plain);
                 }
                 _ => {}
@@ -63,19 +63,19 @@ impl Narrator<'_> {
                 Some(thread) => ("'s", format!("{thread} {verb}")),
                 None => ("", verb.to_string()),
             };
-            out.say(format!("{}{possessive} {text}", self.name(client)));
+            out.add_clause(format!("{}{possessive} {text}", self.name(client)));
             out.row.act(client, &text, TextStyle::Plain);
         }
     }
 
     pub(super) fn crash(&self, out: &mut Narration, machine: Machine, verb: &str) {
         let program = self.program;
-        let who = match machine {
+        let subject_name = match machine {
             Machine::Server(service, server) => phrase::server(program, service, server),
             Machine::Node(_) => self.machines(&[machine]),
         };
         self.at_machine(out, machine, verb);
-        out.clauses.push(format!("{who} {verb}"));
+        out.clauses.push(format!("{subject_name} {verb}"));
         let forgotten = self.step.seen.iter().filter_map(|seen| match *seen {
             Observation::Cleared { client, .. } if is_server(&machine) => Some(self.name(client)),
             _ => None,
@@ -84,10 +84,11 @@ impl Narrator<'_> {
             " and forgets the lease of ",
             &listed(&forgotten.collect::<Vec<_>>()),
         );
-        out.summary.push(format!("{who} {verb}{forgotten}"));
+        out.summary
+            .push(format!("{subject_name} {verb}{forgotten}"));
         if !matches!(self.step.event, Event::Crash(_)) {
             for value in self.chosen_values(out, program.open_after_restart(machine)) {
-                out.say(value);
+                out.add_clause(value);
             }
         }
         self.outputs(out);
@@ -117,10 +118,10 @@ impl Narrator<'_> {
             self.at_machine(out, *machine, &text);
         }
         if !side.is_empty() {
-            let (who, others) = (self.machines(side), others(side.iter().any(is_server)));
-            let is_plural = who.contains(" and ") || who.contains(", ");
+            let (subject_name, others) = (self.machines(side), others(side.iter().any(is_server)));
+            let is_plural = subject_name.contains(" and ") || subject_name.contains(", ");
             let verb = if is_plural { plural } else { singular };
-            out.say(format!("{who} {verb} {others}{suffix}"));
+            out.add_clause(format!("{subject_name} {verb} {others}{suffix}"));
         }
     }
 

@@ -63,7 +63,7 @@ impl Narration {
     }
 
     /// Adds a clause to both the summary and the explanation.
-    fn say(&mut self, clause: String) {
+    fn add_clause(&mut self, clause: String) {
         self.summary.push(clause.clone());
         self.clauses.push(clause);
     }
@@ -130,7 +130,7 @@ impl Narrator<'_> {
                     self.name(client)
                 );
                 out.row.act(client, &text, TextStyle::Plain);
-                out.say(text);
+                out.add_clause(text);
             }
             Event::Deliver { .. } | Event::Proceed { .. } => self.delivery(out),
             Event::Serve { .. } | Event::Fault { .. } => self.rule(out),

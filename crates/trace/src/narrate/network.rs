@@ -36,7 +36,7 @@ impl Delivery {
     pub(crate) fn sentence(&self, program: &Program) -> String {
         match &self.outcome {
             Some(outcome) => self.subject(program) + " arrives" + &prefixed(": ", outcome),
-            None => self.subject(program) + " " + self.fate(),
+            None => self.subject(program) + " " + self.outcome_text(),
         }
     }
 
@@ -46,7 +46,7 @@ impl Delivery {
         self.subject(program) + &prefixed(": ", self.outcome.as_deref().unwrap_or(lost))
     }
 
-    fn fate(&self) -> &'static str {
+    fn outcome_text(&self) -> &'static str {
         if self.is_late {
             "comes too late"
         } else {
@@ -118,8 +118,11 @@ impl Narrator<'_> {
             let lost = self.message(calls[0], calls.iter().map(|it| it.server).collect());
             out.cell(lost.service, lost.text(self.program), TextStyle::Refused);
             out.summary.push(lost.sentence(self.program));
-            out.clauses
-                .push(format!("{} {}", self.in_prose(&lost), lost.fate()));
+            out.clauses.push(format!(
+                "{} {}",
+                self.detailed_subject(&lost),
+                lost.outcome_text()
+            ));
             out.has_loss = true;
             if let Event::Deliver { .. } = self.step.event {
                 out.row.delivery = Some(lost);
@@ -148,7 +151,7 @@ impl Narrator<'_> {
     }
 
     /// "A's set (servers 1, 2)".
-    fn in_prose(&self, message: &Delivery) -> String {
+    fn detailed_subject(&self, message: &Delivery) -> String {
         let mut details = Vec::new();
         if self.program.services[usize::from(message.service)].servers > 1 {
             details.push(crate::variables::servers(
@@ -157,10 +160,15 @@ impl Narrator<'_> {
                 &message.servers,
             ));
         }
-        if let (Event::Deliver { letter, .. }, None, false) =
-            (&self.step.event, message.from, message.is_reply)
+        if let (
+            Event::Deliver {
+                letter: message_id, ..
+            },
+            None,
+            false,
+        ) = (&self.step.event, message.from, message.is_reply)
         {
-            let sent = &self.trace.steps[self.trace.sent_at(self.position, *letter)];
+            let sent = &self.trace.steps[self.trace.sent_at(self.position, *message_id)];
             details.push(format!(
                 "sent at {}",
                 time::instant(self.program, sent.tick)
@@ -182,7 +190,7 @@ impl Narrator<'_> {
         };
         let Stage::Executed(response) = call.stage else {
             // The caller's next step shows the reply.
-            return out.say(format!(
+            return out.add_clause(format!(
                 "an answer reaches {}",
                 self.name(program.client_of(call.thread))
             ));
@@ -202,7 +210,7 @@ impl Narrator<'_> {
         if did.is_some() || self.step.began.is_empty() || self.is_duplicated() {
             let did = did.as_deref().unwrap_or("is executed");
             out.clauses
-                .push(format!("{} {did}", self.in_prose(&message)));
+                .push(format!("{} {did}", self.detailed_subject(&message)));
         }
         let (texts, clauses): (Vec<_>, Vec<_>) =
             leases.iter().map(|it| self.lease_text(it.0, "")).unzip();

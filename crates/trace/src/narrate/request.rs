@@ -387,9 +387,9 @@ impl Request<'_> {
         if failure != "no answer" {
             self.show_holders(out, lock);
         }
-        let is_quiet =
+        let has_no_effect =
             |it: &Observation| matches!(it, Observation::Wanted(..) | Observation::Called { .. });
-        out.row.is_poll = failure == "refused" && step.seen.iter().all(is_quiet);
+        out.row.is_poll = failure == "refused" && step.seen.iter().all(has_no_effect);
         let which = lock_suffix(program, lock);
         Some(
             Action::new(format!("asks{which}, {short}"))

@@ -17,7 +17,7 @@ impl Narrator<'_> {
             .iter()
             .map(|(variable, value)| self.binding(variable, value));
         let bindings = bracketed(&bindings.collect::<Vec<_>>());
-        let (who, which) = match rule.server {
+        let (subject_name, which) = match rule.server {
             Some(server) => (
                 phrase::server(program, service, server),
                 phrase::which(program, service, server),
@@ -27,12 +27,14 @@ impl Narrator<'_> {
         let name = plain(rule.name.unwrap_or("a rule"));
         let (title, head) = match rule.trigger {
             Some(trigger) => {
-                out.clauses.push(format!("{who} runs {name}{bindings}"));
+                out.clauses
+                    .push(format!("{subject_name} runs {name}{bindings}"));
                 (format!("runs {name}"), plain(rule.name.unwrap_or(trigger)))
             }
             None => {
-                out.clauses
-                    .push(format!("the fault {name}{bindings} occurs at {who}"));
+                out.clauses.push(format!(
+                    "the fault {name}{bindings} occurs at {subject_name}"
+                ));
                 (
                     format!("fault: {name}"),
                     format!("fault, {}", name.replace('-', " ")),
@@ -52,10 +54,10 @@ impl Narrator<'_> {
             out.cell(service, effect.clone(), TextStyle::Plain);
         }
         effects.extend(leases);
-        let who = phrase::server(program, service, rule.server.unwrap_or(0));
+        let subject_name = phrase::server(program, service, rule.server.unwrap_or(0));
         let summary = |head: &str| {
             format!(
-                "{who}: {head}{}{bindings}",
+                "{subject_name}: {head}{}{bindings}",
                 prefixed(": ", &effects.join(", "))
             )
         };

@@ -206,12 +206,12 @@ impl Narrator<'_> {
         let text = |((to, operation), mut servers): (_, Vec<_>)| {
             servers.sort_unstable();
             servers.dedup();
-            let whom = match to == service {
+            let recipient = match to == service {
                 true => phrase::numbers(&servers),
                 false => phrase::service(program, to) + &phrase::some(program, " ", to, &servers),
             };
             format!(
-                "sends {} to {whom}",
+                "sends {} to {recipient}",
                 phrase::operation(program, to, operation)
             )
         };

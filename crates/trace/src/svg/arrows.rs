@@ -77,8 +77,8 @@ fn draw_message(canvas: &mut Canvas, message: &Message, from: Point, to: Point) 
     if from.1.to_bits() == to.1.to_bits() {
         return draw_within_lane(canvas, message, from, to);
     }
-    let at = |way: f64| {
-        let share = way / length;
+    let at = |distance: f64| {
+        let share = distance / length;
         (
             from.0 + share * (to.0 - from.0),
             from.1 + share * (to.1 - from.1),
@@ -132,7 +132,7 @@ fn ends(scene: &Scene<'_>, message: &Message) -> Option<(Point, Point)> {
     let client = lane.1 + 24.0;
     if message.is_reply {
         let from = scene.slot_of(message.sent)?.mark();
-        let to = heard(scene, message.ended, message.client)?;
+        let to = reply_end(scene, message.ended, message.client)?;
         return Some((
             (
                 from,
@@ -177,14 +177,14 @@ fn at_server(
 }
 
 /// The x at which a reply ends: the client's next step in that tick, or else the tick's start.
-fn heard(scene: &Scene<'_>, position: usize, client: ClientId) -> Option<f64> {
+fn reply_end(scene: &Scene<'_>, position: usize, client: ClientId) -> Option<f64> {
     let tick = scene.trace.steps[position].tick;
-    let goes_on = scene.slots.iter().find(|slot| {
+    let next_step = scene.slots.iter().find(|slot| {
         let row = &slot.row;
         row.position >= position
             && row.tick == tick
             && row.actions.iter().any(|(actor, ..)| *actor == client)
     });
     let begins = || scene.begin_of(tick);
-    goes_on.map(super::scene::Slot::mark).or_else(begins)
+    next_step.map(super::scene::Slot::mark).or_else(begins)
 }

@@ -86,11 +86,11 @@ fn draw_spans(
     canvas: &mut Canvas,
     top: f64,
     words: &str,
-    stands_still: impl Fn(&Row) -> bool,
+    is_inactive: impl Fn(&Row) -> bool,
 ) {
     let mut from = None;
     for slot in &scene.slots {
-        match (stands_still(&slot.row), from) {
+        match (is_inactive(&slot.row), from) {
             (true, None) => from = Some(slot.mark()),
             (false, Some(begin)) => {
                 draw_span(canvas, begin, slot.left, top, words);

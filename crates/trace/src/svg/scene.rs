@@ -6,9 +6,10 @@ use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 
 use super::paint::{CHARACTER, LINE, text_width};
+use crate::timeline;
 use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
-use crate::timeline::rows::{Line, rows, unmarked};
+use crate::timeline::rows::{Line, unmarked};
 use crate::{LeaseInterval, Trace, clocks, phrase, time};
 
 pub(super) const LEFT: f64 = 16.0;
@@ -114,7 +115,7 @@ pub(super) struct Scene<'a> {
 impl<'a> Scene<'a> {
     pub(super) fn new(trace: &'a Trace) -> Scene<'a> {
         let clients = trace.active_clients();
-        let lines = rows(trace, Property::ALL.into_iter().collect());
+        let lines = timeline::lines(trace, Property::ALL.into_iter().collect());
         let services = services(trace, &lines);
         let differing = clocks::skewed(trace);
         let mut slots: Vec<Slot> = Vec::new();
@@ -160,7 +161,7 @@ impl<'a> Scene<'a> {
             let deepest = self.slots.iter().map(|slot| slot.labels[lane].len()).max();
             y += HEAD + lines_height(deepest.unwrap_or(0)) + LANE_GAP;
         }
-        for (lock, servers) in alike(self.trace) {
+        for (lock, servers) in server_groups(self.trace) {
             let leases = stacked(self.trace, lock, servers[0]);
             let rows = leases.iter().map(|(_, _, row)| row + 1).max().unwrap_or(1);
             self.servers.push(ServerLane {
@@ -394,19 +395,19 @@ fn stacked(trace: &Trace, lock: LockId, server: ServerId) -> Vec<(usize, &LeaseI
 }
 
 /// Groups each lock's servers by lease history.
-fn alike(trace: &Trace) -> Vec<(LockId, Vec<ServerId>)> {
+fn server_groups(trace: &Trace) -> Vec<(LockId, Vec<ServerId>)> {
     let locks = (0..).take(trace.program().locks.len());
     locks
         .filter(|_| !trace.program().sharing.is_implicit())
         .flat_map(|lock| {
-            alike_of(trace, lock)
+            server_groups_of(trace, lock)
                 .into_iter()
                 .map(move |servers| (lock, servers))
         })
         .collect()
 }
 
-fn alike_of(trace: &Trace, lock: LockId) -> Vec<Vec<ServerId>> {
+fn server_groups_of(trace: &Trace, lock: LockId) -> Vec<Vec<ServerId>> {
     let history = |server: ServerId| {
         let leases = trace
             .leases

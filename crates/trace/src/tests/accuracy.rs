@@ -10,7 +10,8 @@ use fencepost_test_support::rng::Rng;
 use fencepost_test_support::{catalogue, random_model, random_sharing};
 
 use crate::explanation::{explain, witness};
-use crate::timeline::rows::{Line, rows};
+use crate::timeline;
+use crate::timeline::rows::Line;
 use crate::{Step, Trace};
 
 /// The word by which a step's fault must be named.
@@ -61,10 +62,13 @@ fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
 }
 
 pub(super) fn check(trace: &Trace, property: Property) {
-    let (story, lines) = (explain(trace, property), rows(trace, trace.model.asked));
+    let (explanation, lines) = (
+        explain(trace, property),
+        timeline::lines(trace, trace.model.asked),
+    );
     let sentence = |tick: u64| {
         let start = format!("At tick {tick}, ");
-        story
+        explanation
             .split(". ")
             .find(|it| it.starts_with(&start))
             .unwrap_or("")
@@ -79,13 +83,13 @@ pub(super) fn check(trace: &Trace, property: Property) {
                 _ => None,
             })
             .expect("a row");
-        assert_eq!((row.tick, row.folded), (tick, None), "{story}");
+        assert_eq!((row.tick, row.folded), (tick, None), "{explanation}");
         let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &*it.0);
         let row: Vec<_> = row.actions.iter().map(|it| &*it.1).chain(cells).collect();
         for text in [&row.join(" "), sentence(tick)] {
             assert!(
                 words.iter().any(|it| text.contains(it)),
-                "no {words:?} in {text:?}: {story}"
+                "no {words:?} in {text:?}: {explanation}"
             );
         }
     };
@@ -95,7 +99,7 @@ pub(super) fn check(trace: &Trace, property: Property) {
         }
         assert_observed(trace, step.seen_at(), sentence(step.seen_at()));
     }
-    for (position, words) in witness_words(&witness(trace, property).expect(&story)) {
+    for (position, words) in witness_words(&witness(trace, property).expect(&explanation)) {
         assert_shown(position, words);
     }
 }
@@ -131,14 +135,14 @@ fn assert_observed(trace: &Trace, tick: u64, sentence: &str) {
             " writes",
             " performs",
         ] {
-            let is_said = sentence.contains(&format!(" {}{verb}", client.name));
-            assert!(!is_said || observed.contains(&(id, verb)), "{sentence}");
+            let is_stated = sentence.contains(&format!(" {}{verb}", client.name));
+            assert!(!is_stated || observed.contains(&(id, verb)), "{sentence}");
         }
     }
 }
 
 /// A random path through each of some catalogue variants and generated models.
-pub(super) fn walks() -> impl Iterator<Item = Trace> {
+pub(super) fn random_traces() -> impl Iterator<Item = Trace> {
     let known = sample(catalogue::entries()).flat_map(|(name, _)| {
         let file = ModelFile::parse(name, catalogue::text(name)).unwrap();
         let variants = sample(&file.variants);
@@ -179,7 +183,7 @@ pub(super) fn walks() -> impl Iterator<Item = Trace> {
 #[test]
 fn every_fault_and_witness_has_a_row_and_is_named() {
     let mut checked = 0;
-    for trace in walks() {
+    for trace in random_traces() {
         for property in trace.model.asked.iter() {
             if let Some(position) = trace.violation(property) {
                 check(&trace.until(position), property);

@@ -2,8 +2,8 @@
 
 mod accuracy;
 mod clocks;
+mod explanations;
 mod json;
-mod stories;
 
 use fencepost_loader::ModelFile;
 use fencepost_search::{Fast, Limits};
@@ -16,7 +16,7 @@ use super::{Trace, describe_event};
 
 /// The cheapest counterexample of a property.
 fn violation(text: &str, property: Property) -> Trace {
-    let file = ModelFile::parse("told.toml", text);
+    let file = ModelFile::parse("test.toml", text);
     let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
     let model = file.model(None, &[]).expect("a valid model");
     let asked = [property].into_iter().collect();
@@ -49,8 +49,11 @@ fn initial_values_are_described() {
                 [client.guest]\ncopies = 2\ncode = '''\nloop\n  wait any\n  enter: house.enter\n'''\n";
     let trace = violation(text, Property::GrantOverlap);
     assert_eq!(events(&trace)[0], "at the beginning house.door = 2");
-    let story = explain(&trace, Property::GrantOverlap);
-    assert!(story.starts_with("At tick 0, house.door = 2"), "{story}");
+    let explanation = explain(&trace, Property::GrantOverlap);
+    assert!(
+        explanation.starts_with("At tick 0, house.door = 2"),
+        "{explanation}"
+    );
     let timeline = timeline(&trace, Property::GrantOverlap);
     assert!(timeline.contains("starts with door = 2"), "{timeline}");
 }
@@ -70,15 +73,18 @@ fn a_notice_that_a_partition_drops_is_named() {
                 [client.A]\ncode = '''\nstate\n  done: yes/no\non notice paid\n  done = yes\nthread main\n\
                 \x20 pay: retry shop.pay\n       effect pay for 1\n       wait 4\n       if not done\n         effect pay for 1\n'''\n\
                 [network]\npartition = { times = 1, length = 1 }\n";
-    let story = explain(
+    let explanation = explain(
         &violation(text, Property::DuplicateEffect),
         Property::DuplicateEffect,
     );
-    assert!(story.contains("the notice paid to A is lost"), "{story}");
+    assert!(
+        explanation.contains("the notice paid to A is lost"),
+        "{explanation}"
+    );
 }
 
 #[test]
-fn a_write_is_told_before_the_release_that_follows_it() {
+fn a_write_is_described_before_the_release_that_follows_it() {
     let text = "name = \"commit\"\n[service.db]\ncode = '''\nstate\n  owner: grant\n  value: data\n\
                 operation take\n  read value\n  owner = caller\noperation commit\n  write value\n  owner = nobody\n'''\n\
                 [client.user]\ncopies = 2\ncode = '''\ntake: db.take\ncommit: db.commit\n'''\n";
@@ -158,10 +164,10 @@ fn a_grant_begins_with_its_quorum() {
     let trace = violation(text, Property::BeliefOverlap);
     let timeline = timeline(&trace, Property::BeliefOverlap);
     assert!(timeline.contains("all 3 servers"), "{timeline}");
-    let story = explain(&trace, Property::BeliefOverlap);
+    let explanation = explain(&trace, Property::BeliefOverlap);
     assert!(
-        story.contains("on servers 1, 2 of 3 (lease [1, 3))"),
-        "{story}"
+        explanation.contains("on servers 1, 2 of 3 (lease [1, 3))"),
+        "{explanation}"
     );
 }
 
@@ -175,9 +181,9 @@ fn a_read_under_an_earlier_grant_is_named() {
                 [client.worker]\ncopies = 2\ncode = '''\nwait any\nfirst:  retry lock.take\nload:   store.load\n\
                 free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
     let trace = violation(text, Property::LostUpdate);
-    let story = explain(&trace, Property::LostUpdate);
+    let explanation = explain(&trace, Property::LostUpdate);
     for expected in ["At tick 3, B reads ''", "so that update is lost"] {
-        assert!(story.contains(expected), "{story}");
+        assert!(explanation.contains(expected), "{explanation}");
     }
 }
 

@@ -11,8 +11,9 @@ mod timed;
 
 use fencepost_semantics::property::{Property, PropertySet};
 
-use super::Trace;
+use super::{Trace, time};
 use layout::Layout;
+use rows::Line;
 
 /// Smaller widths are raised to this.
 const NARROWEST: usize = 60;
@@ -49,7 +50,7 @@ pub fn draw(trace: &Trace, property: Property, style: Style) -> String {
 #[must_use]
 pub fn draw_marked(trace: &Trace, marked: PropertySet, style: Style) -> String {
     let width = style.width.max(NARROWEST);
-    let lines = rows::rows(trace, marked);
+    let lines = lines(trace, marked);
     let layout = Layout::new(trace, width, style.color);
     let mut text = layout.draw(trace, &lines);
     text.push('\n');
@@ -59,4 +60,24 @@ pub fn draw_marked(trace: &Trace, marked: PropertySet, style: Style) -> String {
         text.push_str(&legend::draw(trace, &lines, width));
     }
     text
+}
+
+/// The lines of the table, with the violations of `marked` marked.
+pub(crate) fn lines(trace: &Trace, marked: PropertySet) -> Vec<Line> {
+    let mut lines = match &trace.program().timing {
+        Some(timing) => timed::rows(trace, timing, marked),
+        None => rows::tick_rows(trace, marked),
+    };
+    if let Some(from) = trace.loop_from {
+        lines.push(Line::Remark(
+            match trace.last_tick() - trace.steps[from].tick {
+                0 => "and so on, for ever".to_string(),
+                period => format!(
+                    "and so on {}, for ever",
+                    time::every(trace.program(), period)
+                ),
+            },
+        ));
+    }
+    lines
 }

@@ -9,7 +9,6 @@ use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
 
 use super::cell::{Cell, TextStyle, non_breaking};
 use super::row::Row;
-use super::timed;
 use crate::narrate::Narration;
 use crate::{Trace, phrase, queries, time};
 
@@ -21,25 +20,6 @@ pub(crate) enum Line {
 }
 
 pub(super) const LOOP_START: &str = "what follows repeats for ever";
-
-pub(crate) fn rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
-    let mut lines = match &trace.program().timing {
-        Some(timing) => timed::rows(trace, timing, marked),
-        None => tick_rows(trace, marked),
-    };
-    if let Some(from) = trace.loop_from {
-        lines.push(Line::Remark(
-            match trace.last_tick() - trace.steps[from].tick {
-                0 => "and so on, for ever".to_string(),
-                period => format!(
-                    "and so on {}, for ever",
-                    time::every(trace.program(), period)
-                ),
-            },
-        ));
-    }
-    lines
-}
 
 pub(super) fn marked_row(trace: &Trace, position: usize, marked: PropertySet) -> Row {
     let mut row = Narration::of(trace, position).row;
@@ -53,11 +33,11 @@ pub(super) fn marked_row(trace: &Trace, position: usize, marked: PropertySet) ->
     row
 }
 
-fn tick_rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
+pub(super) fn tick_rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
     let rows: Vec<Row> = (0..trace.steps.len())
         .map(|it| marked_row(trace, it, marked))
         .collect();
-    let eventful: BTreeSet<u64> = rows
+    let active_ticks: BTreeSet<u64> = rows
         .iter()
         .filter(|it| !it.is_empty() && !it.is_poll)
         .map(|it| it.tick)
@@ -68,10 +48,10 @@ fn tick_rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
             lines.extend(fold(trace, &mut idle));
             lines.push(Line::Remark(LOOP_START.to_string()));
         }
-        if !eventful.contains(&step.tick) && (row.is_poll || step.event == Event::Tick) {
+        if !active_ticks.contains(&step.tick) && (row.is_poll || step.event == Event::Tick) {
             idle.push(row);
         }
-        if eventful.contains(&row.tick) && !row.is_empty() {
+        if active_ticks.contains(&row.tick) && !row.is_empty() {
             lines.extend(fold(trace, &mut idle));
             if !merge(trace.program(), lines.last_mut(), row) {
                 lines.push(Line::Row(row.clone()));

@@ -43,7 +43,7 @@ fn assert_error(marked: &str, message: &str) {
 }
 
 #[test]
-fn errors_in_conditions() {
+fn invalid_conditions_are_reported() {
     for (condition, message) in [
         ("^lok.phase is free", "did you mean `lock`"),
         ("lock.^phse is free", "did you mean `phase`"),
@@ -84,7 +84,7 @@ fn errors_in_conditions() {
 }
 
 #[test]
-fn errors_in_tables() {
+fn invalid_property_tables_are_reported() {
     for (table, message) in [
         (
             "[property.^double-grant]\nalways = 'yes'",
@@ -120,7 +120,7 @@ fn errors_in_tables() {
 }
 
 #[test]
-fn errors_in_assertions() {
+fn invalid_assertions_are_reported() {
     for (line, message) in [
         ("^assert", "takes one condition"),
         ("assert ^1", "not yes or no"),

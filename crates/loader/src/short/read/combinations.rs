@@ -30,12 +30,12 @@ pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
 struct Side<'a>(&'a Location, &'a str);
 
 fn contradiction(title: &str, first: Side<'_>, second: Side<'_>) -> SpecError {
-    let (spot, context) = if second.0.layer() > first.0.layer() {
+    let (primary, context) = if second.0.layer() > first.0.layer() {
         (second, first)
     } else {
         (first, second)
     };
-    SpecError::at(spot.0, title, spot.1).beside(context.0, context.1)
+    SpecError::at(primary.0, title, primary.1).beside(context.0, context.1)
 }
 
 fn few_servers(root: &Node, short: &Short) -> Result<(), SpecError> {
@@ -77,7 +77,7 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
         Side(reach, "an attempt may reach any of the servers"),
         Side(place_of_bound, "no bound here"),
     );
-    let way_out = if reach.is_argument() || place_of_bound.is_argument() {
+    let remedy = if reach.is_argument() || place_of_bound.is_argument() {
         bounds_as("--set 'client.*.KEY=2'", &unbounded, " ")
     } else {
         bounds_as("`KEY = 2`", &unbounded, " and ")
@@ -86,7 +86,7 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
         .note(
             "when attempts reach different servers, the counters of the servers diverge without bound, so the state space is infinite",
         )
-        .help([format!("add for example {way_out}")]))
+        .help([format!("add for example {remedy}")]))
 }
 
 fn bounds_as(form: &str, keys: &[&str], between: &str) -> String {

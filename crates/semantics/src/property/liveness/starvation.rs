@@ -3,84 +3,15 @@
 //! There is one acceptance condition per client and lock. `fair-polling` is strong fairness for the poller's success.
 //! A loop without that success meets it in one of two ways: the lock is never free, or the client does not poll.
 
-use fencepost_language::acquisitions::Acquisition;
-use fencepost_language::program::{ClientId, LockId, Pc, Program, ThreadId};
+use fencepost_language::program::{ClientId, LockId, Program};
 
 use super::{Liveness, Mark};
-use crate::interpreter::signal::{Activity, CallStage};
+use crate::interpreter::signal::CallStage;
 use crate::next_state::AcceptanceCondition;
 use crate::property::call_marks::Caller;
-use crate::property::facts::{Fact, View};
+use crate::property::facts::{Fact, WaiterFact};
 use crate::property::ghost_state::GhostState;
-use crate::property::layout::Footprint;
 use crate::property::{Property, marks};
-
-/// A state predicate about one client and one lock.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum WaiterFact {
-    /// It is running with an open attempt, or it retries or is blocked in one of these acquisitions.
-    Asks(Vec<Acquisition>),
-    /// It has a live quorum.
-    Owns,
-    /// A quorum of servers could promise it the lock without an overlap.
-    Free,
-    /// It is between two tries of one of these `retry`s.
-    Polls(Vec<(ThreadId, Pc)>),
-}
-
-impl WaiterFact {
-    pub(in crate::property) fn holds(
-        &self,
-        view: &View<'_>,
-        client: ClientId,
-        lock: LockId,
-    ) -> bool {
-        let (ghost, memory) = (view.ghost, view.memory);
-        let retries = |thread, pc| (view.activity)(thread) == Activity::Retrying(pc);
-        let owns = |client, lock| ghost.ledger.holds_quorum(memory, lock, client);
-        match self {
-            WaiterFact::Asks(calls) => {
-                ghost.attempts.wants(memory, client, lock) && (view.is_running)(client)
-                    || calls.iter().any(|it| {
-                        it.is_retry && retries(it.site.thread, it.site.pc)
-                            || it.blocks && view.queued(lock, &[it.site]).next().is_some()
-                    })
-            }
-            WaiterFact::Owns => owns(client, lock),
-            WaiterFact::Free if ghost.sharing.is_implicit() => {
-                !ghost.is_excluded(client, lock, owns)
-            }
-            WaiterFact::Free => ghost.ledger.is_quorum(lock, |server| {
-                !ghost.is_excluded(client, lock, |other, lock| {
-                    ghost.ledger.runs(memory, lock, server, other)
-                })
-            }),
-            WaiterFact::Polls(calls) => calls.iter().any(|it| retries(it.0, it.1)),
-        }
-    }
-
-    pub(crate) fn touches(
-        &self,
-        ghost: &GhostState,
-        client: ClientId,
-        lock: LockId,
-        footprint: &mut Footprint,
-    ) {
-        match self {
-            WaiterFact::Asks(_) => {
-                ghost.attempts.add_reads(client, lock, footprint);
-                ghost.beliefs.add_reads(client, lock, footprint);
-            }
-            WaiterFact::Owns => ghost.ledger.add_quorum_reads(lock, client, footprint),
-            WaiterFact::Free => {
-                for (other, lock) in ghost.rivals(client, lock) {
-                    ghost.ledger.add_quorum_reads(lock, other, footprint);
-                }
-            }
-            WaiterFact::Polls(_) => {}
-        }
-    }
-}
 
 impl Liveness {
     pub(super) fn add_starvation(&mut self, program: &Program, ghost: &GhostState) -> Option<()> {

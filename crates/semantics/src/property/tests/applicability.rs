@@ -4,7 +4,7 @@ use fencepost_language::program::{Base, Basis, Expr, Instruction, Type};
 
 use super::*;
 use crate::property::fixtures::{
-    LOCK, RELEASE, Small, call, careful_release, hold, number, place, value,
+    LOCK, RELEASE, Small, call, checked_release, hold, number, place, value,
 };
 
 fn not_asked(small: &Small) -> Vec<(&'static str, String)> {
@@ -27,12 +27,12 @@ fn without(is_left_out: impl Fn(&Instruction) -> bool) -> Small {
 }
 
 #[test]
-fn everything_can_be_asked_of_a_program_that_has_everything() {
+fn every_property_applies_to_the_full_test_program() {
     assert_eq!(not_asked(&Small::default()), []);
 }
 
 #[test]
-fn what_stands_nowhere_is_not_asked() {
+fn a_property_needs_the_instructions_that_it_observes() {
     assert_eq!(
         names(&without(|line| matches!(line, Instruction::Effect(..)))),
         ["duplicate-effect"]
@@ -53,7 +53,7 @@ fn what_stands_nowhere_is_not_asked() {
 }
 
 #[test]
-fn a_hold_without_a_token_leaves_the_order_of_tokens_not_asked() {
+fn token_order_needs_a_hold_with_a_token() {
     let mut small = Small::default();
     let held = small
         .worker
@@ -70,7 +70,7 @@ fn a_hold_without_a_token_leaves_the_order_of_tokens_not_asked() {
 }
 
 #[test]
-fn code_that_nobody_calls_can_violate_nothing() {
+fn uncalled_operations_make_no_property_apply() {
     let small = without(|line| matches!(line, Instruction::Call(call) if call.service != LOCK));
     assert_eq!(
         names(&small),
@@ -85,7 +85,7 @@ fn code_that_nobody_calls_can_violate_nothing() {
 }
 
 #[test]
-fn without_a_grant_nobody_asks_for_promises() {
+fn properties_about_grants_need_a_grant() {
     let small = Small {
         acquire: vec![Instruction::Refuse],
         ..Small::default()
@@ -105,16 +105,16 @@ fn without_a_grant_nobody_asks_for_promises() {
 }
 
 #[test]
-fn a_release_that_looks_at_the_owner_releases_no_others() {
+fn an_owner_check_rules_out_foreign_release() {
     let small = |release: Vec<Instruction>| {
         names(&Small {
             release,
             ..Small::default()
         })
     };
-    assert_eq!(small(careful_release()), ["foreign-release"]);
+    assert_eq!(small(checked_release()), ["foreign-release"]);
     // A wait invalidates the owner check.
-    let mut slow = careful_release();
+    let mut slow = checked_release();
     slow.insert(
         1,
         Instruction::Wait {
@@ -129,7 +129,7 @@ fn a_release_that_looks_at_the_owner_releases_no_others() {
 }
 
 #[test]
-fn a_write_that_cannot_be_refused_is_not_refused_falsely() {
+fn false_rejection_needs_a_write_that_can_be_refused() {
     let write = vec![
         Instruction::Step,
         Instruction::Write(value(), Basis::LastRead),
@@ -143,7 +143,7 @@ fn a_write_that_cannot_be_refused_is_not_refused_falsely() {
 }
 
 #[test]
-fn blind_writes_lose_no_update() {
+fn lost_update_does_not_apply_to_blind_writes() {
     let mut small = Small::default();
     small.write[1] = Instruction::Write(value(), Basis::Blind);
     assert_eq!(names(&small), ["lost-update"]);
@@ -167,7 +167,7 @@ fn asking(lines: Vec<Instruction>) -> Vec<&'static str> {
 }
 
 #[test]
-fn who_asks_so_many_times_does_not_ask_for_ever() {
+fn liveness_does_not_apply_to_a_bounded_retry_loop() {
     let tries = place(
         Base::Local(0),
         Type::Number {
@@ -212,7 +212,7 @@ fn who_asks_so_many_times_does_not_ask_for_ever() {
 }
 
 #[test]
-fn waiting_for_something_can_take_for_ever() {
+fn liveness_applies_to_an_unbounded_wait_after_want() {
     let wait = Instruction::WaitUntil(Expr::Value(fencepost_language::program::Literal::YesNo(
         false,
     )));
@@ -225,7 +225,7 @@ fn waiting_for_something_can_take_for_ever() {
 }
 
 #[test]
-fn jobs_that_cannot_be_tracked_trip_a_guard() {
+fn untrackable_jobs_trip_a_guard() {
     let mut small = Small::default();
     assert!(!Property::has_untracked_jobs(&small.program()));
     let record = place(Base::Local(0), Type::Record(Vec::new()));

@@ -4,7 +4,7 @@ use fencepost_language::program::Instruction::*;
 use fencepost_language::program::{Base, Expr, PathStep, Place};
 
 use super::*;
-use crate::property::control_flow::{can_clear_others, can_come_again, can_stay_after};
+use crate::property::control_flow::{can_clear_others, can_repeat_for_ever, can_stay_after};
 use crate::property::fixtures::{
     ACQUIRE, LOCK, RELEASE, Small, binary, call, code, grant, number, owner, owner_is, place,
     range, unknown,
@@ -15,7 +15,7 @@ fn is_want(line: &Instruction) -> bool {
 }
 
 #[test]
-fn an_instruction_comes_twice_only_along_one_path() {
+fn an_instruction_executes_twice_only_if_one_path_has_both() {
     let twice = |lines| can_come_twice(&code("", lines), is_want);
     assert!(twice(vec![Want(0), Either(vec![2, 3]), End, Want(0)]));
     assert!(!twice(vec![Either(vec![1, 3]), Want(0), End, Want(0)]));
@@ -25,7 +25,7 @@ fn an_instruction_comes_twice_only_along_one_path() {
 fn an_attempt_stays_open_at_an_unbounded_wait_or_loop() {
     let mut program = Small::default().program();
     program.services[0].operations[0].waits = true;
-    let stays = |line| {
+    let stays_open = |line| {
         can_stay_after(
             &program,
             &code("", vec![Want(0), line, End]),
@@ -35,14 +35,14 @@ fn an_attempt_stays_open_at_an_unbounded_wait_or_loop() {
     };
     for limit in [None, Some(number(3))] {
         assert_eq!(
-            stays(Wait {
+            stays_open(Wait {
                 least: number(1),
                 most: limit.clone()
             }),
             limit.is_none()
         );
         assert_eq!(
-            stays(Await {
+            stays_open(Await {
                 notice: 0,
                 into: None,
                 within: limit.clone()
@@ -50,9 +50,9 @@ fn an_attempt_stays_open_at_an_unbounded_wait_or_loop() {
             limit.is_none()
         );
     }
-    assert!(stays(call(LOCK, ACQUIRE, None)));
-    assert!(!stays(call(LOCK, RELEASE, None)));
-    assert!(stays(Jump(0)));
+    assert!(stays_open(call(LOCK, ACQUIRE, None)));
+    assert!(!stays_open(call(LOCK, RELEASE, None)));
+    assert!(stays_open(Jump(0)));
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn a_loop_terminates_if_a_local_is_strictly_monotonic() {
     let local = |at| place(Base::Local(at), range(0, 9));
     let step = |operator, by| Set(local(1), binary(operator, Expr::Load(local(1)), number(by)));
     let repeats =
-        |one, other| can_come_again(&code("", vec![Want(0), one, other, Jump(0)]), is_want);
+        |one, other| can_repeat_for_ever(&code("", vec![Want(0), one, other, Jump(0)]), is_want);
     assert!(!repeats(step(Expr::Minus, 1), Set(local(0), number(0))));
     assert!(repeats(step(Expr::Plus, 0), Step));
     assert!(repeats(Either(vec![0, 2]), step(Expr::Plus, 1)));

@@ -184,7 +184,7 @@ fn agreeing(one: &[u16], other: &[u16], slots: &[u16]) -> Vec<u16> {
 
 /// Each property is checked alone, so that another one's read set cannot hide an omission.
 #[test]
-fn nothing_else_is_touched() {
+fn monitors_access_only_their_footprint() {
     let mut delayed = Small::default().program();
     give_up(&mut delayed);
     let rng = &mut Rng::new(1);
@@ -224,7 +224,7 @@ fn nothing_else_is_touched() {
 }
 
 #[test]
-fn a_tick_is_all_of_its_parts() {
+fn a_tick_equals_the_sequence_of_its_parts() {
     let monitors = Harness::new(&program(false)).monitors;
     for seed in 0..scale(16, 256) {
         let mut whole = memory(&monitors, &mut Rng::new(seed));
@@ -244,7 +244,7 @@ fn a_tick_is_all_of_its_parts() {
 
 /// Slots stay in range, derived slots consistent and lists sorted.
 #[test]
-fn bounds_are_kept() {
+fn slots_keep_their_invariants() {
     for seed in 0..scale(8, 256) {
         let (program, rng) = (program(seed % 2 == 0), &mut Rng::new(seed));
         let Harness {
@@ -287,16 +287,25 @@ fn the_slots_of_a_lease_can_be_looked_up() {
 }
 
 #[test]
-fn how_long_a_promise_still_runs_only_matters_to_its_own_client() {
+fn only_a_clients_own_lease_events_access_its_remaining_time() {
     let monitors = Monitors::new(&program(false), Property::ALL.into_iter().collect());
     let is_left = |at: &u16| monitors.slots()[usize::from(*at)].name.ends_with(": left");
-    let lefts = |slots: &[u16]| slots.iter().filter(|at| is_left(at)).count();
+    let remaining_slots = |slots: &[u16]| slots.iter().filter(|at| is_left(at)).count();
     let granted = monitors.touches(&granted_by(1, A, Some(3)));
-    assert_eq!((lefts(&granted.reads), lefts(&granted.writes)), (1, 1));
+    assert_eq!(
+        (
+            remaining_slots(&granted.reads),
+            remaining_slots(&granted.writes)
+        ),
+        (1, 1)
+    );
     for seen in [wrote(A), WriteRefused(A, 0), held(A, 1), Dropped(A, 0)] {
         let footprint = monitors.touches(&seen);
         assert_eq!(
-            (lefts(&footprint.reads), lefts(&footprint.writes)),
+            (
+                remaining_slots(&footprint.reads),
+                remaining_slots(&footprint.writes)
+            ),
             (0, 0),
             "{seen:?}"
         );
@@ -313,7 +322,7 @@ fn how_long_a_promise_still_runs_only_matters_to_its_own_client() {
 }
 
 #[test]
-fn what_nobody_looks_at_is_not_touched() {
+fn unmonitored_observations_have_an_empty_footprint() {
     let monitors = Monitors::new(&program(false), Property::ALL.into_iter().collect());
     for seen in [
         Started(0),
@@ -329,7 +338,7 @@ fn what_nobody_looks_at_is_not_touched() {
 }
 
 #[test]
-fn only_what_is_asked_costs_slots() {
+fn only_selected_properties_need_slots() {
     let names = |property: Property| {
         let monitors = Monitors::new(
             &Small::default().program(),
@@ -368,7 +377,7 @@ fn only_what_is_asked_costs_slots() {
 }
 
 #[test]
-fn who_is_never_promised_the_lock_costs_nothing() {
+fn a_client_that_is_never_granted_the_lock_needs_no_slots() {
     let mut program = Small::default().program();
     let operator = fencepost_language::program::ClientKind {
         threads: Vec::new(),
@@ -387,7 +396,7 @@ fn who_is_never_promised_the_lock_costs_nothing() {
 }
 
 #[test]
-fn slots_say_whose_they_are_and_what_they_mean() {
+fn slots_have_a_range_an_owner_and_a_type() {
     let monitors = Monitors::new(&program(false), Property::ALL.into_iter().collect());
     let slot = |name: &str| {
         let mut slots = monitors.slots().iter();

@@ -81,7 +81,7 @@ fn every_form_of_job_is_tracked() {
 }
 
 #[test]
-fn values_of_different_types_are_not_mistaken_for_one_job() {
+fn values_of_different_types_are_distinct_jobs() {
     for (one, same, other, job) in [
         (
             choice("red", false),
@@ -110,7 +110,7 @@ fn values_of_different_types_are_not_mistaken_for_one_job() {
 }
 
 #[test]
-fn none_no_and_yes_are_three_jobs() {
+fn none_no_and_yes_are_distinct_jobs() {
     let program = paying_for(&[Expr::Value(Literal::None), unknown()]);
     let monitors = Monitors::new(&program, [Property::DuplicateEffect].into_iter().collect());
     let mut memory = monitors.initial();

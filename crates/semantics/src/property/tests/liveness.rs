@@ -7,7 +7,7 @@ use crate::interpreter::signal::Activity;
 use crate::next_state::AcceptanceCondition;
 use crate::property::fixtures::Small;
 
-const EVERYBODY: &dyn Fn(ClientId) -> bool = &|_| true;
+const ALL_CLIENTS: &dyn Fn(ClientId) -> bool = &|_| true;
 const ONLY_B: &dyn Fn(ClientId) -> bool = &|client| client == B;
 
 /// The loops of a property that can stay in the history's last state without another `want`.
@@ -38,9 +38,9 @@ fn marks_of(history: &[Observation]) -> Vec<u32> {
 }
 
 #[test]
-fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_rests() {
+fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_goes_idle() {
     let stuck =
-        |history: &[Observation]| could_be_in(Property::StuckLock, history, EVERYBODY).len();
+        |history: &[Observation]| could_be_in(Property::StuckLock, history, ALL_CLIENTS).len();
     assert_eq!(stuck(&[]), 0);
     assert_eq!(stuck(&[Wanted(A, 0)]), 1);
     assert_eq!(stuck(&[Wanted(A, 0), Wanted(B, 0), Ticked]), 1);
@@ -57,13 +57,14 @@ fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_rests() {
 #[test]
 fn a_lock_is_not_stuck_while_a_running_client_holds_it_under_a_promise() {
     let history = [granted(A, 3), held(A, 1), Wanted(B, 0)];
-    let stuck = |history: &[Observation], who| could_be_in(Property::StuckLock, history, who).len();
-    assert_eq!(stuck(&history, EVERYBODY), 0, "a healthy leader");
+    let stuck =
+        |history: &[Observation], running| could_be_in(Property::StuckLock, history, running).len();
+    assert_eq!(stuck(&history, ALL_CLIENTS), 0, "a healthy leader");
     assert_eq!(stuck(&history, ONLY_B), 1, "a dead one");
     assert_eq!(
         stuck(
             &[&history[..], &[Ticked, Ticked, Ticked]].concat(),
-            EVERYBODY
+            ALL_CLIENTS
         ),
         1,
         "one without a promise"
@@ -73,26 +74,27 @@ fn a_lock_is_not_stuck_while_a_running_client_holds_it_under_a_promise() {
 
 #[test]
 fn a_stuck_loop_has_a_tick_and_no_grant() {
-    let loops = could_be_in(Property::StuckLock, &[Wanted(A, 0)], EVERYBODY);
+    let loops = could_be_in(Property::StuckLock, &[Wanted(A, 0)], ALL_CLIENTS);
     assert_eq!(Some(loops[0].never), marks::granted(0));
     assert_eq!(loops[0].each, [marks::TICK]);
 }
 
 #[test]
-fn a_belief_without_a_promise() {
-    let ends =
-        |history: &[Observation], who| could_be_in(Property::BeliefWithoutEnd, history, who).len();
+fn belief_without_end_needs_a_running_believer_without_a_lease() {
+    let ends = |history: &[Observation], running| {
+        could_be_in(Property::BeliefWithoutEnd, history, running).len()
+    };
     let held = [granted(A, 1), held(A, 1)];
     let expired = [&held[..], &[Ticked]].concat();
-    assert_eq!(ends(&held, EVERYBODY), 0, "a promise runs");
-    assert_eq!(ends(&expired, EVERYBODY), 1);
+    assert_eq!(ends(&held, ALL_CLIENTS), 0, "a promise runs");
+    assert_eq!(ends(&expired, ALL_CLIENTS), 1);
     assert_eq!(
         ends(&expired, ONLY_B),
         0,
         "who is paused for ever does nothing"
     );
     assert_eq!(
-        ends(&[&expired[..], &[Dropped(A, 0)]].concat(), EVERYBODY),
+        ends(&[&expired[..], &[Dropped(A, 0)]].concat(), ALL_CLIENTS),
         0
     );
     let forgotten = Cleared {
@@ -103,16 +105,16 @@ fn a_belief_without_a_promise() {
         thread: None,
     };
     assert_eq!(
-        ends(&[&held[..], &[forgotten]].concat(), EVERYBODY),
+        ends(&[&held[..], &[forgotten]].concat(), ALL_CLIENTS),
         0,
         "promised all the same"
     );
 }
 
 #[test]
-fn work_is_done_where_writes_are_accepted() {
-    assert!(could_be_in(Property::WorkDone, &[], EVERYBODY).is_empty());
-    let loops = could_be_in(Property::WorkDone, &[Wanted(A, 0)], EVERYBODY);
+fn a_cycle_that_violates_work_done_has_a_tick_and_no_write() {
+    assert!(could_be_in(Property::WorkDone, &[], ALL_CLIENTS).is_empty());
+    let loops = could_be_in(Property::WorkDone, &[Wanted(A, 0)], ALL_CLIENTS);
     assert_eq!(loops.len(), 2, "with grants and without");
     assert!(
         loops
@@ -122,7 +124,7 @@ fn work_is_done_where_writes_are_accepted() {
 }
 
 #[test]
-fn marks_say_what_happens() {
+fn observations_set_their_transition_marks() {
     let granting = marks::granted(0).unwrap();
     assert_eq!(
         marks_of(&[
@@ -186,7 +188,7 @@ fn accepts(
         marks |= harness.monitors.observe(&mut harness.memory, seen).marks;
         let facts = harness
             .monitors
-            .facts_with(&harness.memory, EVERYBODY, &activity);
+            .facts_with(&harness.memory, ALL_CLIENTS, &activity);
         assert_eq!(facts >> harness.monitors.facts_used(), 0);
         (always, ever) = (always & facts, ever | facts);
     }
@@ -291,7 +293,7 @@ fn a_holder_that_starves_on_another_lock_is_not_live() {
 }
 
 #[test]
-fn asking_for_ever_needs_writes_unless_it_is_behind_another_holder() {
+fn endless_attempts_without_writes_violate_work_done_unless_another_client_holds() {
     let owner = [granted_for_ever(A, 0), held(A, 1)];
     let cases: [(&[_], &[_]); 3] = [
         (&[], &[Wanted(A, 0), Rests(A)]),

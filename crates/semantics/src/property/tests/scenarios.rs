@@ -26,7 +26,7 @@ fn cleared(client: ClientId, by: ClearedBy) -> Observation {
 }
 
 #[test]
-fn leases_that_touch_do_not_overlap_and_those_that_share_a_tick_do() {
+fn leases_overlap_only_if_they_share_a_tick() {
     let overlap = |history: &[Observation]| violated(history).contains(&"grant-overlap");
     assert!(!overlap(&[granted(A, 1), Ticked, granted(B, 5)]));
     assert!(overlap(&[granted(A, 2), Ticked, granted(B, 5)]));
@@ -58,7 +58,7 @@ fn leases_that_touch_do_not_overlap_and_those_that_share_a_tick_do() {
 }
 
 #[test]
-fn a_lease_given_back_after_the_server_forgot_it_is_given_back() {
+fn a_release_ends_a_lease_that_the_server_has_forgotten() {
     let back = GivenBack {
         lock: 0,
         server: 0,
@@ -112,7 +112,7 @@ fn a_promise_without_end_outlives_all_others() {
 }
 
 #[test]
-fn two_clients_with_a_live_quorum() {
+fn two_live_quorums_are_a_double_grant() {
     let first = [granted(A, 2), held(A, 1), Ticked, Dropped(A, 0)];
     let second = [granted(B, 2), held(B, 2)];
     assert_eq!(
@@ -126,7 +126,7 @@ fn two_clients_with_a_live_quorum() {
 }
 
 #[test]
-fn a_quorum_needs_so_many_different_servers() {
+fn a_quorum_needs_distinct_servers() {
     let program = Small {
         servers: 3,
         quorum: 2,
@@ -181,7 +181,7 @@ fn a_replica_that_joins_a_promise_counts_and_ends_with_it() {
 }
 
 #[test]
-fn tokens_have_to_rise() {
+fn tokens_must_increase() {
     let next = |client, token| {
         [
             granted(client, 1),
@@ -197,7 +197,7 @@ fn tokens_have_to_rise() {
 }
 
 #[test]
-fn holding_again_under_one_grant_and_holding_late_is_no_later_grant() {
+fn a_renewal_or_a_late_hold_does_not_violate_token_order() {
     let order = |history: &[Observation]| violated(history).contains(&"token-order");
     assert!(
         !order(&[granted(A, 9), held(A, 1), granted(A, 9), held(A, 1)]),
@@ -239,7 +239,7 @@ fn another_clients_call_ends_a_live_grant() {
 }
 
 #[test]
-fn two_clients_act_as_holders() {
+fn two_simultaneous_holders_are_a_belief_overlap() {
     let believes = |client, now| Believes {
         client,
         lock: 0,
@@ -260,7 +260,7 @@ fn two_clients_act_as_holders() {
 
 // Study guide, 5.6.
 #[test]
-fn an_older_grants_write_after_a_newer_ones() {
+fn an_older_grants_write_after_a_newer_ones_is_stale() {
     let both = [granted(A, 1), Ticked, granted(B, 9)];
     let history = |writes: &[Observation]| violated(&[&both[..], writes].concat());
     assert_eq!(
@@ -277,9 +277,9 @@ fn an_older_grants_write_after_a_newer_ones() {
         [""; 0],
         "a refused write lands on nothing"
     );
-    let anew = [wrote(B), Dropped(A, 0), granted(A, 9), wrote(A)];
+    let regranted = [wrote(B), Dropped(A, 0), granted(A, 9), wrote(A)];
     assert!(
-        !history(&anew).contains(&"stale-overwrite"),
+        !history(&regranted).contains(&"stale-overwrite"),
         "a new grant is not the old one"
     );
     let without = [wrote(B), Dropped(A, 0), wrote(A)];
@@ -290,7 +290,7 @@ fn an_older_grants_write_after_a_newer_ones() {
 }
 
 #[test]
-fn each_value_has_writes_of_its_own() {
+fn writes_are_tracked_per_value() {
     let program = Small {
         data: vec![Some(0), Some(0)],
         ..Small::default()
@@ -310,7 +310,7 @@ fn each_value_has_writes_of_its_own() {
 }
 
 #[test]
-fn a_write_computed_from_what_somebody_else_replaced() {
+fn a_write_based_on_a_replaced_value_is_a_lost_update() {
     let lost = |history: &[Observation]| violated(history).contains(&"lost-update");
     let reads = |thread| Read(thread, 0);
     assert!(lost(&[reads(A), reads(B), wrote(B), wrote(A)]));
@@ -344,7 +344,7 @@ fn a_write_computed_from_what_somebody_else_replaced() {
 }
 
 #[test]
-fn a_replaced_value_is_shown() {
+fn serving_a_replaced_value_is_a_stale_read() {
     let served = |from| Served(A, 0, from);
     let stale = |history: &[Observation]| violated(history).contains(&"stale-read");
     assert!(stale(&[Read(A, 0), wrote(B), served(Provenance::LastRead)]));
@@ -430,7 +430,7 @@ fn paying_for(ty: Type, jobs: &[ObservedValue]) -> Vec<MonitorOutput> {
 }
 
 #[test]
-fn an_effect_happens_twice() {
+fn a_repeated_job_is_a_duplicate_effect() {
     let twice = |ty: Type, one, other| {
         let once = paying_for(ty.clone(), &[one, other]);
         assert!(
@@ -488,7 +488,7 @@ fn an_effect_happens_twice() {
 }
 
 #[test]
-fn ids_are_forgotten_by_whoever_renames_and_nine_are_too_many() {
+fn the_job_list_holds_eight_ids_and_frees_those_that_are_dropped() {
     let ids: Vec<_> = (1..=9).map(ObservedValue::Id).collect();
     let full: Vec<_> = paying_for(Type::Id, &ids)
         .iter()
@@ -610,7 +610,7 @@ fn a_grant_ends_early_only_if_its_client_cannot_use_it() {
 }
 
 #[test]
-fn a_value_is_judged_by_its_own_lock() {
+fn a_write_is_checked_against_the_lock_of_its_value() {
     let small = Small {
         longest: vec![Some(10); 2],
         data: vec![Some(1)],

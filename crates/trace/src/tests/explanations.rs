@@ -6,20 +6,20 @@ use super::violation;
 use crate::explanation::explain;
 use crate::timeline::{Style, draw};
 
-macro_rules! stories {
+macro_rules! snapshot_tests {
     ($($test:ident: $file:literal, $property:ident, $expected:expr;)*) => {$(
         #[test]
         fn $test() {
             let model = include_str!(concat!("models/", $file, ".toml"));
-            insta::assert_snapshot!($file, told(model, Property::$property, &$expected));
+            insta::assert_snapshot!($file, report(model, Property::$property, &$expected));
         }
     )*};
 }
 
-fn told(model: &str, property: Property, expected: &[&str]) -> String {
+fn report(model: &str, property: Property, expected: &[&str]) -> String {
     let trace = violation(model, property);
 
-    let story = explain(&trace, property);
+    let explanation = explain(&trace, property);
     let timeline = draw(
         &trace,
         property,
@@ -30,12 +30,15 @@ fn told(model: &str, property: Property, expected: &[&str]) -> String {
         },
     );
     for text in expected {
-        assert!(story.contains(text), "no {text:?} in\n{timeline}\n{story}");
+        assert!(
+            explanation.contains(text),
+            "no {text:?} in\n{timeline}\n{explanation}"
+        );
     }
-    format!("{timeline}\n{}", textwrap::fill(&story, 100))
+    format!("{timeline}\n{}", textwrap::fill(&explanation, 100))
 }
 
-stories! {
+snapshot_tests! {
     a_belief_dates_from_the_latest_hold: "node-of-old-session", BeliefOverlap,
         ["At tick 3, A stops acting as holder", "A since tick 6"];
     a_minority_of_leases_is_not_a_denial: "quorum-of-reachable", BeliefOverlap,
