@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 and 2. Never edit them.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 3. Never edit them.
 
 use std::fs;
 use std::process::Output;
@@ -12,6 +12,13 @@ use crate::process::{check_text, fencepost, stderr, stdout};
 const FORMAT_1: &str = include_str!("released/format-1/models/no-expiry.toml");
 const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
+
+/// Each directory of released models, and the number of models in it.
+const RELEASED_MODELS: [(&str, usize); 3] = [
+    ("format-1/models", 11),
+    ("format-2/models", 8),
+    ("format-3/models", 9),
+];
 
 fn released(path: &str) -> String {
     format!("{}/tests/cli/released/{path}", env!("CARGO_MANIFEST_DIR"))
@@ -48,7 +55,7 @@ fn result(output: &Output) -> (u64, Vec<String>) {
 
 #[test]
 fn released_models_load() {
-    for (directory, count) in [("format-1/models", 11), ("format-2/models", 8)] {
+    for (directory, count) in RELEASED_MODELS {
         assert_eq!(
             fencepost::spec::resolve(&released(directory))
                 .unwrap()
@@ -61,8 +68,17 @@ fn released_models_load() {
 #[test]
 #[ignore = "exhaustive"]
 fn released_models_pass() {
-    for directory in ["format-1/models", "format-2/models"] {
+    for (directory, _) in RELEASED_MODELS {
         expect_exit(0, &fencepost(&["check", &released(directory)]));
+    }
+}
+
+#[test]
+fn small_released_models_pass_without_warnings() {
+    for name in ["my-lock", "semaphore-refilled", "single"] {
+        let path = released(&format!("format-3/models/{name}.toml"));
+        let text = expect_exit(0, &fencepost(&["check", &path]));
+        assert!(!text.contains("warning"), "{text}");
     }
 }
 
@@ -79,6 +95,16 @@ fn released_schedules_show_their_violation_and_its_fix() {
             "format-2/schedules/restart-forgets-the-fence.toml",
             "on-disk=yes",
         ),
+        ("format-3/schedules/study-guide.toml", "resource.fencing=on"),
+        (
+            "format-3/schedules/kleppmann-2016.toml",
+            "resource.fencing=on",
+        ),
+        (
+            "format-3/schedules/restart-forgets-the-fence.toml",
+            "on-disk=yes",
+        ),
+        ("format-3/schedules/timed.toml", "resource.fencing=on"),
     ] {
         let path = released(schedule);
         expect_exit(1, &fencepost(&["run", &path]));
@@ -260,10 +286,12 @@ fn json_matches_the_released_schemas() {
         "--trace-format=json",
     ];
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
-        let schema = fs::read(released(&format!("format-2/{schema}.schema.json"))).unwrap();
-        let schema: Value = serde_json::from_slice(&schema).unwrap();
         let output = json(&check_text(first_variant(FORMAT_1), options));
-        jsonschema::validate(&schema, &output).unwrap();
+        for release in ["format-2", "format-3"] {
+            let schema = fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
+            let schema: Value = serde_json::from_slice(&schema).unwrap();
+            jsonschema::validate(&schema, &output).unwrap();
+        }
     }
 }
 
@@ -271,7 +299,7 @@ fn json_matches_the_released_schemas() {
 fn released_flags_still_exist() {
     let model = "fencing set variant";
     let search = "engine threads no-reductions max-states max-memory timeout hosts process";
-    let commands: [(&str, &[&str]); 12] = [
+    let commands: [(&str, &[&str]); 13] = [
         (
             "check",
             &[
@@ -285,12 +313,19 @@ fn released_flags_still_exist() {
             "sweep",
             &[model, search, "property formula svg png csv json"],
         ),
+        (
+            "margin",
+            &[model, search, "property resolution from to format"],
+        ),
         ("run", &["fencing set"]),
         ("study", &[search]),
         ("models", &[model, "expanded slots format"]),
         ("new", &[]),
         ("fmt", &["check"]),
-        ("export", &[model, "property format out"]),
+        (
+            "export",
+            &[model, "property bound-counters exact-notices format out"],
+        ),
         ("schema", &[]),
         ("completions", &[]),
         ("man", &["dir"]),
