@@ -4,7 +4,7 @@
 //! [`Group`]s with declared read and write sets: a group behaves identically in all states that
 //! agree on its read set. The tick is partitioned into [`TickPart`]s over disjoint slots.
 
-use crate::property::name::PropertySet;
+use crate::property::name::{Property, PropertySet};
 
 /// A state vector.
 pub type Slots = [u16];
@@ -155,7 +155,7 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn tick_kind(&self) -> TransitionLabel;
     /// The slot with one bit per property that the last transition violated, and those properties
     /// in bit order. It is cleared before each transition. `None` without safety properties.
-    fn violated(&self) -> Option<(u16, Vec<crate::property::Property>)>;
+    fn violated(&self) -> Option<(u16, Vec<Property>)>;
     /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Slots) -> u64;
     /// Every slot that [`NextState::facts`] depends on.
@@ -207,7 +207,7 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AcceptanceCondition {
     /// The property that it violates.
-    pub property: crate::property::Property,
+    pub property: Property,
     /// Facts that all states of the loop have.
     pub with: u64,
     /// Facts that none of them has.
