@@ -60,7 +60,7 @@ pub(crate) fn until_refusal(
     repair: &Arc<Program>,
     property: Property,
 ) -> Result<Execution> {
-    let unfit = |why: &str| Error::setup(format!("the repair {why}; choose another --repair"));
+    let unsuitable = |why: &str| Error::setup(format!("the repair {why}; choose another --repair"));
     let product = Product::new(repair, PropertySet::from_iter([property]));
     let (mut state, mut execution) = (product.initial(), Execution::new(repair));
     for Step { event, .. } in &original.steps {
@@ -70,14 +70,14 @@ pub(crate) fn until_refusal(
         state = product.step(&state, event).map_err(Error::setup)?;
         execution.push(event).map_err(Error::setup)?;
         if state.violated.contains(property) {
-            return Err(unfit(&format!("also violates `{}`", property.name())));
+            return Err(unsuitable(&format!("also violates `{}`", property.name())));
         }
     }
     let is_refusal = |pair| matches!(pair, (Response::Yes, Response::No | Response::Silence));
     let mut steps = original.steps.iter().zip(&execution.steps);
     let last = steps
         .position(|(old, new)| answers(old).zip(answers(new)).any(is_refusal))
-        .ok_or_else(|| unfit("leaves this schedule without a server refusing a request"))?;
+        .ok_or_else(|| unsuitable("leaves this schedule without a server refusing a request"))?;
     execution.steps.truncate(last + 1);
     Ok(execution)
 }

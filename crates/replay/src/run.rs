@@ -81,7 +81,7 @@ impl Replay<'_> {
         let is_race = steps[index.saturating_sub(1)..=index]
             .iter()
             .any(|it| it.has_overdue_lease);
-        judge(result, missed, is_race)
+        classify(result, missed, is_race)
     }
 
     fn start_of(&self, tick: u32) -> Instant {
@@ -172,7 +172,7 @@ impl Replay<'_> {
 
 /// Withholds a step's result if timing could explain it. A late step does not count even if it agrees with the model.
 /// A stall also makes requests fail, so lateness is reported in preference to a failure.
-fn judge(result: Result<()>, missed_timer: Option<String>, is_race: bool) -> Result<()> {
+fn classify(result: Result<()>, missed_timer: Option<String>, is_race: bool) -> Result<()> {
     match (result, missed_timer) {
         (Ok(()) | Err(Error::Diverged(_) | Error::Inconclusive(_)), Some(timer)) => {
             Err(Error::Inconclusive(format!(
@@ -191,23 +191,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_punctual_step_agrees_or_diverges() {
+    fn only_a_step_on_time_agrees_or_diverges() {
         let mismatch = || Err(Error::Diverged(String::new()));
         let late = || Some("lease".to_owned());
-        assert_eq!(judge(Ok(()), None, true), Ok(()));
-        assert_eq!(judge(mismatch(), None, false), mismatch());
+        assert_eq!(classify(Ok(()), None, true), Ok(()));
+        assert_eq!(classify(mismatch(), None, false), mismatch());
         for result in [
-            judge(Ok(()), late(), false),
-            judge(mismatch(), late(), false),
-            judge(mismatch(), None, true),
+            classify(Ok(()), late(), false),
+            classify(mismatch(), late(), false),
+            classify(mismatch(), None, true),
         ] {
             assert!(matches!(result, Err(Error::Inconclusive(_))));
         }
         let failure = || Err(Error::request("interrupted system call"));
-        assert_eq!(judge(failure(), None, false), failure());
+        assert_eq!(classify(failure(), None, false), failure());
         assert_eq!(
-            judge(failure(), late(), false),
-            judge(Ok(()), late(), false)
+            classify(failure(), late(), false),
+            classify(Ok(()), late(), false)
         );
     }
 }

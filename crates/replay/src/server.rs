@@ -40,18 +40,18 @@ impl Server {
             process: None,
             stop_signal,
         };
-        server.hand_over(server.directory.path())?;
+        server.give_to_server_user(server.directory.path())?;
         Ok(server)
     }
 
-    fn hand_over(&self, path: &Path) -> Result<()> {
+    fn give_to_server_user(&self, path: &Path) -> Result<()> {
         chown(path, self.user.as_ref().map(|user| user.uid.as_raw()), None).map_err(Error::setup)
     }
 
     pub(crate) fn write_file(&self, name: &str, content: &str) -> Result<()> {
         let path = self.directory.path().join(name);
         fs::write(&path, content).map_err(Error::setup)?;
-        self.hand_over(&path)
+        self.give_to_server_user(&path)
     }
 
     /// Runs a preparatory command to completion.

@@ -251,7 +251,7 @@ impl<'a> Translator<'a> {
             Observation::Read(..) => self.has_read = true,
             Observation::Wrote { .. } => self.has_written = true,
             Observation::Sent {
-                letter,
+                letter: message,
                 thread,
                 service,
                 operation,
@@ -270,7 +270,7 @@ impl<'a> Translator<'a> {
                         call.operation.name
                     )));
                 }
-                self.pending.insert((letter, server), call);
+                self.pending.insert((message, server), call);
             }
             Observation::Renumbered { from, to }
             | Observation::Doubled {

@@ -140,7 +140,7 @@ fn an_unmapped_operation_is_named_before_a_server_starts() {
 
 #[test]
 #[ignore = "needs servers"]
-fn the_catalogues_marks_are_reproduced_and_their_repairs_refuse() {
+fn marked_counterexamples_are_reproduced_and_repairs_reject_them() {
     let rows: Vec<_> = include_str!("../../../models/replayed.csv")
         .lines()
         .skip(1)
