@@ -15,28 +15,28 @@ use crate::common::effort::cases;
 use crate::process::{command, fencepost, stderr, stdout};
 use random::Style;
 
-/// Lays out a code text, and makes sure that it says the same and stays as it is.
-fn laid_out(code: &str) -> String {
-    let once = format(code).unwrap_or_else(|mistakes| panic!("{mistakes:?}\n{code}"));
+/// Formats code, and checks that this keeps its syntax tree and comments and is idempotent.
+fn format_and_check(code: &str) -> String {
+    let once = format(code).unwrap_or_else(|errors| panic!("{errors:?}\n{code}"));
     assert_eq!(
         tree(&once),
         tree(code),
-        "another tree:\n{code}\n---\n{once}"
+        "different tree:\n{code}\n---\n{once}"
     );
     assert_eq!(
         comments(&once),
         comments(code),
-        "other comments:\n{code}\n---\n{once}"
+        "different comments:\n{code}\n---\n{once}"
     );
     let twice = format(&once).unwrap();
-    assert!(twice == once, "not for good:\n{once}\n---\n{twice}");
+    assert!(twice == once, "not idempotent:\n{once}\n---\n{twice}");
     once
 }
 
-/// The syntax tree without places.
+/// The syntax tree without spans.
 fn tree(code: &str) -> String {
-    let (tree, mistakes) = parse(code);
-    assert_eq!(mistakes, [], "{code}");
+    let (tree, errors) = parse(code);
+    assert_eq!(errors, [], "{code}");
     let tree = format!("{tree:?}");
     let mut parts = tree.split("span: ");
     let mut bare = parts.next().unwrap_or_default().to_string();
@@ -55,9 +55,9 @@ fn in_repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 
-/// Every model file and every piece of the library, from disk.
+/// Every model file and every library component, from disk.
 #[test]
-fn what_the_repository_has_is_laid_out_already() {
+fn the_catalogue_and_library_are_formatted() {
     let mut files = formatted::files(&in_repository("models")).unwrap();
     files.extend(formatted::files(&in_repository("models/library")).unwrap());
     assert!(files.len() > 20, "only {} files", files.len());
@@ -70,7 +70,7 @@ fn what_the_repository_has_is_laid_out_already() {
 }
 
 #[test]
-fn all_code_of_the_repository_says_the_same_when_it_is_laid_out() {
+fn formatting_preserves_the_syntax_tree_of_all_repository_code() {
     let mut codes = 0;
     for file in formatted::files(&in_repository("models"))
         .unwrap()
@@ -79,15 +79,14 @@ fn all_code_of_the_repository_says_the_same_when_it_is_laid_out() {
     {
         let text = fs::read_to_string(&file).unwrap();
         for code in codes_of(&file, &text) {
-            laid_out(code);
+            format_and_check(code);
             codes += 1;
         }
     }
     assert!(codes > 60, "only {codes} texts");
 }
 
-/// Whole files that use all of the language: some of it is not executed yet, and the rest is what the
-/// tests of names and types resolve.
+/// Sample files that together use the whole syntax, including the resolver's test models.
 fn whole_files() -> Vec<PathBuf> {
     let directories = ["tests/language/fmt", "crates/language/src/resolve/tests"];
     let files = directories.map(|path| formatted::files(&in_repository(path)).unwrap());
@@ -108,57 +107,53 @@ fn codes_of<'a>(file: &Path, text: &'a str) -> Vec<&'a str> {
         .collect()
 }
 
-/// The pages around the code stay byte for byte as they are, and the code changes as the snapshot shows.
+/// The TOML around the code is unchanged.
 #[test]
-fn whole_files_are_nearly_laid_out() {
-    let mut told = String::new();
+fn formatting_sample_files_changes_only_the_lines_in_the_snapshot() {
+    let mut report = String::new();
     for file in whole_files() {
         let formatted = Formatted::read(&file).unwrap();
         let before = formatted.before.lines();
         let lines: Vec<_> = before.zip(formatted.after.lines()).collect();
         assert_eq!(lines.len(), formatted.after.lines().count());
-        told += &format!("{}\n", file.file_name().unwrap().display());
+        report += &format!("{}\n", file.file_name().unwrap().display());
         for (before, after) in lines.into_iter().filter(|(before, after)| before != after) {
-            told += &format!("- {before}\n+ {after}\n");
+            report += &format!("- {before}\n+ {after}\n");
         }
     }
-    insta::assert_snapshot!(told);
+    insta::assert_snapshot!("sample_files", report);
 }
 
 proptest! {
     #![proptest_config(cases(16, 256))]
 
-    /// Random programs, messily written.
     #[test]
-    fn random_programs_say_the_same_when_they_are_laid_out(program: u64, style: u64) {
-        laid_out(&random::text(program, style, Style::Any));
+    fn formatting_preserves_the_syntax_tree_of_random_programs(program: u64, style: u64) {
+        format_and_check(&random::text(program, style, Style::Any));
     }
 
-    /// Where only the spaces differ that mean nothing, the outcome is the same.
     #[test]
-    fn how_a_program_was_spaced_does_not_matter(program: u64, one: u64, other: u64) {
-        let one = laid_out(&random::text(program, one, Style::PlainColons));
-        let other = laid_out(&random::text(program, other, Style::PlainColons));
+    fn the_output_does_not_depend_on_input_spacing(program: u64, one: u64, other: u64) {
+        let one = format_and_check(&random::text(program, one, Style::PlainColons));
+        let other = format_and_check(&random::text(program, other, Style::PlainColons));
         prop_assert!(one == other, "{one}\n---\n{other}");
     }
 
-    /// Programs that the short form stands for.
     #[test]
-    fn expanded_models_say_the_same_when_they_are_laid_out(model in crate::common::any_model()) {
+    fn formatting_preserves_the_syntax_tree_of_expanded_short_forms(model in crate::common::any_model()) {
         for source in model.sources.iter() {
-            laid_out(source.code());
+            format_and_check(source.code());
         }
     }
 
-    /// Whatever is given to it, it says no or keeps what it says.
     #[test]
-    fn mutilated_code_is_refused_or_says_the_same(program: u64, style: u64, cut: usize, length in 0..9_usize) {
+    fn code_with_a_deletion_is_rejected_or_keeps_its_syntax_tree(program: u64, style: u64, cut: usize, length in 0..9_usize) {
         let mut text = random::text(program, style, Style::Any);
         let from = cut % text.len();
         let to = (from + length).min(text.len());
         text.replace_range(from..to, "");
         if parse(&text).1.is_empty() {
-            laid_out(&text);
+            format_and_check(&text);
         } else {
             prop_assert!(format(&text).is_err());
         }
@@ -221,7 +216,7 @@ fn with_input(arguments: &[&str], input: &str) -> Output {
 }
 
 #[test]
-fn a_file_is_written_anew_and_then_stays() {
+fn fmt_rewrites_a_file_once() {
     let directory = directory(&[("messy.toml", MESSY), ("neat.toml", NEAT)]);
     let output = run_in(&directory, &["fmt", "messy.toml", "neat.toml"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
@@ -234,7 +229,7 @@ fn a_file_is_written_anew_and_then_stays() {
 }
 
 #[test]
-fn a_check_tells_what_would_change_and_changes_nothing() {
+fn check_prints_a_diff_and_writes_nothing() {
     let directory = directory(&[
         ("messy.toml", MESSY),
         ("neat.toml", NEAT),
@@ -258,7 +253,7 @@ messy.toml:5 would change
 }
 
 #[test]
-fn a_directory_is_searched_for_code_and_nothing_else() {
+fn only_model_and_code_files_in_a_directory_are_formatted() {
     let foreign = "[[package]]\nname   = 'x'\nversion = [\n";
     let untouched = [
         ("Cargo.lock", foreign),
@@ -282,18 +277,18 @@ fn a_directory_is_searched_for_code_and_nothing_else() {
 }
 
 #[test]
-fn a_mistake_is_shown_in_its_place_and_the_file_is_left_alone() {
+fn a_syntax_error_is_located_and_its_file_is_unchanged() {
     let directory = directory(&[("broken.toml", BROKEN), ("messy.toml", MESSY)]);
     for arguments in [&["fmt", "--check"][..], &["fmt"]] {
         let output = run_in(&directory, arguments);
         assert_eq!(output.status.code(), Some(2));
-        let said = stderr(&output);
+        let message = stderr(&output);
         assert!(
-            said.starts_with("error: `any` is a reserved word"),
-            "{said}"
+            message.starts_with("error: `any` is a reserved word"),
+            "{message}"
         );
-        assert!(said.contains("broken.toml:4:12"), "{said}");
-        // The other file is told of, or written, all the same.
+        assert!(message.contains("broken.toml:4:12"), "{message}");
+        // The other file is still reported or rewritten.
         assert!(
             stdout(&output).starts_with("messy.toml"),
             "{}",
@@ -306,7 +301,7 @@ fn a_mistake_is_shown_in_its_place_and_the_file_is_left_alone() {
 }
 
 #[test]
-fn what_is_not_there_is_an_error() {
+fn missing_or_conflicting_inputs_are_errors() {
     let directory = directory(&[("notes.txt", "nothing")]);
     let cases: [(&[&str], &str); 3] = [
         (&["fmt", "nowhere"], "there is no such file or directory"),
@@ -325,7 +320,7 @@ fn what_is_not_there_is_an_error() {
 }
 
 #[test]
-fn standard_input_becomes_standard_output() {
+fn a_dash_formats_standard_input_to_standard_output() {
     for (input, expected) in [
         (MESSY, NEAT),
         (NEAT, NEAT),
@@ -337,11 +332,11 @@ fn standard_input_becomes_standard_output() {
         assert_eq!(stdout(&output), expected);
         let check = with_input(&["fmt", "-", "--check"], input);
         assert_eq!(check.status.code(), Some(i32::from(input != expected)));
-        let told = stdout(&check);
+        let report = stdout(&check);
         assert_eq!(
-            told.starts_with("standard input:"),
+            report.starts_with("standard input:"),
             input != expected,
-            "{told}"
+            "{report}"
         );
     }
     let output = with_input(&["fmt", "-"], "loop\n  wait any any\n");
@@ -356,7 +351,7 @@ fn standard_input_becomes_standard_output() {
 
 #[test]
 #[cfg(unix)]
-fn a_link_stays_a_link() {
+fn formatting_keeps_a_symbolic_link() {
     let directory = directory(&[("real/messy.toml", MESSY)]);
     let link = directory.path().join("link.toml");
     std::os::unix::fs::symlink("real/messy.toml", &link).unwrap();
@@ -367,7 +362,7 @@ fn a_link_stays_a_link() {
 }
 
 #[test]
-fn the_help_says_how_it_ends() {
+fn the_help_lists_examples_and_exit_codes() {
     let output = fencepost(&["fmt", "--help"]);
     assert_eq!(output.status.code(), Some(0));
     let help = stdout(&output);

@@ -1,5 +1,7 @@
 //! Generates randomly formatted programs that are syntactically valid but need not type-check.
 
+use fencepost_test_support::rng::Rng;
+
 /// How a program is written.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Style {
@@ -9,26 +11,26 @@ pub(crate) enum Style {
     PlainColons,
 }
 
-/// The program of this number in the style of that number.
+/// The program of one seed, formatted according to another.
 pub(crate) fn text(program: u64, style: u64, kind: Style) -> String {
-    let items = Author(Dice(program)).items();
-    let mut writer = Writer {
-        dice: Dice(style),
+    let items = Generator(Rng::new(program)).items();
+    let mut printer = Printer {
+        rng: Rng::new(style),
         kind,
         lines: Vec::new(),
     };
-    let margin = writer.dice.below(2) * writer.dice.below(5);
-    writer.block(&items, margin);
-    let line_end = if writer.dice.below(8) == 0 {
+    let margin = printer.rng.below(2) * printer.rng.below(5);
+    printer.block(&items, margin);
+    let line_end = if printer.rng.below(8) == 0 {
         "\r\n"
     } else {
         "\n"
     };
     let line_end = if kind == Style::Any { line_end } else { "\n" };
-    writer.lines.join(line_end)
+    printer.lines.join(line_end)
 }
 
-/// A line and what stands below it.
+/// A line and its nested block.
 enum Node {
     /// Tokens with a space between any two.
     Line(String),
@@ -36,24 +38,6 @@ enum Node {
     Block(String, Vec<Node>),
     /// A label with its first statement behind it, and the others below that.
     Label(String, Vec<Node>),
-}
-
-/// Numbers that follow from a first one (splitmix64).
-struct Dice(u64);
-
-impl Dice {
-    fn below(&mut self, most: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^= mixed >> 31;
-        usize::try_from(mixed % most as u64).unwrap_or(0)
-    }
-
-    fn one<'a>(&mut self, of: &[&'a str]) -> &'a str {
-        of[self.below(of.len())]
-    }
 }
 
 const FIELDS: [&str; 8] = [
@@ -111,10 +95,10 @@ const STATEMENTS: [&str; 28] = [
 
 const WORDS: [&str; 6] = ["a", "load", "acquire", "hand-over", "x_1", "until"];
 
-/// Makes programs up.
-struct Author(Dice);
+/// Generates the tokens and the block structure.
+struct Generator(Rng);
 
-impl Author {
+impl Generator {
     fn items(&mut self) -> Vec<Node> {
         let mut items = Vec::new();
         if self.0.below(3) == 0 {
@@ -137,17 +121,17 @@ impl Author {
         (0..fields).map(field).collect()
     }
 
-    fn statements(&mut self, deep: usize) -> Vec<Node> {
+    fn statements(&mut self, depth: usize) -> Vec<Node> {
         let mut statements = Vec::new();
         for _ in 0..1 + self.0.below(4) {
-            self.statement(deep, &mut statements);
+            self.statement(depth, &mut statements);
         }
         statements
     }
 
-    fn statement(&mut self, deep: usize, into: &mut Vec<Node>) {
-        let deeper = deep.saturating_sub(1);
-        let kind = if deep == 0 { 9 } else { self.0.below(10) };
+    fn statement(&mut self, depth: usize, into: &mut Vec<Node>) {
+        let deeper = depth.saturating_sub(1);
+        let kind = if depth == 0 { 9 } else { self.0.below(10) };
         match kind {
             0 => self.blocks(
                 &["if not ( a or b )", "else if x in q", "else"],
@@ -170,21 +154,21 @@ impl Author {
         }
     }
 
-    fn blocks(&mut self, heads: &[&str], deep: usize, into: &mut Vec<Node>) {
+    fn blocks(&mut self, heads: &[&str], depth: usize, into: &mut Vec<Node>) {
         for head in heads {
-            into.push(Node::Block((*head).into(), self.statements(deep)));
+            into.push(Node::Block((*head).into(), self.statements(depth)));
         }
     }
 }
 
-/// Writes programs down.
-struct Writer {
-    dice: Dice,
+/// Chooses the whitespace and the comments.
+struct Printer {
+    rng: Rng,
     kind: Style,
     lines: Vec<String>,
 }
 
-impl Writer {
+impl Printer {
     fn block(&mut self, nodes: &[Node], indent: usize) {
         for node in nodes {
             self.between(indent);
@@ -192,7 +176,7 @@ impl Writer {
                 Node::Line(tokens) => self.line(tokens, indent),
                 Node::Block(head, block) => {
                     self.line(head, indent);
-                    let deeper = indent + 1 + self.dice.below(4);
+                    let deeper = indent + 1 + self.rng.below(4);
                     self.block(block, deeper);
                 }
                 Node::Label(label, block) => self.label(label, block, indent),
@@ -203,7 +187,7 @@ impl Writer {
     /// The first statement of the block is written behind the label.
     fn label(&mut self, label: &str, block: &[Node], indent: usize) {
         let plain = self.kind == Style::PlainColons;
-        let gap = if plain { 1 } else { self.dice.below(4) };
+        let gap = if plain { 1 } else { self.rng.below(4) };
         let column = indent + label.len() + 1 + gap;
         let first = self.lines.len();
         let kind = std::mem::replace(&mut self.kind, Style::PlainColons);
@@ -228,25 +212,25 @@ impl Writer {
             last = token.chars().last().unwrap_or(' ');
         }
         if self.kind == Style::Any {
-            line += &" ".repeat(self.dice.below(3));
-            if self.dice.below(4) == 0 {
+            line += &" ".repeat(self.rng.below(3));
+            if self.rng.below(4) == 0 {
                 line += self
-                    .dice
+                    .rng
                     .one(&["# why", "#", "## no  heading", "# a: b # c"]);
-                line += &" ".repeat(self.dice.below(3));
+                line += &" ".repeat(self.rng.below(3));
             }
         }
         self.lines.push(line);
     }
 
-    /// How many spaces stand between two tokens that end and begin so.
+    /// The number of spaces between tokens with these adjacent characters.
     fn gap(&mut self, last: char, first: char) -> usize {
         if last == ':' && self.kind == Style::PlainColons {
             return 1;
         }
         let needs_one = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
         let is_needed = (needs_one(last) && needs_one(first)) || (last == '.' && first == '.');
-        usize::from(is_needed) + self.dice.below(3)
+        usize::from(is_needed) + self.rng.below(3)
     }
 
     /// Blank lines and comments before a line.
@@ -254,15 +238,15 @@ impl Writer {
         if self.kind == Style::PlainColons {
             return;
         }
-        for _ in 0..self.dice.below(2) * self.dice.below(4) {
-            let line = match self.dice.below(3) {
-                0 => " ".repeat(self.dice.below(3)),
+        for _ in 0..self.rng.below(2) * self.rng.below(4) {
+            let line = match self.rng.below(3) {
+                0 => " ".repeat(self.rng.below(3)),
                 1 => format!("{:indent$}# here", ""),
                 _ => format!(
                     "{:width$}{}",
                     "",
-                    self.dice.one(&["# anywhere", "## heading", "#"]),
-                    width = self.dice.below(40)
+                    self.rng.one(&["# anywhere", "## heading", "#"]),
+                    width = self.rng.below(40)
                 ),
             };
             self.lines.push(line);
