@@ -1,4 +1,4 @@
-//! Random program generators, fixtures and test sizes, shared by the tests of all crates.
+//! Random model files, the catalogue and test sizes, shared by the tests of all crates.
 
 #![allow(missing_docs, clippy::unwrap_used, reason = "test code")]
 
@@ -6,8 +6,6 @@ pub mod catalogue;
 pub mod effort;
 pub mod memory;
 pub mod random_model;
-pub mod random_program;
 pub mod random_property;
 pub mod random_sharing;
 pub mod rng;
-pub mod study_guide;

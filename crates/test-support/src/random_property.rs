@@ -30,9 +30,9 @@ const ATOMS: [(&str, &str); 30] = [
     ("  seen:", "all n in s.seen: n > 0"),
     ("  alive:", "s.alive[c]"),
     ("  book:", "length of s.book is 1"),
-    ("  now-served:", "s.now-served.who is c"),
+    ("  being-served:", "s.being-served.who is c"),
     ("  primary:", "s.primary is up"),
-    ("  leader:", "lock.leader is nobody"),
+    ("  leader:", "s.leader is nobody"),
     ("  turns:", "c.turns is 1"),
     ("  deadline:", "c.deadline is running"),
     ("  job:", "c.job is none"),
@@ -47,27 +47,35 @@ const ASSERTIONS: [&str; 4] = [
     "left of owner is not 1",
 ];
 
-/// A model with assertions and one property of each kind.
+/// A tick model with assertions and one property of each kind.
 pub fn text(seed: u64) -> String {
+    with_properties(seed, false)
+}
+
+/// The same for a timed model.
+pub fn timed(seed: u64) -> String {
+    random_model::in_seconds(&with_properties(seed, true))
+}
+
+fn with_properties(seed: u64, is_timed: bool) -> String {
+    let is_allowed = |condition: &&str| !is_timed || !condition.contains("left of");
+    let assertions: Vec<_> = ASSERTIONS.into_iter().filter(is_allowed).collect();
     let mut rng = Rng::new(seed ^ 0x5052_4F50);
-    let assertion = format!("operation second\n  assert {}\n", rng.one(&ASSERTIONS));
-    let crash = rng.one(&[
-        "",
-        "",
-        "",
-        "worker.crash = 1\n",
-        "worker.restart = 1\n",
-        "lock.crash = 1\n",
-    ]);
-    let mut text = random_model::text(seed)
+    let assertion = format!("operation second\n  assert {}\n", rng.one(&assertions));
+    let mut text = random_model::in_ticks(seed, is_timed)
         .replace("operation second\n", &assertion)
         .replace("  warned = yes\n", "  assert not warned\n  warned = yes\n")
         .replace(
             "    awake = not awake\n",
             "    s2: awake = not awake\n    assert awake\n",
-        )
-        .replace("[adversary]\n", &format!("[adversary]\n{crash}"));
-    let usable = ATOMS.iter().filter(|it| text.contains(it.0));
+        );
+    // The store can have variables with the same names as the lock's.
+    let (lock, rest) = text.split_once("[service.store]").unwrap();
+    let (_, worker) = rest.split_once("[client.worker]").unwrap();
+    let usable = ATOMS
+        .iter()
+        .filter(|it| is_allowed(&it.1))
+        .filter(|it| lock.contains(it.0) || worker.contains(it.0));
     // The atoms that few models allow get more weight.
     let atoms: Vec<_> = usable
         .flat_map(|it| vec![it.1; if it.0.is_empty() { 1 } else { 3 }])

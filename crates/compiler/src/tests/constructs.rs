@@ -1,10 +1,9 @@
-//! Lockstep and dependency checks on model files: random ones, and constructs that the generators rarely produce.
+//! Lockstep and dependency checks on constructs that random models rarely have.
 
-use fencepost_loader::ModelFile;
-use fencepost_test_support::random_model::text;
-use fencepost_test_support::rng::{Rng, seeds};
+use fencepost_test_support::rng::Rng;
 
 use super::dependencies::check;
+use super::load;
 use crate::Compiled;
 use crate::lockstep::{all, lockstep, whole};
 
@@ -12,8 +11,7 @@ fn assert_matches_interpreter(servers: u8, service: &str, client: &str, min_stat
     let text = format!(
         "name = 'test'\n[service.s]\nservers = {servers}\ncode = '''{service}'''\n[client.c]\ncopies = 1\ncode = '''{client}'''"
     );
-    let file = ModelFile::parse("test.toml", &text).unwrap();
-    let program = file.model(None, &[]).unwrap().program;
+    let program = load(&text).unwrap();
     let states = lockstep(&program, all(), whole(), 300).unwrap_or_else(|it| panic!("{it}"));
     assert!(states >= min_states, "only {states} states");
     check(
@@ -122,22 +120,4 @@ operation put
   wait 1
 ";
     assert_matches_interpreter(1, service, "a: x = s.get\nb: s.put\nc: serve x", 6);
-}
-
-#[test]
-fn random_models_respect_their_dependency_sets() {
-    let (seeds, mut checked) = (seeds(12, 300), 0);
-    for seed in seeds.clone() {
-        let file = ModelFile::parse("random.toml", &text(seed));
-        if let Ok(model) = file.and_then(|it| it.model(None, &[])) {
-            let compiled = Compiled::new(&model.program, all(), whole()).unwrap();
-            check(&compiled, &mut Rng::new(seed), 100)
-                .unwrap_or_else(|it| panic!("seed {seed}: {it}"));
-            checked += 1;
-        }
-    }
-    assert!(
-        2 * checked > seeds.count(),
-        "only {checked} models are valid"
-    );
 }

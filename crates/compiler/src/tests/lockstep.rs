@@ -1,15 +1,15 @@
 //! The compiler against the interpreter, on random programs.
 
-use fencepost_test_support::random_program::each;
 use fencepost_test_support::rng::seeds;
 
+use super::each_random_program;
 use crate::lockstep::{all, lockstep, whole};
 
 #[test]
-fn random_programs_are_compiled_as_they_are_interpreted() {
+fn compiled_random_programs_match_the_interpreter() {
     let seeds = seeds(20, 300);
     let count = seeds.clone().count();
-    let walked = each(seeds, |program| lockstep(program, all(), whole(), 500));
-    let states: usize = walked.iter().sum();
+    let compared = each_random_program(seeds, |program| lockstep(program, all(), whole(), 500));
+    let states: usize = compared.iter().sum();
     assert!(states > 10 * count, "{states}");
 }

@@ -1,18 +1,16 @@
 //! The compiler's reductions and dependency matrix on the study guide's model.
 
-use std::sync::Arc;
-
 use fencepost_semantics::naive::{SearchSummary, walk};
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_test_support::study_guide::{Fencing, program};
 
+use super::study_guide;
 use crate::{Compiled, Options};
 
-fn explore(servers: u8, fencing: Fencing, options: Options) -> (Compiled, SearchSummary) {
-    let program = Arc::new(program(2, servers, 10, fencing));
+fn explore(servers: u8, fencing: &str, options: Options) -> (Compiled, SearchSummary) {
+    let program = study_guide(servers, 10, fencing);
     let compiled = Compiled::new(&program, safety_properties(), options).expect("it compiles");
-    let summary = walk(&compiled, 1_000_000).expect("no error of the model");
+    let summary = walk(&compiled, 1_000_000).expect("no model error");
     assert!(!compiled.has_lagged() && !compiled.is_underived());
     (compiled, summary)
 }
@@ -23,27 +21,27 @@ fn dead_variable_reset_saves_states_and_keeps_verdicts() {
         forgets: false,
         ..Options::default()
     };
-    let (_, kept) = explore(5, Fencing::Reads, options);
-    let (_, reduced) = explore(5, Fencing::Reads, Options::default());
+    let (_, kept) = explore(5, "reads", options);
+    let (_, reduced) = explore(5, "reads", Options::default());
     assert!(kept.states > 2 * reduced.states);
     assert_eq!((kept.violated, reduced.violated), (0, 0));
 }
 
 #[test]
 fn merging_servers_keeps_the_state_space() {
-    for fencing in [Fencing::Off, Fencing::On, Fencing::Reads] {
-        let (one, alone) = explore(1, fencing, Options::default());
+    for fencing in ["off", "on", "reads"] {
+        let (one, single) = explore(1, fencing, Options::default());
         for servers in [3, 5] {
-            let (merged, as_one) = explore(servers, fencing, Options::default());
-            assert_eq!(as_one, alone);
+            let (merged, merged_summary) = explore(servers, fencing, Options::default());
+            assert_eq!(merged_summary, single);
             assert_eq!(merged.slots(), one.slots());
         }
         let each = Options {
             merges_servers: false,
             ..Options::default()
         };
-        let (several, apart) = explore(3, fencing, each);
-        assert_eq!(apart, alone);
+        let (several, unmerged) = explore(3, fencing, each);
+        assert_eq!(unmerged, single);
         assert!(several.slots().len() > one.slots().len());
         assert_eq!(several.like_servers(), [0]);
     }
@@ -55,7 +53,7 @@ fn deriving_promises_keeps_the_state_space() {
         derives_promises: false,
         ..Options::default()
     };
-    for fencing in [Fencing::On, Fencing::Reads] {
+    for fencing in ["on", "reads"] {
         let (derived, less) = explore(3, fencing, Options::default());
         let (_, more) = explore(3, fencing, stored);
         assert_eq!(less, more);
@@ -71,7 +69,7 @@ fn no_group_reads_the_remaining_lease() {
             merges_servers,
             ..Options::default()
         };
-        let (compiled, _) = explore(3, Fencing::Reads, options);
+        let (compiled, _) = explore(3, "reads", options);
         for group in compiled.groups() {
             let names = group
                 .reads
@@ -85,13 +83,13 @@ fn no_group_reads_the_remaining_lease() {
 
 #[test]
 fn copies_of_a_client_are_interchangeable() {
-    let (compiled, _) = explore(1, Fencing::On, Options::default());
+    let (compiled, _) = explore(1, "on", Options::default());
     assert_eq!(compiled.like_clients(), [vec![0, 1]]);
 }
 
 #[test]
-fn every_line_of_the_guide_is_covered() {
-    let (compiled, _) = explore(1, Fencing::Reads, Options::default());
+fn the_search_executes_every_instruction() {
+    let (compiled, _) = explore(1, "reads", Options::default());
     let mut never = Vec::new();
     for (number, code) in (0u16..).zip(&compiled.program().codes) {
         for (pc, line) in (0u16..).zip(&code.lines) {
@@ -104,9 +102,9 @@ fn every_line_of_the_guide_is_covered() {
 }
 
 #[test]
-fn dependency_matrix() {
-    let (compiled, _) = explore(5, Fencing::Reads, Options::default());
-    insta::assert_snapshot!(compiled.describe().text());
+fn the_dependency_matrix_matches_its_snapshot() {
+    let (compiled, _) = explore(5, "reads", Options::default());
+    insta::assert_snapshot!("dependency_matrix", compiled.describe().text());
 }
 
 /// The safety properties about grants and the protected value.

@@ -126,11 +126,10 @@ fn agrees_on_safety(program: &Arc<Program>, all: &Outcome) -> Result<(), String>
 #[test]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
     let compared = each_seed(seeds(8, 200), |seed| {
-        let text = in_seconds(&if seed % 2 == 0 {
-            Protocol::new(seed).text()
-        } else {
-            random_model::text(seed)
-        });
+        let text = match seed % 4 {
+            0 | 3 => in_seconds(&Protocol::new(seed).text()),
+            _ => random_model::timed(seed),
+        };
         let Ok(model) = model(&text) else {
             return Ok(false);
         };
@@ -160,10 +159,8 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
 #[test]
 fn zones_agree_with_a_grid_on_single_properties() {
     let compared = each_seed(seeds(4, 60), |seed| {
-        let text = in_seconds(&random_property::text(seed));
-        let Ok(model) = model(&text) else {
-            return Ok(0);
-        };
+        let text = random_property::timed(seed);
+        let model = model(&text)?;
         let stated = PropertyId::stated_in(&model.program)
             .into_iter()
             .map(|it| it.select(&model.program).unwrap());

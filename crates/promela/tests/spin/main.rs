@@ -12,9 +12,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{
-    catalogue, random_model, random_program, random_property, random_sharing,
-};
+use fencepost_test_support::{catalogue, random_model, random_property, random_sharing};
 
 use self::harness::{Spin, Summary, compare};
 
@@ -294,23 +292,17 @@ fn spin_agrees_under_each_fault() {
 #[test]
 #[ignore = "needs spin and cc"]
 fn spin_agrees_on_random_programs() {
-    let asked = Property::ALL.into_iter().collect();
-    assert_most_are_complete(&each_seed(seeds(0, 16), |seed| {
-        compare(&random_program::program(seed), asked, &Reference, 5_000)
-    }));
-}
-
-#[test]
-#[ignore = "needs spin and cc"]
-fn spin_agrees_on_random_models() {
-    assert_most_are_complete(&each_seed(seeds(0, 12), |seed| {
-        let file = ModelFile::parse("random.toml", &random_model::text(seed));
-        match file.and_then(|it| it.model(None, &[])) {
-            Ok(model) if !model.program.has_ambiguous_snapshots() => {
-                compare(&model.program, safety(&model), &Reference, 5_000)
-            }
-            _ => Ok(None),
+    assert_most_are_complete(&each_seed(seeds(0, 28), |seed| {
+        let model = model(&random_model::text(seed));
+        if model.program.has_ambiguous_snapshots() {
+            return Ok(None);
         }
+        // Every other program also gets the monitors of the properties that do not apply to it.
+        let asked = match seed % 2 {
+            0 => Property::ALL.into_iter().collect(),
+            _ => safety(&model),
+        };
+        compare(&model.program, asked, &Reference, 5_000)
     }));
 }
 
@@ -318,10 +310,9 @@ fn spin_agrees_on_random_models() {
 #[ignore = "needs spin and cc"]
 fn spin_agrees_on_random_user_properties() {
     assert_most_are_complete(&each_seed(seeds(0, 8), |seed| {
-        let file = ModelFile::parse("random.toml", &random_property::text(seed));
-        let Ok(program) = file.and_then(|it| it.program(None, &[])) else {
-            return Ok(None);
-        };
+        let program = parse(&random_property::text(seed))
+            .program(None, &[])
+            .unwrap();
         let name =
             ["assertions", "always", "reachable", "deadline"][usize::try_from(seed % 4).unwrap()];
         let program = PropertyId::from_name(name).select(&program).unwrap();

@@ -50,7 +50,7 @@ enum Effect {
     Forget,
     Join,
     /// Violates a property if the client's counter is stale.
-    Judge(u16),
+    CheckFresh(u16),
     /// Conditionally writes a slot without reading it.
     Write(u16),
 }
@@ -62,7 +62,7 @@ struct Random {
     slots: Vec<Slot>,
     groups: Vec<Group>,
     /// The client, server and command of each group.
-    does: Vec<(u16, u16, Command)>,
+    commands: Vec<(u16, u16, Command)>,
     parts: Vec<TickPart>,
     tick_reads: SlotSet,
     dues: Vec<SlotSet>,
@@ -82,22 +82,22 @@ const FIRST: u16 = 5;
 /// Encoding offsets of server and client counters.
 const OFFSETS: [u16; 2] = [1, 2];
 const FRESH: u16 = 9;
-const PLACES: u16 = 4;
+const LOCATIONS: u16 = 4;
 /// Larger programs are skipped.
 const MAX_STATES: usize = 3_000;
 
 struct Rng(u64);
 
 impl Rng {
-    fn roll(&mut self) -> u64 {
+    fn next(&mut self) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
         self.0.wrapping_mul(0x2545_F491_4F6C_DD1D) >> 33
     }
 
-    fn below(&mut self, sides: u16) -> u16 {
-        u16::try_from(self.roll() % u64::from(sides)).unwrap()
+    fn below(&mut self, bound: u16) -> u16 {
+        u16::try_from(self.next() % u64::from(bound)).unwrap()
     }
 
     fn happens(&mut self, percent: u16) -> bool {
@@ -123,7 +123,7 @@ impl Random {
             servers,
             slots: Vec::new(),
             groups: Vec::new(),
-            does: Vec::new(),
+            commands: Vec::new(),
             parts: Vec::new(),
             tick_reads: Vec::new(),
             dues: Vec::new(),
@@ -143,13 +143,13 @@ impl Random {
         {
             slot.most |= [0, 255, u16::MAX][usize::try_from(seed % 3).unwrap()];
         }
-        let commands: Vec<Vec<Command>> = (0..PLACES)
+        let commands: Vec<Vec<Command>> = (0..LOCATIONS)
             .map(|_| (0..1 + rng.below(2)).map(|_| command(&mut rng)).collect())
             .collect();
         for client in 0..clients {
-            for (place, commands) in (0..).zip(&commands) {
+            for (location, commands) in (0..).zip(&commands) {
                 for command in commands {
-                    (0..servers).for_each(|server| random.add(client, server, place, command));
+                    (0..servers).for_each(|server| random.add(client, server, location, command));
                 }
             }
         }
@@ -206,8 +206,8 @@ impl Random {
         for client in 0..u8::try_from(self.clients).unwrap() {
             let owner = Owner::Client(client);
             add(
-                format!("{client}.place"),
-                PLACES - 1,
+                format!("{client}.location"),
+                LOCATIONS - 1,
                 owner,
                 SlotType::Plain,
             );
@@ -237,7 +237,7 @@ impl Random {
         }
     }
 
-    fn add(&mut self, client: u16, server: u16, place: u16, command: &Command) {
+    fn add(&mut self, client: u16, server: u16, location: u16, command: &Command) {
         let (c, s) = (self.client(client), self.server(server));
         let mut reads = BTreeSet::from([c, c + 1]);
         let mut writes = BTreeSet::from([c, c + 1, VIOLATED, HOLDERS]);
@@ -265,7 +265,7 @@ impl Random {
                     reads.insert(MEMBERS);
                     writes.insert(MEMBERS);
                 }
-                Effect::Judge(_) => reads.extend([c + 3, s + 2]),
+                Effect::CheckFresh(_) => reads.extend([c + 3, s + 2]),
                 Effect::Write(_) => {
                     reads.insert(WORD);
                     writes.insert(c + 4);
@@ -273,12 +273,12 @@ impl Random {
             }
         }
         self.groups.push(Group {
-            label: format!("{client} at {place} with {server}"),
+            label: format!("{client} at {location} with {server}"),
             reads: reads.into_iter().collect(),
             writes: writes.into_iter().collect(),
-            needs: [(c, place), (c + 1, 0)][..1 + usize::from(place % 2)].to_vec(),
+            needs: [(c, location), (c + 1, 0)][..1 + usize::from(location % 2)].to_vec(),
         });
-        self.does.push((client, server, command.clone()));
+        self.commands.push((client, server, command.clone()));
     }
 
     fn add_loop(&mut self, rng: &mut Rng) {
@@ -318,13 +318,13 @@ fn command(rng: &mut Rng) -> Command {
         4 | 5 => Effect::Copy,
         6 => Effect::Note,
         7 => [Effect::Forget, Effect::Join][usize::from(rng.below(2))],
-        8 => Effect::Judge(1 + rng.below(2)),
+        8 => Effect::CheckFresh(1 + rng.below(2)),
         _ => Effect::Write(rng.below(3)),
     });
     Command {
         effects: effects.collect(),
         guard,
-        to: rng.below(PLACES),
+        to: rng.below(LOCATIONS),
         faults: rng.happens(20).into(),
         marks: 1 << rng.below(6),
     }
@@ -354,7 +354,7 @@ impl NextState for Random {
         state: &Slots,
         visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<(), String> {
-        let (client, server, command) = &self.does[group];
+        let (client, server, command) = &self.commands[group];
         let (c, s) = (
             usize::from(self.client(*client)),
             usize::from(self.server(*server)),
@@ -386,8 +386,8 @@ impl NextState for Random {
                 Effect::Note => next[usize::from(NEWEST)] = state[s + 2],
                 Effect::Forget => next[c + 3] = 0,
                 Effect::Join => next[usize::from(MEMBERS)] ^= 1 << client,
-                Effect::Judge(bit) if newer => next[usize::from(VIOLATED)] |= bit,
-                Effect::Judge(_) => {}
+                Effect::CheckFresh(bit) if newer => next[usize::from(VIOLATED)] |= bit,
+                Effect::CheckFresh(_) => {}
                 Effect::Write(number) => {
                     if state[usize::from(WORD)] == 0 {
                         next[c + 4] = *number;
@@ -405,7 +405,7 @@ impl NextState for Random {
         };
         visit(kind, &next);
         if command.effects.len() == 3 {
-            next[c] = (command.to + 1) % PLACES;
+            next[c] = (command.to + 1) % LOCATIONS;
             visit(kind, &next);
         }
         Ok(())
@@ -556,21 +556,21 @@ impl fencepost_semantics::space::StateSpace for Naive {
 }
 
 /// Whether an accepting cycle exists, by Kosaraju's algorithm.
-fn has_loop(
+fn has_accepting_cycle(
     naive: &Naive,
     space: &sequential::Explored<Vec<u16>>,
-    wanted: &AcceptanceCondition,
+    condition: &AcceptanceCondition,
 ) -> bool {
     let mut graph = DiGraph::<(), u32, usize>::default();
     (0..space.len()).for_each(|_| _ = graph.add_node(()));
     let may = |number: usize| {
         let facts = naive.0.facts(space.state(number));
-        facts & wanted.with == wanted.with && facts & wanted.without == 0
+        facts & condition.with == condition.with && facts & condition.without == 0
     };
     for from in (0..space.len()).filter(|number| may(*number)) {
         for (kind, next) in naive.successors(space.state(from)) {
             let to = space.number(&next).unwrap();
-            if may(to) && kind.faults == 0 && kind.marks & wanted.never == 0 {
+            if may(to) && kind.faults == 0 && kind.marks & condition.never == 0 {
                 graph.add_edge(NodeIndex::new(from), NodeIndex::new(to), kind.marks);
             }
         }
@@ -588,8 +588,8 @@ fn has_loop(
             .map(|state| naive.0.facts(space.state(state.index())));
         let facts = states.fold(0, |all, facts| all | facts);
         !marks.is_empty()
-            && wanted.each.iter().all(|each| all & each != 0)
-            && wanted
+            && condition.each.iter().all(|each| all & each != 0)
+            && condition
                 .fair
                 .iter()
                 .all(|(some, fact)| all & some != 0 || facts & fact != 0)
@@ -597,7 +597,11 @@ fn has_loop(
 }
 
 /// Replays a lasso. Returns its cost and the cycle's first state, last state, marks and facts.
-fn follow(naive: &Naive, choices: &[usize], from: usize) -> (Cost, Vec<u16>, Vec<u16>, u32, u64) {
+fn replay_lasso(
+    naive: &Naive,
+    choices: &[usize],
+    from: usize,
+) -> (Cost, Vec<u16>, Vec<u16>, u32, u64) {
     let mut state = naive.0.initial();
     let mut entry = state.clone();
     let (mut cost, mut marks, mut facts) = (Cost::default(), 0, 0);
@@ -618,7 +622,7 @@ fn follow(naive: &Naive, choices: &[usize], from: usize) -> (Cost, Vec<u16>, Vec
 }
 
 fn search(
-    rules: &Arc<dyn NextState>,
+    system: &Arc<dyn NextState>,
     threads: usize,
     reductions: Reductions,
 ) -> Result<SearchResult, Failure> {
@@ -626,12 +630,12 @@ fn search(
         threads,
         reductions,
     };
-    parallel.explore(rules, &Limits::default())
+    parallel.explore(system, &Limits::default())
 }
 
 /// Searches with full symmetry, then without client symmetry if a property stays open.
-fn reduced(rules: &Arc<dyn NextState>, threads: usize) -> SearchResult {
-    let found = search(rules, threads, Reductions::ALL).unwrap();
+fn reduced(system: &Arc<dyn NextState>, threads: usize) -> SearchResult {
+    let found = search(system, threads, Reductions::ALL).unwrap();
     if found.open.is_empty() {
         return found;
     }
@@ -639,12 +643,12 @@ fn reduced(rules: &Arc<dyn NextState>, threads: usize) -> SearchResult {
         clients: false,
         ..Reductions::ALL
     };
-    search(rules, threads, by_name).unwrap()
+    search(system, threads, by_name).unwrap()
 }
 
 fn check(seed: u64) -> usize {
-    let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
-    let naive = Naive(Arc::clone(&rules));
+    let system: Arc<dyn NextState> = Arc::new(Random::new(seed));
+    let naive = Naive(Arc::clone(&system));
     let enough = |progress: crate::Progress| {
         (progress.states > MAX_STATES).then_some(Limit::States(MAX_STATES))
     };
@@ -659,7 +663,7 @@ fn check(seed: u64) -> usize {
             (1, Reductions::ALL),
         ]
         .into_iter()
-        .map(|(threads, reductions)| search(&rules, threads, reductions).unwrap_err())
+        .map(|(threads, reductions)| search(&system, threads, reductions).unwrap_err())
         .collect();
         assert!(
             actual.iter().all(|failure| failure.cause == Cause::Model),
@@ -675,21 +679,21 @@ fn check(seed: u64) -> usize {
     };
     let mut known = HashMap::new();
     for threads in [1, 2, 3] {
-        let found = search(&rules, threads, Reductions::NONE).unwrap();
+        let found = search(&system, threads, Reductions::NONE).unwrap();
         assert_eq!(found.states, space.len(), "seed {seed}, {threads} threads");
         assert_eq!(
             found.transitions, space.transitions,
             "seed {seed}, {threads} threads"
         );
-        compare(&naive, &space, &rules, &found, seed);
+        compare(&naive, &space, &system, &found, seed);
         for (property, choices) in &found.violations {
             let known = known.entry(*property).or_insert_with(|| choices.clone());
             assert_eq!(known, choices, "seed {seed}, {threads} threads");
         }
     }
-    let reduced = self::reduced(&rules, 1);
+    let reduced = self::reduced(&system, 1);
     assert!(reduced.states <= space.len());
-    compare(&naive, &space, &rules, &reduced, seed);
+    compare(&naive, &space, &system, &reduced, seed);
     for property in [Property::TokenOrder, Property::StaleOverwrite] {
         assert_eq!(
             known.get(&property),
@@ -697,7 +701,7 @@ fn check(seed: u64) -> usize {
             "seed {seed}"
         );
     }
-    let again = self::reduced(&rules, 2);
+    let again = self::reduced(&system, 2);
     assert_eq!(
         (again.states, again.transitions, again.violations),
         (reduced.states, reduced.transitions, reduced.violations),
@@ -709,7 +713,7 @@ fn check(seed: u64) -> usize {
 fn compare(
     naive: &Naive,
     space: &sequential::Explored<Vec<u16>>,
-    rules: &Arc<dyn NextState>,
+    system: &Arc<dyn NextState>,
     found: &SearchResult,
     seed: u64,
 ) {
@@ -723,24 +727,24 @@ fn compare(
             .map(|found| found.choices.clone());
         assert_eq!(actual, best, "seed {seed}, {property:?}");
     }
-    let wanted = &rules.loops()[0];
-    let lasso = found.violations.get(&wanted.property);
+    let condition = &system.loops()[0];
+    let lasso = found.violations.get(&condition.property);
     assert_eq!(
         lasso.is_some(),
-        has_loop(naive, space, wanted),
-        "seed {seed}, {wanted:?}"
+        has_accepting_cycle(naive, space, condition),
+        "seed {seed}, {condition:?}"
     );
     if let Some(lasso) = lasso {
         let from = lasso.loop_from.unwrap();
         assert!(from < lasso.choices.len());
-        let (_, entry, end, marks, facts) = follow(naive, &lasso.choices, from);
+        let (_, entry, end, marks, facts) = replay_lasso(naive, &lasso.choices, from);
         assert_eq!(entry, end, "seed {seed}");
-        assert!(marks & wanted.never == 0, "seed {seed}");
+        assert!(marks & condition.never == 0, "seed {seed}");
         assert!(
-            wanted.each.iter().all(|each| marks & each != 0),
+            condition.each.iter().all(|each| marks & each != 0),
             "seed {seed}"
         );
-        let mut fair = wanted.fair.iter();
+        let mut fair = condition.fair.iter();
         assert!(
             fair.all(|(some, fact)| marks & some != 0 || facts & fact != 0),
             "seed {seed}"
@@ -749,7 +753,7 @@ fn compare(
 }
 
 #[test]
-fn random_programs_are_searched_as_the_naive_walk_does() {
+fn matches_the_sequential_search_on_random_systems() {
     let sizes: Vec<_> = (0..scale(12, 150)).map(check).collect();
     let compared = sizes.iter().filter(|states| **states > 0).count();
     assert!(3 * compared > sizes.len(), "{sizes:?}");
@@ -759,7 +763,7 @@ fn random_programs_are_searched_as_the_naive_walk_does() {
     );
 }
 
-/// Random rules with several families of loops per property, one of them with a fact per client.
+/// A random system with several families of loops per property, one of them with a fact per client.
 fn with_many_loops(seed: u64) -> Random {
     let mut random = Random::new(seed);
     let mut rng = Rng(seed + 1);
@@ -775,11 +779,13 @@ fn with_many_loops(seed: u64) -> Random {
     });
     random.loops.extend(per_client);
     random.loops[0].property = Property::BeliefWithoutEnd;
-    // Decision diagrams need rules without errors, derived slots or safety violations.
+    // Decision diagrams need a system without errors, derived slots or safety violations.
     random.fails = false;
     random.derived.clear();
-    for (_, _, command) in &mut random.does {
-        command.effects.retain(|it| !matches!(it, Effect::Judge(_)));
+    for (_, _, command) in &mut random.commands {
+        command
+            .effects
+            .retain(|it| !matches!(it, Effect::CheckFresh(_)));
     }
     random
 }
@@ -792,16 +798,16 @@ fn all_engines_agree_on_properties_with_several_loops() {
     };
     let mut verdicts = BTreeSet::new();
     for seed in 0..100 {
-        let rules: Arc<dyn NextState> = Arc::new(with_many_loops(seed));
-        let naive = Naive(Arc::clone(&rules));
+        let system: Arc<dyn NextState> = Arc::new(with_many_loops(seed));
+        let naive = Naive(Arc::clone(&system));
         let plain = crate::reference::walk(&naive, PropertySet::EMPTY, &limits).unwrap();
         if plain.cut_off.is_some() {
             continue;
         }
         let violated: PropertySet = plain.violations.keys().copied().collect();
         for found in [
-            search(&rules, 1, Reductions::NONE).unwrap(),
-            reduced(&rules, 2),
+            search(&system, 1, Reductions::NONE).unwrap(),
+            reduced(&system, 2),
         ] {
             assert!(
                 found.violations.keys().eq(plain.violations.keys()),
@@ -812,10 +818,10 @@ fn all_engines_agree_on_properties_with_several_loops() {
                 assert_eq!(fast.loop_from, plain.loop_from, "seed {seed}");
             }
         }
-        let symbolic = crate::symbolic::explore(&*rules, &Limits::default()).unwrap();
+        let symbolic = crate::symbolic::explore(&*system, &Limits::default()).unwrap();
         assert_eq!(symbolic.open, violated, "seed {seed}");
         verdicts.extend(
-            rules
+            system
                 .loops()
                 .iter()
                 .map(|it| (it.property, violated.contains(it.property))),
@@ -831,18 +837,18 @@ fn host() -> String {
 }
 
 /// The results of a two-process cluster.
-fn together(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
+fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
     let hosts = [host(), host()].join("\n");
-    let take_part = |process: usize| {
+    let run_process = |process: usize| {
         let cluster = cluster::Cluster::from_list(&hosts, process).unwrap();
         let session = cluster.meet(2, &Limits::default(), &|_| {}).unwrap();
         let search = |seed| {
-            let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
+            let system: Arc<dyn NextState> = Arc::new(Random::new(seed));
             let parallel = ParallelSearch {
                 threads: 2,
                 reductions: Reductions::NONE,
             };
-            let found = parallel.explore_together(&rules, &Limits::default(), &session);
+            let found = parallel.explore_together(&system, &Limits::default(), &session);
             found.transpose()
         };
         let found: Vec<_> = seeds.clone().map(search).collect();
@@ -850,20 +856,20 @@ fn together(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
         found
     };
     std::thread::scope(|scope| {
-        let other = scope.spawn(|| take_part(1));
-        let found = take_part(0);
+        let other = scope.spawn(|| run_process(1));
+        let found = run_process(0);
         assert!(other.join().unwrap().iter().all(Option::is_none));
         found.into_iter().flatten().collect()
     })
 }
 
 #[test]
-fn two_processes_find_what_one_finds() {
+fn a_two_process_cluster_matches_a_single_process() {
     let alone = (0..12).map(|seed| {
-        let rules: Arc<dyn NextState> = Arc::new(Random::new(seed));
-        search(&rules, 1, Reductions::NONE)
+        let system: Arc<dyn NextState> = Arc::new(Random::new(seed));
+        search(&system, 1, Reductions::NONE)
     });
-    let both = together(0..12);
+    let both = search_in_cluster(0..12);
     assert_eq!(both.len(), 12);
     for (one, two) in alone.zip(both) {
         match (one, two) {
@@ -881,7 +887,7 @@ fn two_processes_find_what_one_finds() {
 
 #[test]
 fn a_reached_limit_is_reported() {
-    let rules: Arc<dyn NextState> = Arc::new(Random::new(0));
+    let system: Arc<dyn NextState> = Arc::new(Random::new(0));
     for limits in [
         Limits {
             states: Some(100),
@@ -901,7 +907,7 @@ fn a_reached_limit_is_reported() {
                 threads,
                 reductions: Reductions::NONE,
             };
-            let found = parallel.explore(&rules, &limits).unwrap();
+            let found = parallel.explore(&system, &limits).unwrap();
             assert!(found.cut_off.is_some() && !found.cheapest, "{limits:?}");
         }
     }

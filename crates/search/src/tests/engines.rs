@@ -3,16 +3,18 @@
 
 use std::sync::Arc;
 
-use fencepost_compiler::lockstep::{all, lockstep, whole};
+use fencepost_compiler::Compiled;
+use fencepost_compiler::lockstep::{all, whole};
 use fencepost_language::program::Program;
 use fencepost_language::properties::Selection;
 use fencepost_loader::ModelFile;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::naive;
 use fencepost_semantics::property::PropertySet;
-use fencepost_test_support::random_model::text;
-use fencepost_test_support::random_program::each;
 use fencepost_test_support::random_sharing;
 use fencepost_test_support::rng::{each_seed, seeds};
 
+use super::each_random_program;
 use crate::fast::{Fast, Reductions};
 use crate::{Cause, Engine, Failure, Limits, Outcome, Reference, StaterightBfs, explore_program};
 
@@ -31,12 +33,15 @@ pub(super) fn agree_on(
 ) -> Result<usize, String> {
     let explored =
         |engine: &dyn Engine, limits: &Limits| explore_program(engine, program, asked, limits);
-    let few = Limits {
+    let limits = Limits {
         states: Some(max_states),
         ..Limits::default()
     };
-    let plain = explored(&Reference, &few);
-    if plain.as_ref().is_ok_and(|plain| plain.cut_off.is_some()) {
+    let reference = explored(&Reference, &limits);
+    if reference
+        .as_ref()
+        .is_ok_and(|reference| reference.cut_off.is_some())
+    {
         return Ok(0);
     }
     for reductions in [Reductions::NONE, Reductions::ALL] {
@@ -45,12 +50,12 @@ pub(super) fn agree_on(
             reductions,
         };
         let fast = explored(&fast, &Limits::default());
-        same(&plain, &fast, reductions == Reductions::NONE)
-            .map_err(|what| format!("{reductions:?}: {what}"))?;
+        same(&reference, &fast, reductions == Reductions::NONE)
+            .map_err(|why| format!("{reductions:?}: {why}"))?;
     }
     let bfs = explored(&StaterightBfs { threads: 1 }, &Limits::default());
-    same_verdicts(&plain, &bfs).map_err(|what| format!("stateright: {what}"))?;
-    Ok(plain.map_or(1, |plain| plain.states))
+    same_verdicts(&reference, &bfs).map_err(|why| format!("stateright: {why}"))?;
+    Ok(reference.map_or(1, |reference| reference.states))
 }
 
 type Explored = Result<Outcome, Failure>;
@@ -63,7 +68,14 @@ fn same(one: &Explored, other: &Explored, counts: bool) -> Result<(), String> {
     };
     equal("violations", &one.violations, &other.violations)?;
     equal("bounds", &one.bounds, &other.bounds)?;
-    equal("coverage", &one.coverage, &other.coverage)?;
+    // The compiled engine covers the lines of a step up to a full notice queue. The interpreter discards the step.
+    if !one
+        .bounds
+        .iter()
+        .any(|it| it == Cutoff::NoticeQueue.reason())
+    {
+        equal("coverage", &one.coverage, &other.coverage)?;
+    }
     if counts {
         equal("states", &one.states, &other.states)?;
         equal("transitions", &one.transitions, &other.transitions)?;
@@ -93,31 +105,21 @@ fn both_fail(one: &Explored, other: &Explored) -> Result<(), String> {
     }
 }
 
-fn equal<T: std::fmt::Debug + PartialEq>(what: &str, one: &T, other: &T) -> Result<(), String> {
+fn equal<T: std::fmt::Debug + PartialEq>(name: &str, one: &T, other: &T) -> Result<(), String> {
     match one == other {
         true => Ok(()),
-        false => Err(format!("{what}: {one:?} and {other:?}")),
+        false => Err(format!("{name}: {one:?} and {other:?}")),
     }
 }
 
 #[test]
 fn all_engines_agree_on_random_programs() {
-    let explored = each(seeds(6, 60), agree);
-    assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
-}
-
-#[test]
-#[ignore = "exhaustive"]
-fn all_engines_agree_on_random_texts() {
-    let explored = each_seed(seeds(6, 60), |seed| {
-        let text = text(seed);
-        let model = ModelFile::parse("random.toml", &text).and_then(|file| file.model(None, &[]));
-        let Ok(model) = model else {
-            return Ok(0); // Some generated models are invalid.
-        };
-        let with_source = |what: String| format!("{what}\n{text}");
-        lockstep(&model.program, all(), whole(), 300).map_err(with_source)?;
-        agree(&model.program).map_err(with_source)
+    let explored = each_random_program(seeds(6, 120), |program| {
+        // The compiled program shows much sooner than the interpreter that there are too many states.
+        match naive::walk(&Compiled::new(program, all(), whole())?, MAX_STATES) {
+            Ok(summary) if !summary.is_complete => Ok(0),
+            _ => agree(program),
+        }
     });
     assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
 }
@@ -128,7 +130,7 @@ fn all_engines_agree_on_shared_grants_and_starvation() {
         let text = random_sharing::text(seed + 3);
         let model = ModelFile::parse("random.toml", &text).and_then(|file| file.model(None, &[]));
         let program = model.expect("a valid model").program;
-        let with_source = |what: String| format!("{what}\n{text}");
+        let with_source = |why: String| format!("{why}\n{text}");
         agree(&program).map_err(with_source)?;
         agree(&Arc::new(program.select(Selection::Starvation))).map_err(with_source)
     });

@@ -66,7 +66,7 @@ fn table_entries_are_initialised_independently() {
 }
 
 #[test]
-fn a_client_and_a_server_can_be_any() {
+fn client_and_server_variables_can_start_with_any_value() {
     explored(&asked_for("door: client = any", "door is caller"));
     let text = asked_for("door: server = any", "door is me");
     let text = text.replace("[service.house]\n", "[service.house]\nservers = 3\n");
@@ -100,7 +100,7 @@ fn a_restart_chooses_volatile_values_again() {
 
 /// The sample in the language reference.
 #[test]
-fn a_lock_file_that_is_left_over_sticks() {
+fn a_leftover_lock_file_violates_stuck_lock() {
     let page = include_str!("../../../../docs/language.md");
     let (_, sample) = page
         .split_once("name    = \"left-over\"")

@@ -62,7 +62,7 @@ const NUMBERS: [&str; 9] = [
     "30000",
     "99999999999999999999",
 ];
-const SIGNS: [&str; 12] = [
+const SYMBOLS: [&str; 12] = [
     "", "é", "'", "\"", " ", "\t", "\0", "(", ")", "..", "[", "=",
 ];
 
@@ -80,13 +80,13 @@ fn mutate(text: &str, other: &str, rng: &mut Rng) -> String {
         }
         3 if !lines.is_empty() => lines[at] = lines[at].trim_start(),
         4 => {
-            let sign = SIGNS[rng.below(SIGNS.len())];
+            let symbol = SYMBOLS[rng.below(SYMBOLS.len())];
             let at = rng.below(text.len() + 1);
             let at = (0..=at)
                 .rev()
                 .find(|at| text.is_char_boundary(*at))
                 .unwrap_or(0);
-            return format!("{}{sign}{}", &text[..at], &text[at..]);
+            return format!("{}{symbol}{}", &text[..at], &text[at..]);
         }
         kind if !words.is_empty() => {
             let is_number =
@@ -109,7 +109,7 @@ fn mutate(text: &str, other: &str, rng: &mut Rng) -> String {
 }
 
 /// Returns whether the text loads, and if so explores its first states.
-fn read_and_searched(text: &str) -> Result<bool, String> {
+fn load_and_search(text: &str) -> Result<bool, String> {
     let Ok(file) = ModelFile::parse("mutated.toml", text) else {
         return Ok(false);
     };
@@ -129,7 +129,7 @@ fn read_and_searched(text: &str) -> Result<bool, String> {
 }
 
 #[test]
-fn every_mutated_model_is_read_or_refused() {
+fn mutated_models_are_rejected_or_searched_without_a_panic() {
     let texts = texts();
     let read = each_seed(seeds(100, 1_500), |seed| {
         let mut rng = Rng::new(seed);
@@ -137,7 +137,7 @@ fn every_mutated_model_is_read_or_refused() {
         for _ in 0..=rng.below(3) {
             text = mutate(&text, &texts[rng.below(texts.len())], &mut rng);
         }
-        let read = std::panic::catch_unwind(|| read_and_searched(&text));
+        let read = std::panic::catch_unwind(|| load_and_search(&text));
         let read = read.unwrap_or_else(|_| Err("a panic".to_owned()));
         read.map_err(|what| format!("{what}\n{text}"))
     });

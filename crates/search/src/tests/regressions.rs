@@ -18,37 +18,37 @@ const THREE: &str = "servers = 3\nquorum = \"majority\"\n";
 
 const CASES: [(&str, &str, &str, &str); 10] = [
     (
-        "an instant that is further back than any comparison looks",
+        "an instant older than any comparison distinguishes",
         "",
         "",
         "state\n  since: instant\nloop\n  s1: since = now\n  s2: wait 1..2\n      if since + 1 < now\n        since = none\n",
     ),
     (
-        "a snapshot that is none is shown",
+        "serving a snapshot that is `none`",
         "",
         "",
         "state\n  kept: copy of store.value\nloop\n  wait any\n  s1: serve kept\n",
     ),
     (
-        "a promise that is made and taken back at one server before the next is asked",
+        "each server grants and releases before the next is called",
         THREE,
         "operation take\n  owner = caller for 2\n  owner = nobody\n",
         "loop\n  s1: want\n      retry lock.take from majority\n",
     ),
     (
-        "who holds a lock is the same at two servers, for how long is not",
+        "two servers have the same holder but different leases",
         THREE,
         "operation take\n  if owner is nobody\n    owner = caller for 2\n  return owner\n",
         "loop\n  wait any\n  s1: lock.take at any server\n  s2: x = same of lock.take from any\n      if x is me\n        hold\n  s3: drop\n",
     ),
     (
-        "a belief that two lines can begin",
+        "two `hold` statements with one timer",
         "",
         "operation take\n  owner = caller for 2\n",
         "state\n  sure: timer\nloop\n  wait any\n  s1: lock.take\n      start sure for 2\n      either\n        hold while sure\n      or\n        hold while sure\n  s2: wait 1..2\n",
     ),
     (
-        "a counter that is set back before it is raised",
+        "a counter that is reset before it is raised",
         "",
         "  first: counter\n  last: counter\noperation take\n  refuse unless owner is nobody\n  owner = caller for 1\n  last = first\n  raise last\n  return last\n",
         "loop\n  wait any\n  s1: want\n      retry x = lock.take\n      hold with x\n  s2: drop\n",
@@ -60,13 +60,13 @@ const CASES: [(&str, &str, &str, &str); 10] = [
         "loop\n  lock.take\n  hold\n  wait 1\n  drop\n  wait any\n",
     ),
     (
-        "a thread begins with a notice that it minds for so long",
+        "a thread begins with an `await` with a timeout",
         "",
         "operation take\n  notify caller of lost\n",
         "loop\n  await lost within 2\n  s1: send lock.take\n",
     ),
     (
-        "a server that can act from the beginning on, and can be late",
+        "a rule with `within` that is enabled initially",
         "",
         "  shut: yes/no = yes\nwhen shut within 1\n  shut = no\noperation take\n  refuse if shut\n  owner = caller for 2\n",
         "loop\n  wait any\n  s1: lock.take\n",
@@ -82,13 +82,13 @@ const CASES: [(&str, &str, &str, &str); 10] = [
 #[test]
 #[ignore = "exhaustive"]
 fn engines_agree_on_past_regressions() {
-    for (what, servers, lock, client) in CASES {
+    for (name, servers, lock, client) in CASES {
         let text = text(servers, lock, client);
         let model = ModelFile::parse("found.toml", &text).and_then(|file| file.model(None, &[]));
-        let model = model.unwrap_or_else(|errors| panic!("{what}: {}", errors[0]));
-        let walked = lockstep(&model.program, all(), whole(), 2_000);
-        walked.unwrap_or_else(|wrong| panic!("{what}: {wrong}"));
-        let states = agree(&model.program).unwrap_or_else(|wrong| panic!("{what}: {wrong}"));
-        assert!(states > 0, "{what}: too large");
+        let model = model.unwrap_or_else(|errors| panic!("{name}: {}", errors[0]));
+        let summary = lockstep(&model.program, all(), whole(), 2_000);
+        summary.unwrap_or_else(|why| panic!("{name}: {why}"));
+        let states = agree(&model.program).unwrap_or_else(|why| panic!("{name}: {why}"));
+        assert!(states > 0, "{name}: too large");
     }
 }

@@ -7,9 +7,9 @@ use fencepost_language::program::Program;
 use fencepost_semantics::naive::walk;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_test_support::random_program::each;
 use fencepost_test_support::rng::seeds;
 
+use super::each_random_program;
 use crate::parallel::{ParallelSearch, Reductions};
 use crate::{Limits, symbolic};
 
@@ -24,25 +24,25 @@ fn compiled(program: &Arc<Program>, asked: PropertySet) -> Result<Compiled, Stri
     Compiled::new(program, asked, options)
 }
 
-fn of(is_it: impl Fn(Property) -> bool) -> PropertySet {
+fn properties(predicate: impl Fn(Property) -> bool) -> PropertySet {
     let all = Property::ALL.into_iter();
-    all.filter(|property| is_it(*property)).collect()
+    all.filter(|property| predicate(*property)).collect()
 }
 
 /// Compares state and transition counts with a naive walk, and liveness verdicts with the explicit engine.
 /// Returns 0 for programs that are too large or that decision diagrams cannot represent.
 fn agrees(program: &Arc<Program>) -> Result<usize, String> {
-    let rules = compiled(program, of(Property::is_about_loops))?;
-    let walked = walk(&rules, MAX_STATES)
+    let system = compiled(program, properties(Property::is_about_loops))?;
+    let summary = walk(&system, MAX_STATES)
         .ok()
-        .filter(|walked| walked.is_complete);
-    let found = symbolic::explore(&rules, &Limits::default());
-    let (Some(walked), Some(found)) = (walked, found) else {
+        .filter(|summary| summary.is_complete);
+    let found = symbolic::explore(&system, &Limits::default());
+    let (Some(summary), Some(found)) = (summary, found) else {
         return Ok(0);
     };
-    if (found.states, found.transitions) != (walked.states, walked.transitions) {
+    if (found.states, found.transitions) != (summary.states, summary.transitions) {
         return Err(format!(
-            "{} states and {} transitions instead of {walked:?}",
+            "{} states and {} transitions instead of {summary:?}",
             found.states, found.transitions
         ));
     }
@@ -50,37 +50,38 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    let rules: Arc<dyn NextState> = Arc::new(rules);
-    let result = parallel.rule_out(&rules, &Limits::default());
+    let system: Arc<dyn NextState> = Arc::new(system);
+    let result = parallel.rule_out(&system, &Limits::default());
     let open = result.map_err(|failure| format!("{failure:?}"))?.open;
     match open == found.open {
-        true => Ok(walked.states),
+        true => Ok(summary.states),
         false => Err(format!("{:?} is open instead of {open:?}", found.open)),
     }
 }
 
 #[test]
 fn matches_the_explicit_search_on_random_programs() {
-    let found = each(seeds(12, 150), agrees);
+    let found = each_random_program(seeds(12, 150), agrees);
     let compared = found.iter().filter(|states| **states > 1).count();
     assert!(3 * compared > found.len(), "{compared} of {}", found.len());
 }
 
 #[test]
 fn detects_safety_violations_in_random_programs() {
-    let found = each(seeds(12, 150), |program| {
-        let suits = symbolic::explore(&compiled(program, PropertySet::EMPTY)?, &Limits::default());
-        let rules = compiled(program, of(|property| !property.is_about_loops()))?;
-        let walked = walk(&rules, MAX_STATES)
+    let found = each_random_program(seeds(12, 150), |program| {
+        let representable =
+            symbolic::explore(&compiled(program, PropertySet::EMPTY)?, &Limits::default());
+        let system = compiled(program, properties(|property| !property.is_about_loops()))?;
+        let summary = walk(&system, MAX_STATES)
             .ok()
-            .filter(|walked| walked.is_complete);
-        let Some(walked) = walked.filter(|_| suits.is_some()) else {
+            .filter(|summary| summary.is_complete);
+        let Some(summary) = summary.filter(|_| representable.is_some()) else {
             return Ok(None);
         };
-        let holds = symbolic::explore(&rules, &Limits::default()).is_some();
-        match holds == (walked.violated == 0) {
+        let holds = symbolic::explore(&system, &Limits::default()).is_some();
+        match holds == (summary.violated == 0) {
             true => Ok(Some(holds)),
-            false => Err(format!("it says {holds}, and {walked:?}")),
+            false => Err(format!("the symbolic search says {holds}, and {summary:?}")),
         }
     });
     let compared = found.iter().flatten().count();
@@ -133,8 +134,8 @@ fn decision_diagrams_decide_work_done() {
     // The lease outlasts the two steps, ends before them, or is outlasted by a slow worker.
     for (ttl, pace, holds) in [(4, "", true), (1, "", false), (4, "pace = 'any'", false)] {
         let program = leased_writer(ttl, pace);
-        let rules = compiled(&program, of(|it| it == Property::WorkDone)).unwrap();
-        let found = symbolic::explore(&rules, &Limits::default()).unwrap();
+        let system = compiled(&program, properties(|it| it == Property::WorkDone)).unwrap();
+        let found = symbolic::explore(&system, &Limits::default()).unwrap();
         assert_eq!(found.open.is_empty(), holds, "ttl {ttl} {pace}");
         assert!(agrees(&program).unwrap() > 1);
     }
@@ -144,8 +145,8 @@ fn decision_diagrams_decide_work_done() {
 #[test]
 fn decision_diagrams_assume_that_slow_threads_are_scheduled_fairly() {
     let program = leased_writer(4, "pace = 'any'");
-    let rules = compiled(&program, of(|it| it == Property::StuckLock)).unwrap();
-    assert!(!rules.loops().is_empty());
-    let found = symbolic::explore(&rules, &Limits::default()).unwrap();
+    let system = compiled(&program, properties(|it| it == Property::StuckLock)).unwrap();
+    assert!(!system.loops().is_empty());
+    let found = symbolic::explore(&system, &Limits::default()).unwrap();
     assert!(found.open.is_empty());
 }

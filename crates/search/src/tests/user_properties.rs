@@ -7,8 +7,8 @@ use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::{PropertyId, carrier};
+use fencepost_test_support::random_property;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{random_model, random_property};
 
 use super::engines::agree_on;
 use crate::{Fast, Limits, explore_program, symbolic};
@@ -32,9 +32,6 @@ fn agree(program: &Arc<Program>) -> Result<bool, String> {
 #[test]
 fn all_engines_agree_on_random_properties() {
     let compared = each_seed(seeds(2, 7), |seed| {
-        if ModelFile::parse("random.toml", &random_model::text(seed)).is_err() {
-            return Ok(Vec::new()); // Some generated models are invalid.
-        }
         let text = random_property::text(seed);
         let file = ModelFile::parse("random.toml", &text).map_err(|it| it[0].to_string())?;
         let program = file.program(None, &[]).unwrap();
@@ -43,7 +40,7 @@ fn all_engines_agree_on_random_properties() {
             .map(|id| {
                 agree(&id.select(&program).unwrap()).map_err(|why| format!("{id}: {why}\n{text}"))
             })
-            .collect()
+            .collect::<Result<Vec<_>, _>>()
     })
     .concat();
     let count = compared.iter().filter(|it| **it).count();

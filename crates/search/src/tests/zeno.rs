@@ -9,23 +9,23 @@ use fencepost_semantics::naive;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
 use fencepost_semantics::space::{SlotSpace, StateSpace};
-use fencepost_test_support::random_program::each;
 use fencepost_test_support::rng::seeds;
 use indexmap::IndexSet;
 
+use super::each_random_program;
 use crate::{Engine, Fast, Limits, Reference, Task, reference, symbolic};
 
 /// Whether some state has no fault-free path to a tick or a cut. `None` for large or failing programs.
-fn stops_time(rules: &dyn NextState) -> Option<bool> {
-    let mut states = IndexSet::from([SlotSpace { rules }.initial()]);
+fn stops_time(system: &dyn NextState) -> Option<bool> {
+    let mut states = IndexSet::from([SlotSpace { rules: system }.initial()]);
     let (mut edges, mut passes) = (Vec::new(), Vec::new());
     while let Some(state) = states.get_index(passes.len()).cloned() {
-        for (kind, next) in naive::transitions(rules, &state).ok()? {
+        for (kind, next) in naive::transitions(system, &state).ok()? {
             let to = states.insert_full(next).0;
             edges.extend((kind.faults == 0).then_some((passes.len(), to)));
         }
-        passes.push(rules.can_tick(&state) || rules.is_cut(&state));
-        if states.len() > 500 || rules.doubts() != 0 {
+        passes.push(system.can_tick(&state) || system.is_cut(&state));
+        if states.len() > 500 || system.doubts() != 0 {
             return None;
         }
     }
@@ -44,23 +44,23 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
         ..Options::default()
     };
     let (asked, limits) = (PropertySet::EMPTY, Limits::default());
-    let rules = Compiled::new(program, asked, options)?;
-    let Some(expected) = stops_time(&rules) else {
+    let system = Compiled::new(program, asked, options)?;
+    let Some(expected) = stops_time(&system) else {
         return Ok(None);
     };
     let task = Task {
         program: Arc::clone(program),
         asked,
     };
-    let plain = Reference.explore(&task, &limits).err();
+    let interpreted = Reference.explore(&task, &limits).err();
     let fast = Fast::default().explore(&task, &limits).err();
-    let laid = reference::walk(&SlotSpace { rules: &rules }, asked, &limits).err();
-    if plain.is_some() != expected || laid.is_some() != expected || fast != plain {
+    let compiled = reference::walk(&SlotSpace { rules: &system }, asked, &limits).err();
+    if interpreted.is_some() != expected || compiled.is_some() != expected || fast != interpreted {
         return Err(format!(
-            "expected {expected}: {plain:?}, {fast:?}, {laid:?}"
+            "expected {expected}: {interpreted:?}, {fast:?}, {compiled:?}"
         ));
     }
-    if expected && symbolic::explore(&rules, &limits).is_some() {
+    if expected && symbolic::explore(&system, &limits).is_some() {
         return Err("decision diagrams miss that time stops".into());
     }
     Ok(Some(expected))
@@ -68,7 +68,7 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
 
 #[test]
 fn engines_report_stopped_time_exactly_when_it_is_reachable() {
-    assert!(each(seeds(30, 600), check).contains(&Some(false)));
+    assert!(each_random_program(seeds(30, 600), check).contains(&Some(false)));
     let text = r#"name = "toggle"
 [service.lock]
 code = """

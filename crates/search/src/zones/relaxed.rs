@@ -118,11 +118,9 @@ mod tests {
             ..Limits::default()
         };
         let violations = each_seed(seeds(12, 200), |seed| {
-            let text = random_model::in_seconds(&random_model::text(seed));
-            let Ok(model) = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]))
-            else {
-                return Ok(0);
-            };
+            let text = random_model::timed(seed);
+            let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
+            let model = model.expect(&text);
             let asked = Property::ALL
                 .into_iter()
                 .filter(|it| !it.is_about_loops() && model.not_asked(*it).is_none());

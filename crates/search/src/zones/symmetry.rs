@@ -139,11 +139,9 @@ mod tests {
     #[test]
     fn renaming_commutes_with_the_events_of_random_programs() {
         let symmetric = each_seed(seeds(40, 400), |seed| {
-            let text = random_model::in_seconds(&random_model::text(seed));
-            match ModelFile::parse("random", &text).and_then(|it| it.model(None, &[])) {
-                Ok(model) => commutes(&model, seed).map_err(|why| format!("{why}\n{text}")),
-                Err(_) => Ok(false),
-            }
+            let text = random_model::timed(seed);
+            let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
+            commutes(&model.expect(&text), seed).map_err(|why| format!("{why}\n{text}"))
         });
         let count = symmetric.iter().filter(|it| **it).count();
         println!("{count} of {} programs are symmetric", symmetric.len());

@@ -10,20 +10,25 @@ use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::next_state::{AcceptanceCondition, NextState};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
-use fencepost_test_support::{catalogue, random_model, random_program};
+use fencepost_test_support::{catalogue, random_model};
 
 use crate::Limits;
 use crate::parallel::{Job, Reductions};
+use crate::tests::load;
 
 /// On a random walk, each state must have the same transitions as its representative, up to symmetry. Returns the
 /// number of states that differed from their representatives by a renaming of servers.
 fn compare(program: &Arc<Program>, seed: u64) -> Result<usize, String> {
-    walk(program, true, seed)?;
-    walk(program, false, seed)
+    compare_on_random_walk(program, true, seed)?;
+    compare_on_random_walk(program, false, seed)
 }
 
 /// Facts and marks can refer to one client, so they are compared only if `clients` keep their names.
-fn walk(program: &Arc<Program>, clients: bool, seed: u64) -> Result<usize, String> {
+fn compare_on_random_walk(
+    program: &Arc<Program>,
+    clients: bool,
+    seed: u64,
+) -> Result<usize, String> {
     let options = Options {
         merges_servers: false,
         derives_promises: false,
@@ -39,12 +44,12 @@ fn walk(program: &Arc<Program>, clients: bool, seed: u64) -> Result<usize, Strin
     }) else {
         return Ok(0);
     };
-    let rules: Arc<dyn NextState> = Arc::new(compiled);
+    let system: Arc<dyn NextState> = Arc::new(compiled);
     let reductions = Reductions {
         clients,
         ..Reductions::ALL
     };
-    let job = Job::new(&rules, &Limits::default(), reductions, 1, Arc::default()).unwrap();
+    let job = Job::new(&system, &Limits::default(), reductions, 1, Arc::default()).unwrap();
     let (mut expander, mut reducer) = (job.borrow_expander(), job.borrow_expander());
     let mut reduce = |state: &[u64]| {
         let mut state = state.to_vec();
@@ -56,22 +61,22 @@ fn walk(program: &Arc<Program>, clients: bool, seed: u64) -> Result<usize, Strin
         let representative = reduce(&state);
         renamed += usize::from(representative != state);
         let [one, other] = [&state, &representative].map(|state| {
-            let facts = (!clients && !rules.loops().is_empty()).then(|| expander.facts(state));
+            let facts = (!clients && !system.loops().is_empty()).then(|| expander.facts(state));
             let steps = expander.concrete(state).ok()?.steps();
             let steps = steps.map(|(kind, next)| {
                 (
                     kind.faults,
-                    (!clients).then(|| relevant(&*rules, kind.marks)),
+                    (!clients).then(|| relevant(&*system, kind.marks)),
                     reduce(next),
                 )
             });
             Some((facts, steps.collect::<BTreeSet<_>>()))
         });
         // After a failed speculation the search discards everything.
-        if one != other && rules.doubts() == 0 {
+        if one != other && system.doubts() == 0 {
             let mut slots = Vec::new();
             job.packing.unpack(&state, &mut slots);
-            let names = rules.slots().iter().map(|it| &it.name);
+            let names = system.slots().iter().map(|it| &it.name);
             let slots: Vec<_> = names.zip(slots).filter(|it| it.1 != 0).collect();
             return Err(format!("{slots:?}: {one:x?} and {other:x?}"));
         }
@@ -85,12 +90,12 @@ fn walk(program: &Arc<Program>, clients: bool, seed: u64) -> Result<usize, Strin
 
 /// For each acceptance condition that allows a transition, the requirements that it meets. The marks themselves can
 /// depend on the order in which a call visits the servers.
-fn relevant(rules: &dyn NextState, marks: u32) -> Vec<Option<Vec<bool>>> {
+fn relevant(system: &dyn NextState, marks: u32) -> Vec<Option<Vec<bool>>> {
     let met = |it: &AcceptanceCondition| {
         let required = it.each.iter().chain(it.fair.iter().map(|it| &it.0));
         (marks & it.never == 0).then(|| required.map(|it| marks & it != 0).collect())
     };
-    rules.loops().iter().map(met).collect()
+    system.loops().iter().map(met).collect()
 }
 
 fn assert_some_are_symmetric(renamed: &[usize]) {
@@ -101,19 +106,9 @@ fn assert_some_are_symmetric(renamed: &[usize]) {
 
 #[test]
 fn renaming_preserves_the_transitions_of_random_programs() {
-    assert_some_are_symmetric(&random_program::each(seeds(60, 300), |program| {
-        compare(program, 1)
-    }));
-}
-
-#[test]
-fn renaming_preserves_the_transitions_of_random_texts() {
-    assert_some_are_symmetric(&each_seed(seeds(60, 300), |seed| {
+    assert_some_are_symmetric(&each_seed(seeds(120, 600), |seed| {
         let text = random_model::text(seed);
-        match ModelFile::parse("random", &text).and_then(|it| it.model(None, &[])) {
-            Ok(model) => compare(&model.program, seed).map_err(|why| format!("{why}\n{text}")),
-            Err(_) => Ok(0),
-        }
+        compare(&load(&text)?, seed).map_err(|why| format!("{why}\n{text}"))
     }));
 }
 
