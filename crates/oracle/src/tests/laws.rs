@@ -1,5 +1,8 @@
 //! Metamorphic laws: changes to a model whose effect on the verdicts is known without knowing the verdicts.
 
+mod front_end;
+
+use fencepost_loader::Model;
 use fencepost_search::{Fast, Limits, Outcome, Verdict};
 use fencepost_semantics::property::{Level, Property};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
@@ -8,17 +11,21 @@ use super::explore::asked;
 use super::protocols::Protocol;
 use super::{assert_most_were_compared, effort, model};
 
-fn outcome(text: &str) -> Result<Option<Outcome>, String> {
-    let model = model(text)?;
+/// The outcome for all properties that apply. `None` if the model is too large or has an error.
+fn search(model: &Model, max_states: usize) -> Result<Option<Outcome>, String> {
     let limits = Limits {
-        states: Some(effort().states),
+        states: Some(max_states),
         ..Limits::default()
     };
-    match fencepost_search::explore(&Fast::default(), &model, asked(&model.program), &limits) {
+    match fencepost_search::explore(&Fast::default(), model, asked(&model.program), &limits) {
         Ok(outcome) => Ok(outcome.cut_off.is_none().then_some(outcome)),
         Err(failure) if failure.cause == fencepost_search::Cause::Model => Ok(None),
-        Err(failure) => Err(format!("{failure}\n{text}")),
+        Err(failure) => Err(failure.to_string()),
     }
+}
+
+fn outcome(text: &str) -> Result<Option<Outcome>, String> {
+    search(&model(text)?, effort().states).map_err(|why| format!("{why}\n{text}"))
 }
 
 /// Checks a relation between the verdicts of random protocols and those of their changed texts.
@@ -49,13 +56,13 @@ fn law(
 
 #[test]
 fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
-    let widen = |mut protocol: Protocol, dice: &mut Rng| {
+    let widen = |mut protocol: Protocol, rng: &mut Rng| {
         if let Some(delay) = protocol.settings.iter_mut().find(|it| it.1 == "delay = 1") {
             delay.1 = "delay = [1, 2]";
-        } else if !protocol.any_pace && dice.once_in(2) {
+        } else if !protocol.any_pace && rng.once_in(2) {
             protocol.any_pace = true;
         } else {
-            protocol.add_fault(dice);
+            protocol.add_fault(rng);
         }
         protocol.text()
     };
