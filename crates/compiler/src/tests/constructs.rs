@@ -121,3 +121,52 @@ operation put
 ";
     assert_matches_interpreter(1, service, "a: x = s.get\nb: s.put\nc: serve x", 6);
 }
+
+#[test]
+fn a_write_makes_a_handlers_local_snapshot_stale() {
+    let service = "
+state
+  value: data
+operation get
+  notify caller of ready
+  return value
+operation put
+  write value blind
+";
+    let client = "
+state
+  kept: copy of s.value
+on notice ready
+  x = kept
+  s.put
+  kept = x
+a: kept = s.get
+wait 2
+b: serve kept
+";
+    assert_matches_interpreter(1, service, client, 7);
+}
+
+#[test]
+fn tokens_of_a_lagging_counter_are_bounded() {
+    let service = "
+state
+  owner: grant
+  source: counter
+  follower: counter
+operation acquire
+  owner = caller for 1
+  raise source
+  raise source
+  if follower < source
+    raise follower
+  return follower
+";
+    let client = "
+loop
+  a: retry x = s.acquire
+     hold with x
+  b: drop
+";
+    assert_matches_interpreter(1, service, client, 20);
+}

@@ -32,7 +32,8 @@ fn enclosing<'a>(lines: &[&'a str], line: usize) -> &'a str {
 #[test]
 fn every_reachable_statement_has_an_instruction() {
     // Blocks, jumps and calls of procedures need none.
-    const EXEMPT: [&str; 10] = [
+    const EXEMPT: [&str; 11] = [
+        "for",
         "loop",
         "repeat",
         "otherwise",
