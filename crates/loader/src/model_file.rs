@@ -40,6 +40,7 @@ pub struct ModelFile {
     pub source: String,
     /// The variants, in the order of the file.
     pub variants: Vec<Variant>,
+    /// Without the variants.
     document: Node,
     builder: Arc<ModelBuilder>,
 }
@@ -68,7 +69,8 @@ impl ModelFile {
         text: &str,
         directory: Option<&Path>,
     ) -> Result<ModelFile, Vec<SpecError>> {
-        let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
+        let mut document =
+            toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
         file_kind::no_schedule(&document).map_err(|error| vec![error])?;
         let builder = Arc::new(ModelBuilder {
             origin: origin.to_string(),
@@ -81,7 +83,7 @@ impl ModelFile {
             errors.extend(failures);
         }
         let model = |root: &Node| builder.model(root);
-        let variants = variant::read_all(&document, &model, &mut errors);
+        let variants = variant::take_all(&mut document, &model, &mut errors);
         let words = |key| {
             let words = document.entry(key).and_then(|entry| entry.node.text());
             words.unwrap_or_default().to_string()

@@ -37,7 +37,7 @@ impl Settings {
     pub(super) fn of(root: &Node) -> Settings {
         let mut settings = Settings::default();
         let entries = root.table().into_iter().flat_map(|table| &table.entries);
-        for entry in entries.filter(|entry| entry.key != "variant") {
+        for entry in entries {
             settings.collect(vec![&entry.key], &entry.node);
         }
         settings

@@ -42,13 +42,18 @@ impl Variant {
     }
 }
 
-/// Reads all variants and validates each by building its model.
-pub(super) fn read_all(
-    root: &Node,
+/// Reads all variants and validates each by building its model. Removes them from the document, which is copied for
+/// each model.
+pub(super) fn take_all(
+    root: &mut Node,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
 ) -> Vec<Variant> {
-    let Some(entry) = root.entry("variant") else {
+    let entry = root.table_mut().and_then(|table| {
+        let position = table.entries.iter().position(|it| it.key == "variant")?;
+        Some(table.entries.remove(position))
+    });
+    let Some(entry) = entry else {
         return Vec::new();
     };
     let field = Field {
